@@ -1,11 +1,9 @@
 package io.floe.cli;
 
+import io.floe.actors.node.FreePorts;
+import io.floe.actors.node.HostPort;
 import io.floe.cli.process.NodeProcess;
-import io.floe.cli.process.NodeProcessException;
 import io.floe.cli.process.ReadyLine;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,21 +55,7 @@ final class DemoCluster implements AutoCloseable {
   }
 
   private static List<String> freeAddresses() {
-    List<ServerSocket> held = new ArrayList<>();
-    List<String> addresses = new ArrayList<>();
-    try {
-      for (int i = 0; i < NODES; i++) {
-        ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        held.add(socket);
-        addresses.add("127.0.0.1:" + socket.getLocalPort());
-      }
-      for (ServerSocket socket : held) {
-        socket.close();
-      }
-    } catch (IOException e) {
-      throw new NodeProcessException("no free port: " + e.getMessage(), e);
-    }
-    return addresses;
+    return FreePorts.addresses(NODES).stream().map(HostPort::toString).toList();
   }
 
   Duration startTime() {

@@ -2,8 +2,8 @@ package io.floe.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
-import io.floe.cli.process.Launcher;
 import io.floe.client.Consumer;
 import io.floe.client.ConsumerRecord;
 import io.floe.client.ConsumerSettings;
@@ -59,7 +59,7 @@ final class EmbeddedClusterTest {
 
   @Test
   void everyPartitionIsThereForStreamsInsideAndForKafkaClients() throws Exception {
-    HostPort seed = new HostPort("127.0.0.1", Launcher.freePort());
+    HostPort seed = new HostPort("127.0.0.1", FreePorts.next());
     try (RunningNode started = floeStart(seed);
         EmbeddedFloe embedded =
             EmbeddedFloe.start(

@@ -2,7 +2,7 @@ package io.floe.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.cli.process.Launcher;
+import io.floe.actors.node.FreePorts;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ final class FloeTest {
 
   @Test
   void saysInOneLineThatNoNodeIsThere() {
-    String nowhere = "127.0.0.1:" + Launcher.freePort();
+    String nowhere = "127.0.0.1:" + FreePorts.next();
 
     assertThat(run("topic", "list", "--bootstrap", nowhere)).isEqualTo(ExitCodes.FAILURE);
     assertThat(err.toString().lines().toList())
@@ -94,7 +94,7 @@ final class FloeTest {
 
   @Test
   void showsAStackTraceOnlyWhenAsked() {
-    String nowhere = "127.0.0.1:" + Launcher.freePort();
+    String nowhere = "127.0.0.1:" + FreePorts.next();
 
     run("topic", "list", "--bootstrap", nowhere, "--verbose");
 

@@ -3,8 +3,8 @@ package io.floe.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
+import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
-import io.floe.cli.process.Launcher;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -43,7 +43,7 @@ final class RunningNodeTest {
 
   @Test
   void hasWhatTheUserSetThenWhatANodeWantsThenTheDefaults() throws Exception {
-    int port = Launcher.freePort();
+    int port = FreePorts.next();
     try (RunningNode running =
         start(
             "start",

@@ -1,6 +1,6 @@
 package io.floe.multijvm;
 
-import io.floe.cli.process.Launcher;
+import io.floe.actors.node.FreePorts;
 import io.floe.cli.process.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ final class Cluster implements AutoCloseable {
     this.nodes = nodes;
     this.directory = directory;
     for (int id = 1; id <= seedCount; id++) {
-      clusterPorts.put(id, Launcher.freePort());
+      clusterPorts.put(id, FreePorts.next());
     }
     seeds =
         IntStream.rangeClosed(1, seedCount)
@@ -71,7 +71,7 @@ final class Cluster implements AutoCloseable {
                 "--kafka",
                 bootstrap(id),
                 "--cluster",
-                "127.0.0.1:" + clusterPorts.computeIfAbsent(id, any -> Launcher.freePort()),
+                "127.0.0.1:" + clusterPorts.computeIfAbsent(id, any -> FreePorts.next()),
                 "--seeds",
                 seeds));
     arguments.addAll(more.apply(id));
@@ -123,7 +123,7 @@ final class Cluster implements AutoCloseable {
   }
 
   String bootstrap(int id) {
-    return "127.0.0.1:" + kafkaPorts.computeIfAbsent(id, any -> Launcher.freePort());
+    return "127.0.0.1:" + kafkaPorts.computeIfAbsent(id, any -> FreePorts.next());
   }
 
   /// A client that knows this node only.

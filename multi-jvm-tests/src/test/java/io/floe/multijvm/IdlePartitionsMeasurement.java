@@ -1,5 +1,6 @@
 package io.floe.multijvm;
 
+import io.floe.actors.node.FreePorts;
 import io.floe.cli.process.Launcher;
 import io.floe.cli.process.NodeProcess;
 import java.io.IOException;
@@ -31,7 +32,7 @@ final class IdlePartitionsMeasurement {
     for (int round = 0; round < 3; round++) {
       for (int slots : new int[] {0, 1_000}) {
         Path data = Files.createTempDirectory(dir, "data");
-        int port = Launcher.freePort();
+        int port = FreePorts.next();
         List<String> arguments =
             List.of(
                 "--data-dir",
@@ -39,7 +40,7 @@ final class IdlePartitionsMeasurement {
                 "--kafka",
                 "127.0.0.1:" + port,
                 "--cluster",
-                "127.0.0.1:" + Launcher.freePort(),
+                "127.0.0.1:" + FreePorts.next(),
                 "--set",
                 "floe.gateway.fetch-session-slots=" + slots);
         try (NodeProcess node =

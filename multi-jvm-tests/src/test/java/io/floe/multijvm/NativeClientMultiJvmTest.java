@@ -3,7 +3,7 @@ package io.floe.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.floe.cli.process.Launcher;
+import io.floe.actors.node.FreePorts;
 import io.floe.cli.process.NodeProcess;
 import io.floe.client.ClientLog;
 import io.floe.client.ClientSettings;
@@ -58,7 +58,7 @@ final class NativeClientMultiJvmTest {
   private final Map<Integer, Integer> ports = new TreeMap<>();
 
   private int port(int id, int kind) {
-    return ports.computeIfAbsent(10 * id + kind, any -> Launcher.freePort());
+    return ports.computeIfAbsent(10 * id + kind, any -> FreePorts.next());
   }
 
   private String nativeAddress(int id) {

@@ -1,5 +1,6 @@
 package io.floe.multijvm;
 
+import io.floe.actors.node.FreePorts;
 import io.floe.cli.process.Launcher;
 import io.floe.cli.process.NodeProcess;
 import java.io.IOException;
@@ -21,8 +22,8 @@ final class Nodes implements BeforeEachCallback, AfterEachCallback {
   static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
   private final List<NodeProcess> processes = new ArrayList<>();
-  private final int kafkaPort = Launcher.freePort();
-  private final int clusterPort = Launcher.freePort();
+  private final int kafkaPort = FreePorts.next();
+  private final int clusterPort = FreePorts.next();
   private Path logs = Path.of("target");
 
   @Override

@@ -2,7 +2,7 @@ package io.floe.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.cli.process.Launcher;
+import io.floe.actors.node.FreePorts;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -39,8 +39,7 @@ final class WalrusFailoverMultiJvmTest {
   @RegisterExtension final Nodes nodes = new Nodes();
   @TempDir Path temporary;
 
-  private final List<Integer> ports =
-      List.of(Launcher.freePort(), Launcher.freePort(), Launcher.freePort());
+  private final List<Integer> ports = List.of(FreePorts.next(), FreePorts.next(), FreePorts.next());
   private Cluster cluster = new Cluster(nodes, Path.of("."), 0);
 
   @AfterEach

@@ -6,13 +6,12 @@ import io.floe.actors.log.ClusterChange;
 import io.floe.actors.log.ClusterReply;
 import io.floe.actors.log.ClusterView;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
+import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataState;
 import io.floe.model.NodeId;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,15 +48,7 @@ class MetadataGroupTest {
   }
 
   private void chooseSeeds(int count) throws IOException {
-    List<ServerSocket> held = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      held.add(socket);
-      seeds.add(new HostPort("127.0.0.1", socket.getLocalPort()));
-    }
-    for (ServerSocket socket : held) {
-      socket.close();
-    }
+    seeds.addAll(FreePorts.addresses(count));
   }
 
   private MetadataRig start(int id) {

@@ -23,8 +23,6 @@ import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,15 +61,7 @@ class ReplicatedNodesTest {
   }
 
   private void startThree(String config) throws IOException {
-    List<ServerSocket> held = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      held.add(socket);
-      seeds.add(new HostPort("127.0.0.1", socket.getLocalPort()));
-    }
-    for (ServerSocket socket : held) {
-      socket.close();
-    }
+    seeds.addAll(FreePorts.addresses(3));
     List<CompletableFuture<FloeNode>> starting = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
       starting.add(startLater(id, config));

@@ -18,8 +18,6 @@ import io.floe.storage.SegmentInspection;
 import io.floe.storage.SegmentInspection.Report;
 import io.floe.storage.SegmentStore;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -73,15 +71,7 @@ final class ThreeNodes implements AutoCloseable {
   }
 
   private static ThreeNodes start(ThreeNodes made, String config) throws IOException {
-    List<ServerSocket> held = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      held.add(socket);
-      made.seeds.add(new HostPort("127.0.0.1", socket.getLocalPort()));
-    }
-    for (ServerSocket socket : held) {
-      socket.close();
-    }
+    made.seeds.addAll(FreePorts.addresses(3));
     List<CompletableFuture<FloeNode>> starting = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
       starting.add(made.startLater(id, config));

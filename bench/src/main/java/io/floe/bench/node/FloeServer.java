@@ -1,6 +1,6 @@
 package io.floe.bench.node;
 
-import io.floe.cli.process.Launcher;
+import io.floe.actors.node.FreePorts;
 import io.floe.cli.process.NodeProcess;
 import io.floe.cli.process.ReadyLine;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class FloeServer implements Server {
       throws InterruptedException {
     List<String> addresses = new ArrayList<>();
     for (int i = 0; i < nodes; i++) {
-      addresses.add("127.0.0.1:" + (nodes == 1 ? 0 : Launcher.freePort()));
+      addresses.add("127.0.0.1:" + (nodes == 1 ? 0 : FreePorts.next()));
     }
     FloeServer server = new FloeServer();
     try {

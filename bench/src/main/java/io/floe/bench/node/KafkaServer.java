@@ -1,10 +1,10 @@
 package io.floe.bench.node;
 
+import io.floe.actors.node.FreePorts;
 import io.floe.bench.BenchException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,8 +74,8 @@ final class KafkaServer implements Server {
 
   private void begin(int nodes) throws IOException, InterruptedException {
     for (int i = 0; i < nodes; i++) {
-      brokerPorts.add(freePort());
-      controllerPorts.add(freePort());
+      brokerPorts.add(FreePorts.next());
+      controllerPorts.add(FreePorts.next());
     }
     String clusterId = Uuid.randomUuid().toString();
     for (int id = 1; id <= nodes; id++) {
@@ -165,12 +165,6 @@ final class KafkaServer implements Server {
                 nodes,
                 nodes / 2 + 1));
     return file;
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   private void awaitAnswer(int id, long beganNanos) throws InterruptedException {

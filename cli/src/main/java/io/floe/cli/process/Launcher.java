@@ -1,8 +1,5 @@
 package io.floe.cli.process;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -27,14 +24,5 @@ public final class Launcher {
       throw new NodeProcessException("FLOE_HOME is not set: start this by ./floe");
     }
     return Path.of(home);
-  }
-
-  /// A TCP port of the loopback interface that is free now.
-  public static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new NodeProcessException("no free port: " + e.getMessage(), e);
-    }
   }
 }

@@ -16,6 +16,7 @@ import io.floe.actors.group.OffsetCommit;
 import io.floe.actors.group.OffsetQuery;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.FloeNode;
+import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeSettings;
 import io.floe.actors.node.NodeStartException;
@@ -27,8 +28,6 @@ import io.floe.consensus.metadata.core.TopicNames;
 import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.model.TopicId;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,15 +75,7 @@ final class ThreeNodesTest {
   }
 
   private void startThree() throws IOException {
-    List<ServerSocket> held = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      held.add(socket);
-      seeds.add(new HostPort("127.0.0.1", socket.getLocalPort()));
-    }
-    for (ServerSocket socket : held) {
-      socket.close();
-    }
+    seeds.addAll(FreePorts.addresses(3));
     List<CompletableFuture<FloeNode>> starting = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
       starting.add(startLater(id));

@@ -4,14 +4,13 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.FloeNode;
+import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeSettings;
 import io.floe.actors.node.NodeStartException;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.group.GroupSettings;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,15 +70,7 @@ final class WalrusCluster implements AutoCloseable {
     this.config =
         ConfigFactory.parseString(
             "floe.walrus.listen = \"127.0.0.1:0\", floe.groups.partitions = 3\n" + settings);
-    List<ServerSocket> held = new ArrayList<>();
-    for (int i = 0; i < NODES; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      held.add(socket);
-      seeds.add(new HostPort("127.0.0.1", socket.getLocalPort()));
-    }
-    for (ServerSocket socket : held) {
-      socket.close();
-    }
+    seeds.addAll(FreePorts.addresses(NODES));
   }
 
   /// Starts all, at once.

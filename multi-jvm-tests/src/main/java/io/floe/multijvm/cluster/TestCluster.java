@@ -1,5 +1,6 @@
 package io.floe.multijvm.cluster;
 
+import io.floe.actors.node.FreePorts;
 import io.floe.cli.process.Launcher;
 import io.floe.cli.process.NodeProcess;
 import io.floe.multijvm.net.Network;
@@ -87,7 +88,7 @@ public final class TestCluster implements AutoCloseable {
     try {
       String host = network.address(id);
       synchronized (this) {
-        return host + ":" + kafkaPorts.computeIfAbsent(id, any -> Launcher.freePort());
+        return host + ":" + kafkaPorts.computeIfAbsent(id, any -> FreePorts.next());
       }
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
@@ -99,7 +100,7 @@ public final class TestCluster implements AutoCloseable {
     try {
       String host = network.address(id);
       synchronized (this) {
-        return host + ":" + nativePorts.computeIfAbsent(id, any -> Launcher.freePort());
+        return host + ":" + nativePorts.computeIfAbsent(id, any -> FreePorts.next());
       }
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
@@ -109,7 +110,7 @@ public final class TestCluster implements AutoCloseable {
   private String clusterAddress(int id) throws IOException {
     String host = network.address(id);
     synchronized (this) {
-      return host + ":" + clusterPorts.computeIfAbsent(id, any -> Launcher.freePort());
+      return host + ":" + clusterPorts.computeIfAbsent(id, any -> FreePorts.next());
     }
   }
 
