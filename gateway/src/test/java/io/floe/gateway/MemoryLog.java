@@ -33,7 +33,6 @@ import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
-import io.floe.model.batch.BatchInfo;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,7 +61,6 @@ public final class MemoryLog implements LogService, AutoCloseable {
   private final Map<PartitionId, MemoryPartition> partitions = new ConcurrentHashMap<>();
   private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final AtomicLong producerIds = new AtomicLong(1000);
-  private final List<Long> turnedAway = new CopyOnWriteArrayList<>();
   private volatile MetadataState state = MetadataState.EMPTY;
   private volatile boolean isServing = true;
   private volatile @Nullable Upkeep upkeep;
@@ -453,15 +451,6 @@ public final class MemoryLog implements LogService, AutoCloseable {
   @Override
   public @Nullable PartitionLog partition(PartitionId id) {
     return isServing ? partitions.get(id) : null;
-  }
-
-  @Override
-  public void turnedAway(PartitionId partition, BatchInfo batch) {
-    turnedAway.add(batch.producerId());
-  }
-
-  public List<Long> producersTurnedAway() {
-    return List.copyOf(turnedAway);
   }
 
   @Override

@@ -592,7 +592,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
         case OVERLOADED -> world.count(Fault.APPEND_OVERLOADED);
         case OUT_OF_ORDER_SEQUENCE -> world.count(Fault.APPEND_OUT_OF_ORDER);
         case PRODUCER_FENCED -> world.count(Fault.PRODUCER_FENCED);
-        case NOT_WRITER, UNKNOWN_PARTITION, NO_SPACE, STORE_FAILED -> {}
+        case UNKNOWN_PRODUCER, NOT_WRITER, UNKNOWN_PARTITION, NO_SPACE, STORE_FAILED -> {}
       }
       answer(token, new Answer.Refused(reason));
     }

@@ -32,7 +32,7 @@ public sealed interface AppendResult {
     NOT_WRITER,
     /// The partition is deleted or was never here.
     UNKNOWN_PARTITION,
-    /// Too much is in flight: try again.
+    /// Too much is in flight, or an unknown producer begins in mid-sequence: try again.
     OVERLOADED,
     /// The disk is full: nothing was written; heals when space is back.
     NO_SPACE,

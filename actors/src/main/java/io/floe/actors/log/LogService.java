@@ -7,7 +7,6 @@ import io.floe.consensus.metadata.core.MetadataState;
 import io.floe.consensus.placement.ClusterStanding;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
-import io.floe.model.batch.BatchInfo;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -82,10 +81,6 @@ public interface LogService {
       Map<PartitionId, Long> below) {
     return CompletableFuture.failedStage(new UnsupportedOperationException("nothing goes here"));
   }
-
-  /// An edge has refused a produced batch since this node does not write the partition. Whoever
-  /// writes it here later must not take a producer's second batch as its first.
-  default void turnedAway(PartitionId partition, BatchInfo batch) {}
 
   /// A producer id that no one else in the cluster has or will have.
   CompletionStage<Long> nextProducerId();

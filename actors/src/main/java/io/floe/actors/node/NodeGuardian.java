@@ -15,7 +15,6 @@ import io.floe.actors.partition.PartitionShared;
 import io.floe.actors.partition.Partitions;
 import io.floe.actors.partition.Retention;
 import io.floe.actors.partition.StandingExchange;
-import io.floe.actors.partition.TurnedAwayProducers;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ReadableEnds;
 import io.floe.actors.replication.Replication;
@@ -181,7 +180,6 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   private final AtomicReference<ClusterStanding> standing =
       new AtomicReference<>(ClusterStanding.UNKNOWN);
   private final AtomicBoolean isMetadataAnswering = new AtomicBoolean(true);
-  private final TurnedAwayProducers turnedAway = new TurnedAwayProducers();
   private MetadataState metadata = MetadataState.EMPTY;
 
   private NodeGuardian(ActorContext<Command> context, Parts parts) {
@@ -610,7 +608,6 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
             writer,
             replica(),
             metadataLog,
-            turnedAway,
             parts.pendingBytesMax(),
             parts.writerSettings(),
             onFailed,
@@ -673,7 +670,6 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
             getContext().getSystem().scheduler(),
             sight::get,
             standing::get,
-            turnedAway,
             plane.calls(),
             replication.upkeep(getContext().getSystem().scheduler()),
             id -> NativeRole.of(cluster, id));

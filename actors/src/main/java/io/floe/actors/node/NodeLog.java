@@ -14,7 +14,6 @@ import io.floe.actors.log.Upkeep;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.partition.CopiedPartitions;
 import io.floe.actors.partition.PartitionDirectory;
-import io.floe.actors.partition.TurnedAwayProducers;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataState;
@@ -23,7 +22,6 @@ import io.floe.consensus.placement.ClusterSight;
 import io.floe.consensus.placement.ClusterStanding;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
-import io.floe.model.batch.BatchInfo;
 import io.floe.storage.SegmentStore;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -64,7 +62,6 @@ final class NodeLog implements LogService {
   private final Scheduler scheduler;
   private final Supplier<@Nullable ClusterSight> sight;
   private final Supplier<ClusterStanding> standing;
-  private final TurnedAwayProducers turnedAway;
   private final ProducerIds producerIds;
   private final RecordDeletions deletions;
   private final PeerCalls peers;
@@ -85,7 +82,6 @@ final class NodeLog implements LogService {
       Scheduler scheduler,
       Supplier<@Nullable ClusterSight> sight,
       Supplier<ClusterStanding> standing,
-      TurnedAwayProducers turnedAway,
       PeerCalls peers,
       Upkeep upkeep,
       Function<NodeId, @Nullable HostPort> nativeAddresses) {
@@ -100,7 +96,6 @@ final class NodeLog implements LogService {
     this.scheduler = scheduler;
     this.sight = sight;
     this.standing = standing;
-    this.turnedAway = turnedAway;
     this.nativeAddresses = nativeAddresses;
     this.producerIds = new ProducerIds(nodeId, this::propose);
     this.deletions = new RecordDeletions(this::metadata, partitions::get, this::submit);
@@ -266,11 +261,6 @@ final class NodeLog implements LogService {
   @Override
   public Upkeep upkeep() {
     return upkeep;
-  }
-
-  @Override
-  public void turnedAway(PartitionId partition, BatchInfo batch) {
-    turnedAway.refused(partition, batch);
   }
 
   @Override

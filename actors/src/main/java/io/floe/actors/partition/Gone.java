@@ -68,7 +68,6 @@ final class Gone extends AbstractMatchingBehavior<PartitionCommand> {
     if (why == Why.MOVED) {
       return;
     }
-    shared.turnedAway().forget(served.id());
     served.record().chain().forEach(segment -> shared.footers().delete(segment.id()));
   }
 
@@ -88,9 +87,6 @@ final class Gone extends AbstractMatchingBehavior<PartitionCommand> {
   public Behavior<PartitionCommand> onMessage(PartitionCommand command) {
     return switch (command) {
       case PartitionCommand.Append append -> {
-        if (why == Why.MOVED) {
-          shared.turnedAway().refused(served.id(), append.info());
-        }
         append
             .onResult()
             .accept(

@@ -168,14 +168,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
       getContext().getLog().error(message);
       refuseHeld(AppendResult.Reason.STORE_FAILED, message);
     } else if (isWrittenHere(segment)) {
-      startWriter(
-          new WriterCore(
-              segment,
-              table,
-              shared.turnedAway().take(served.id()),
-              shared.writerSettings(),
-              WriterTrace.NONE),
-          false);
+      startWriter(new WriterCore(segment, table, shared.writerSettings(), WriterTrace.NONE), false);
       PartitionCommand.Roll wanted = rollWhenLoaded;
       if (wanted != null) {
         rollWhenLoaded = null;
@@ -340,7 +333,6 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
     writerOf = null;
     SegmentRecord last = served.record().last();
     if (!last.id().equals(next.id()) || !isWrittenHere(last)) {
-      shared.turnedAway().giveBack(served.id(), handedOver.core().turnedAway());
       refuseHeld(
           AppendResult.Reason.NOT_WRITER,
           "this node does not write partition " + served.id() + " now");
@@ -417,7 +409,6 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
   }
 
   private void refuse(PartitionCommand.Append append, AppendResult.Reason reason, String message) {
-    shared.turnedAway().refused(served.id(), append.info());
     append.onResult().accept(new AppendResult.Refused(reason, message));
   }
 }

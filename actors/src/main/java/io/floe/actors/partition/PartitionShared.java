@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// @param self this life of this process
 /// @param replica this store
 /// @param metadataLog where rolls are proposed
-/// @param turnedAway new producers that must begin with their first batch
 /// @param pendingBytesMax bytes of appends to one partition that were not answered yet
 /// @param writerSettings bounds of each segment writer
 /// @param footers what is done with segments that are sealed or deleted
@@ -41,7 +40,6 @@ public record PartitionShared(
     WriterId self,
     ReplicaId replica,
     ActorRef<MetadataProtocol> metadataLog,
-    TurnedAwayProducers turnedAway,
     long pendingBytesMax,
     WriterSettings writerSettings,
     Consumer<Throwable> onFatal,

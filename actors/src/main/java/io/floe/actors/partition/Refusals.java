@@ -20,6 +20,15 @@ final class Refusals {
                   + " of producer "
                   + append.info().producerId()
                   + " does not follow its last one");
+      case UNKNOWN_PRODUCER ->
+          refused(
+              AppendResult.Reason.OVERLOADED,
+              partition,
+              "producer "
+                  + append.info().producerId()
+                  + " is not known here and begins at sequence "
+                  + append.info().baseSequence()
+                  + "; it is taken when it sends its oldest batch again");
       case PRODUCER_FENCED ->
           refused(
               AppendResult.Reason.PRODUCER_FENCED,

@@ -76,6 +76,9 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   /// The room that a full disk lacks is often there a moment later: old segments go all the time.
   private static final Duration FULL_PATIENCE = Duration.ofSeconds(3);
 
+  /// Longer than a lost packet takes to come again.
+  private static final Duration STRAGGLERS = Duration.ofMillis(500);
+
   private static final Duration TICK_MIN = Duration.ofMillis(20);
   private static final Duration TICK_MAX = Duration.ofSeconds(1);
 
@@ -174,6 +177,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
                 new ToSelf(context.getSelf()));
     this.inbox = new Inbox(context.getSelf());
     follow(record);
+    timers.startSingleTimer(SegmentWriterCommand.StragglersPassed.STRAGGLERS_PASSED, STRAGGLERS);
   }
 
   private void follow(SegmentRecord record) {
@@ -245,6 +249,10 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       }
       case SegmentWriterCommand.SendFrames send -> onSendFrames();
       case SegmentWriterCommand.Tick ticked -> onTick();
+      case SegmentWriterCommand.StragglersPassed passed -> {
+        step(new WriterEvent.StragglersPassed());
+        yield this;
+      }
       case SegmentWriterCommand.Roll wanted -> onRollWanted(wanted);
       case SegmentWriterCommand.Stop stop -> onStop(stop);
       case SegmentWriterCommand.Drain drain -> onDrain();
@@ -775,9 +783,6 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   /// Everything that was ever passed on to this writer is here now.
   private Behavior<SegmentWriterCommand> onHandOver() {
     unregister();
-    if (core.state() != WriterState.SEALED) {
-      shared.turnedAway().giveBack(served.id(), core.turnedAway());
-    }
     if (core.state() == WriterState.SEALED) {
       router.tell(new PartitionCommand.HandedOver(forSuccessor, core, wasFilled));
     }

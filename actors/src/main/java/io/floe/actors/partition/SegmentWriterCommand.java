@@ -65,6 +65,10 @@ sealed interface SegmentWriterCommand
     SEND_FRAMES
   }
 
+  enum StragglersPassed implements Own {
+    STRAGGLERS_PASSED
+  }
+
   enum Tick implements Own {
     TICK
   }

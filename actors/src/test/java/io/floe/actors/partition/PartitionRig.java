@@ -89,7 +89,6 @@ final class PartitionRig {
             self,
             new ReplicaId(self.node(), new StoreIncarnation(1)),
             metadataLog.getRef(),
-            new TurnedAwayProducers(),
             1 << 20,
             WriterSettings.DEFAULT,
             fatal::add,

@@ -192,7 +192,6 @@ class PartitionRouterTest {
             later,
             mine.replica(),
             mine.metadataLog(),
-            mine.turnedAway(),
             mine.pendingBytesMax(),
             mine.writerSettings(),
             mine.onFatal(),
@@ -216,11 +215,10 @@ class PartitionRouterTest {
   /// A producer whose first batch was refused where no writer was must not get its second in first
   /// (I17): it sends several at once.
   @Test
-  void whoWasTurnedAwayBeginsWithItsFirstBatch() throws Exception {
+  void aProducersSecondBatchDoesNotOvertakeItsFirst() throws Exception {
     PartitionRig rig = new PartitionRig(kit, 0);
     rig.store.automatic();
-    rig.shared.turnedAway().refused(rig.id, BatchInfo.of(PartitionRig.idempotent(0), 0));
-    refused(rig.append(PartitionRig.idempotent(1)), AppendResult.Reason.OUT_OF_ORDER_SEQUENCE);
+    refused(rig.append(PartitionRig.idempotent(1)), AppendResult.Reason.OVERLOADED);
     acked(rig.append(PartitionRig.idempotent(0)), 0);
     acked(rig.append(PartitionRig.idempotent(1)), 1);
   }

@@ -131,7 +131,6 @@ class WriterWithCopiesTest {
         SELF.writer(),
         SELF.replica(),
         metadataLog.getRef(),
-        new TurnedAwayProducers(),
         1 << 20,
         settings,
         cause -> {},

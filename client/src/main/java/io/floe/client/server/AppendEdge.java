@@ -43,8 +43,6 @@ final class AppendEdge {
   private void append(PartitionId id, ByteBuffer batch, BatchInfo info, Consumer<Reply> answer) {
     PartitionLog partition = log.partition(id);
     if (partition == null) {
-      // This node may write the partition when the producer's next batch comes.
-      log.turnedAway(id, info);
       answer.accept(
           new Reply.AppendRefused(
               Reply.Refusal.NOT_WRITER, "node " + log.nodeId() + " does not serve the partition"));

@@ -7,20 +7,18 @@ import io.floe.consensus.metadata.core.NodeRecord;
 import io.floe.consensus.metadata.core.PartitionRecord;
 import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.model.PartitionId;
-import io.floe.model.batch.BatchInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the partition that a request means, or the error that says why it cannot be served here.
 ///
-/// Thread-safety: any thread.
+/// Thread-safety: stateless.
 final class Partitions {
   /// The epoch of a client that does not check.
   private static final int ANY_EPOCH = -1;
 
   private final LogService log;
-  private final EarlyBatches early = new EarlyBatches();
 
   Partitions(LogService log) {
     this.log = log;
@@ -73,29 +71,6 @@ final class Partitions {
       return notLeader(state, partition);
     }
     return new Lookup.Served(served, topic, partition);
-  }
-
-  /// A produced batch was refused since another node writes the partition, or nobody, or since it
-  /// is not known here yet: see [LogService#turnedAway].
-  void turnedAway(String topicName, Uuid topicId, int index, BatchInfo batch) {
-    MetadataState state = log.metadata();
-    TopicRecord byId = state.topic(Topology.topicId(topicId));
-    TopicRecord topic = byId == null ? state.topic(topicName) : byId;
-    if (topic != null && topic.partition(index) != null) {
-      log.turnedAway(new PartitionId(topic.id(), index), batch);
-    } else {
-      early.refused(topicName, topicId, index, batch);
-    }
-  }
-
-  /// Tells the log of the batches that were refused before this node knew the partition.
-  void beforeAppend(Lookup.Served served) {
-    PartitionId id = served.log().id();
-    early.passOn(
-        served.topic().name(),
-        Topology.uuid(served.topic().id()),
-        id.index(),
-        batch -> log.turnedAway(id, batch));
   }
 
   /// Where to go instead; nowhere yet while no node writes the partition.

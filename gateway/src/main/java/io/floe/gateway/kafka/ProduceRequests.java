@@ -12,7 +12,6 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
-import io.floe.model.batch.BatchValidation;
 import io.floe.model.batch.Compression;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -98,10 +97,7 @@ final class ProduceRequests {
             ? partitions.find(item.topicId(), item.index())
             : partitions.find(item.topicName(), item.index());
     switch (lookup) {
-      case Lookup.NotServed not -> {
-        turnedAway(item);
-        pending.fail(i, not);
-      }
+      case Lookup.NotServed not -> pending.fail(i, not);
       case Lookup.Served served -> {
         PartitionId id = served.log().id();
         if (!pending.isFirstOf(id)) {
@@ -111,7 +107,6 @@ final class ProduceRequests {
         BatchInfo info = checked(pending, i, served);
         if (info != null) {
           ByteBuffer batch = bytes(item.records());
-          partitions.beforeAppend(served);
           pending.call.exchange().hold();
           served
               .log()
@@ -127,16 +122,6 @@ final class ProduceRequests {
 
   private static ByteBuffer bytes(@Nullable BaseRecords records) {
     return records instanceof MemoryRecords memory ? memory.buffer() : ByteBuffer.allocate(0);
-  }
-
-  /// This node may write the partition when the producer's next batch comes.
-  private void turnedAway(Item item) {
-    ByteBuffer batch = bytes(item.records());
-    if (BatchValidation.check(
-            batch, batch.position(), batch.remaining(), BatchValidation.Origin.CLIENT)
-        instanceof BatchValidation.Valid valid) {
-      partitions.turnedAway(item.topicName(), item.topicId(), item.index(), valid.info());
-    }
   }
 
   /// Facts about the one batch, or null after saying what is wrong with it.

@@ -94,25 +94,6 @@ final class ProduceRequestsTest {
   }
 
   @Test
-  void tellsTheLogOfFirstBatchesThatCameBeforeTheirTopic() throws Exception {
-    assertError(produceToLate(1, 0), Errors.UNKNOWN_TOPIC_OR_PARTITION);
-    assertError(produceToLate(2, 0), Errors.UNKNOWN_TOPIC_OR_PARTITION);
-    fixture.log.create("late", 1, Map.of());
-    produceToLate(1, 1);
-    assertThat(fixture.log.producersTurnedAway()).containsExactlyInAnyOrder(1L, 2L);
-    produceToLate(2, 0);
-    assertThat(fixture.log.producersTurnedAway()).hasSize(2);
-  }
-
-  private PartitionProduceResponse produceToLate(long producer, int sequence) throws Exception {
-    MemoryRecords records =
-        MemoryRecords.withIdempotentRecords(
-            Compression.NONE, producer, (short) 0, sequence, new SimpleRecord(1, new byte[1]));
-    return only(
-        client.call(ApiKeys.PRODUCE, 12, Requests.produce("late", Uuid.ZERO_UUID, -1, records)));
-  }
-
-  @Test
   void sendsAProducerToTheNewWriterOnceThatOneKnows() throws Exception {
     CompletableFuture<Boolean> shown = new CompletableFuture<>();
     handOver(shown);

@@ -96,6 +96,7 @@ public enum ClusterFault {
   APPEND_UNKNOWN,
   APPEND_OVERLOADED,
   APPEND_OUT_OF_ORDER,
+  FIRST_BATCH_OVERTAKEN,
   APPEND_TO_NO_WRITER;
 
   /// What a run can go through.

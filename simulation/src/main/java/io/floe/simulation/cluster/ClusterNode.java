@@ -15,7 +15,6 @@ import io.floe.consensus.metadata.core.WriterId;
 import io.floe.consensus.replication.core.AppendRefusal;
 import io.floe.consensus.replication.core.FollowerEvent;
 import io.floe.consensus.replication.core.ProducerTable;
-import io.floe.consensus.replication.core.TurnedAway;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.WriterSettings;
@@ -105,7 +104,6 @@ final class ClusterNode implements ClusterStore.Listener {
   private boolean isMetadataAnswering = true;
   private final Map<SegmentId, ReplicaShell> replicas = new TreeMap<>();
   private final Map<PartitionId, WriterShell> writers = new TreeMap<>();
-  private final Map<PartitionId, TurnedAway> turnedAway = new TreeMap<>();
   private final TreeSet<SegmentId> begun = new TreeSet<>();
 
   /// Peers, with their lives.
@@ -390,7 +388,6 @@ final class ClusterNode implements ClusterStore.Listener {
     repairs.forget();
     sight.forget();
     begun.clear();
-    turnedAway.clear();
     sessions.clear();
     awaitedTables.clear();
     todo.clear();
@@ -1255,12 +1252,7 @@ final class ClusterNode implements ClusterStore.Listener {
     WriterCore core =
         before != null && !before.isLive()
             ? before.core.reopened(segment, decoded)
-            : new WriterCore(
-                segment,
-                decoded,
-                Objects.requireNonNullElseGet(turnedAway.remove(pid), TurnedAway::new),
-                SETTINGS,
-                this::trace);
+            : new WriterCore(segment, decoded, SETTINGS, this::trace);
     write(pid, segment, core, table);
   }
 
@@ -1314,7 +1306,6 @@ final class ClusterNode implements ClusterStore.Listener {
     WriterShell writer = writers.get(pid);
     if (writer == null) {
       world.count(ClusterFault.APPEND_TO_NO_WRITER);
-      turnedAway.computeIfAbsent(pid, _ -> new TurnedAway()).refused(request.batch());
       request.onAnswer().accept(new Answer.Refused(AppendRefusal.NOT_WRITER));
       return;
     }
@@ -1324,11 +1315,7 @@ final class ClusterNode implements ClusterStore.Listener {
       world.count(ClusterFault.APPEND_TO_NO_WRITER);
       List<Request> waiting = List.copyOf(writer.handedOver);
       writer.handedOver.clear();
-      waiting.forEach(
-          each -> {
-            writer.core.turnedAway().refused(each.batch());
-            each.onAnswer().accept(new Answer.Refused(AppendRefusal.NOT_WRITER));
-          });
+      waiting.forEach(each -> each.onAnswer().accept(new Answer.Refused(AppendRefusal.NOT_WRITER)));
     }
   }
 

@@ -90,6 +90,9 @@ final class ClusterProducer {
       world.count(ClusterFault.CONNECTION_BROKEN);
       mustResend = true;
     }
+    if (!mustResend && world.strikes(40)) {
+      moveOn();
+    }
     if (mustResend) {
       resend();
     } else if (!world.isCalm() && mayBegin()) {
@@ -98,6 +101,13 @@ final class ClusterProducer {
       send(next);
     }
     world.soon(mustResend ? 4 * PAUSE_NANOS_MAX : PAUSE_NANOS_MAX, this::tick);
+  }
+
+  /// Hears of a writer and sends its next batches there. Those that are under way to the former one
+  /// are sent again only when their time is over.
+  private void moveOn() {
+    reconnect();
+    unacked.forEach(batch -> awaitAnswer(connection, batch));
   }
 
   private boolean mayBegin() {
@@ -163,6 +173,10 @@ final class ClusterProducer {
     // One connection keeps its order.
     used.lastArrivalNanos = Math.max(used.lastArrivalNanos + 1, world.nowNanos() + delay);
     world.after(used.lastArrivalNanos - world.nowNanos(), () -> arrive(used, batch));
+    awaitAnswer(used, batch);
+  }
+
+  private void awaitAnswer(Connection used, Unacked batch) {
     world.after(
         TIMEOUT_NANOS,
         () -> {

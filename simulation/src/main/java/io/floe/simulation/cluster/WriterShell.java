@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The simulator's shell of one [WriterCore] and its [FollowerSender]s.
 final class WriterShell implements WriterEffects {
+  private static final long STRAGGLERS_NANOS = 10 * World.MILLISECOND;
   static final FollowerSettings FOLLOWERS =
       new FollowerSettings(600, 1_500, 4_000, 25 * World.MILLISECOND, 2 * World.MILLISECOND);
 
@@ -61,6 +62,7 @@ final class WriterShell implements WriterEffects {
   private final Map<Long, Consumer<Long>> tenures = new TreeMap<>();
   final List<ClusterNode.Request> handedOver = new ArrayList<>();
   private final int ownReplica;
+  private final long beganNanos;
   private long nextToken = 1;
 
   /// Who is to write the next segment; null for whoever is best.
@@ -195,6 +197,7 @@ final class WriterShell implements WriterEffects {
     this.core = core;
     world = node.world;
     segment = SegmentDescription.of(partition, record);
+    beganNanos = world.nowNanos();
     ownReplica = record.replicas().indexOf(node.replica());
     for (int i = 0; i < record.replicas().size(); i++) {
       if (i != ownReplica) {
@@ -291,6 +294,9 @@ final class WriterShell implements WriterEffects {
   void tick(long nowNanos) {
     if (isLive()) {
       step(new WriterEvent.Tick(nowNanos));
+      if (world.nowNanos() - beganNanos > STRAGGLERS_NANOS) {
+        step(new WriterEvent.StragglersPassed());
+      }
       senders.values().forEach(sender -> sender.step(new FollowerEvent.Tick(nowNanos)));
     }
   }
@@ -434,6 +440,7 @@ final class WriterShell implements WriterEffects {
     switch (reason) {
       case OVERLOADED -> world.count(ClusterFault.APPEND_OVERLOADED);
       case OUT_OF_ORDER_SEQUENCE -> world.count(ClusterFault.APPEND_OUT_OF_ORDER);
+      case UNKNOWN_PRODUCER -> world.count(ClusterFault.FIRST_BATCH_OVERTAKEN);
       case PRODUCER_FENCED, NOT_WRITER, UNKNOWN_PARTITION, NO_SPACE, STORE_FAILED -> {}
     }
     Objects.requireNonNull(requests.remove(token))

@@ -122,9 +122,9 @@ class ClusterSimulationTest {
   /// (19, 60), a wiped node whose process has the old number (20), a lost store and a copy in doubt
   /// (64), an older OPEN applied over a footer (70), a segment opened on two stores that had been
   /// wiped before and were registered still (411: more loss than is promised to be survived, which
-  /// the simulator must not do).
+  /// the simulator must not do), a second batch that two connections bring to a new writer (5274).
   @ParameterizedTest
-  @ValueSource(longs = {14, 19, 20, 60, 64, 70, 411})
+  @ValueSource(longs = {14, 19, 20, 60, 64, 70, 411, 5274})
   void keepsEveryPromiseWithSeedsThatFoundSomething(long seed) {
     assertThat(run(seed).steps()).isGreaterThan(STEPS);
   }

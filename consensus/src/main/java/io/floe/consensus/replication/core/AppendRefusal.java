@@ -4,6 +4,8 @@ package io.floe.consensus.replication.core;
 public enum AppendRefusal {
   /// The sequence does not follow the producer's last one.
   OUT_OF_ORDER_SEQUENCE,
+  /// The producer is not known and begins in mid-sequence: send again, the oldest batch first.
+  UNKNOWN_PRODUCER,
   /// A newer epoch of the producer was seen.
   PRODUCER_FENCED,
   /// This process does not write the partition now.

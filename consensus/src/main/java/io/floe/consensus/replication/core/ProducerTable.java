@@ -120,7 +120,7 @@ public final class ProducerTable {
     }
     Producer producer = byId.get(batch.producerId());
     if (producer == null) {
-      // Its earlier batches may have left the log: any sequence may be the next one.
+      // It may have been forgotten: any sequence may be the next one, see Newcomers.
       return NEW;
     }
     if (batch.producerEpoch() < producer.epoch) {

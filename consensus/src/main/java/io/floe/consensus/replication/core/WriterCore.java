@@ -33,7 +33,7 @@ public final class WriterCore {
 
   private final SegmentRecord segment;
   private final ProducerTable producers;
-  private final TurnedAway turnedAway;
+  private final Newcomers newcomers;
   private final WriterSettings settings;
   private final WriterTrace trace;
   private final PendingAppends inflight;
@@ -71,16 +71,13 @@ public final class WriterCore {
   /// @param producers the table at the segment's base; belongs to the writer from now on
   public WriterCore(
       SegmentRecord segment, ProducerTable producers, WriterSettings settings, WriterTrace trace) {
-    this(segment, producers, new TurnedAway(), settings, trace);
+    this(segment, producers, new Newcomers(), settings, trace);
   }
 
-  /// Begins a segment of a partition for which appends were refused in this process before.
-  ///
-  /// @param turnedAway belongs to the writer from now on
-  public WriterCore(
+  private WriterCore(
       SegmentRecord segment,
       ProducerTable producers,
-      TurnedAway turnedAway,
+      Newcomers newcomers,
       WriterSettings settings,
       WriterTrace trace) {
     if (producers.endOffset() != segment.baseOffset()) {
@@ -95,7 +92,7 @@ public final class WriterCore {
     }
     this.segment = segment;
     this.producers = producers;
-    this.turnedAway = turnedAway;
+    this.newcomers = newcomers;
     this.settings = settings;
     this.trace = trace;
     inflight = new PendingAppends(settings.inflightBatchesMax(), settings.inflightBytesMax());
@@ -115,7 +112,7 @@ public final class WriterCore {
         nextSegment.baseOffset() == endOffset && nextSegment.writer().equals(segment.writer()),
         "I8 ChainContiguous",
         "successor does not go on");
-    return new WriterCore(nextSegment, producers, turnedAway, settings, trace);
+    return new WriterCore(nextSegment, producers, newcomers, settings, trace);
   }
 
   /// The writer of a later segment of the partition in this process, after this one ended without a
@@ -127,7 +124,7 @@ public final class WriterCore {
         state.isFinal() && later.id().compareTo(segment.id()) > 0,
         "I2 OneWriter",
         "segment " + later.id() + " does not come after the end of this one");
-    return new WriterCore(later, table, turnedAway, settings, trace);
+    return new WriterCore(later, table, settings, trace);
   }
 
   public SegmentRecord segment() {
@@ -166,12 +163,6 @@ public final class WriterCore {
     return ends.idle(IDLE_STALLS * settings.stallNanos());
   }
 
-  /// Whom this writer and those before it in this process turned away: for the partition's next
-  /// writer here, once this one has ended.
-  public TurnedAway turnedAway() {
-    return turnedAway;
-  }
-
   /// Requests that were not answered yet, queued ones included.
   public int openRequests() {
     return inflight.count() + queue.size();
@@ -197,6 +188,7 @@ public final class WriterCore {
       case WriterEvent.TenureAnswered e -> tenureAnswered(e, effects);
       case WriterEvent.MetadataAnswers e -> metadataAnswers(e.isAnswering(), effects);
       case WriterEvent.Tick e -> tick(e.nowNanos(), effects);
+      case WriterEvent.StragglersPassed e -> newcomers.stragglersPassed();
       case WriterEvent.Resign e ->
           stepDown(e.reason(), WriterEffects.HaltReason.NO_QUORUM, effects);
       case WriterEvent.StoreFailed e -> storeFailed(effects);
@@ -217,12 +209,13 @@ public final class WriterCore {
       case OPEN -> appendOpen(token, batch, hasSpace, effects);
       case DRAINING, PROPOSED -> enqueue(token, batch, effects);
       case SEALED -> effects.handOver(token);
-      case RESIGNED, FAILED, STOPPED -> turnAway(token, batch, refusalAtEnd, effects);
+      case RESIGNED, FAILED, STOPPED -> effects.refused(token, refusalAtEnd);
     }
   }
 
   private void appendOpen(long token, BatchInfo batch, boolean hasSpace, WriterEffects effects) {
     long verdict = producers.check(batch);
+    AppendRefusal asNewcomer = isNewcomer(batch) ? newcomers.refusalOf(batch) : null;
     if (verdict >= 0) {
       duplicate(token, verdict, verdict + batch.recordCount(), effects);
     } else if (verdict == ProducerTable.FORGOTTEN) {
@@ -230,8 +223,10 @@ public final class WriterCore {
       duplicate(token, WriterEffects.FORGOTTEN_OFFSET, end, effects);
     } else if (verdict == ProducerTable.FENCED) {
       effects.refused(token, AppendRefusal.PRODUCER_FENCED);
-    } else if (verdict == ProducerTable.OUT_OF_ORDER || turnedAway.mustWait(producers, batch)) {
+    } else if (verdict == ProducerTable.OUT_OF_ORDER) {
       effects.refused(token, AppendRefusal.OUT_OF_ORDER_SEQUENCE);
+    } else if (asNewcomer != null) {
+      turnAway(token, batch, asNewcomer, effects);
     } else if (!hasSpace) {
       turnAway(token, batch, AppendRefusal.NO_SPACE, effects);
     } else if (!inflight.hasRoom(batch.sizeBytes())) {
@@ -241,12 +236,17 @@ public final class WriterCore {
     }
   }
 
+  private boolean isNewcomer(BatchInfo batch) {
+    return batch.isIdempotent() && !producers.knows(batch.producerId());
+  }
+
   private void assign(long token, BatchInfo batch, WriterEffects effects) {
     long baseOffset = endOffset;
-    boolean isKnown = producers.knows(batch.producerId());
+    if (isNewcomer(batch)) {
+      newcomers.accepted(batch);
+    }
     producers.replay(batch, baseOffset);
     endOffset = producers.endOffset();
-    turnedAway.accepted(batch, isKnown, endOffset);
     if (inflight.isEmpty()) {
       progressNanos = nowNanos;
     }
@@ -269,7 +269,7 @@ public final class WriterCore {
     boolean hasRoom =
         queue.size() < settings.queuedBatchesMax()
             && (queue.isEmpty() || queuedBytes + batch.sizeBytes() <= settings.queuedBytesMax());
-    if (!hasRoom || turnedAway.mustWait(producers, batch)) {
+    if (!hasRoom) {
       turnAway(token, batch, AppendRefusal.OVERLOADED, effects);
       return;
     }
@@ -278,7 +278,9 @@ public final class WriterCore {
   }
 
   private void turnAway(long token, BatchInfo batch, AppendRefusal reason, WriterEffects effects) {
-    turnedAway.add(producers, batch);
+    if (isNewcomer(batch) && batch.baseSequence() >= 0) {
+      newcomers.refused(batch);
+    }
     effects.refused(token, reason);
   }
 
@@ -301,7 +303,6 @@ public final class WriterCore {
     if (committed > highWatermark) {
       highWatermark = committed;
       progressNanos = nowNanos;
-      turnedAway.committed(committed);
       effects.advanceHighWatermark(committed);
       ackBelowHighWatermark(effects);
     }
@@ -516,15 +517,13 @@ public final class WriterCore {
   /// Answers everyone. What has an offset may be on a disk, so nobody can say what becomes of it.
   private void end(AppendRefusal refusal, WriterEffects.HaltReason reason, WriterEffects effects) {
     refusalAtEnd = refusal;
-    turnedAway.writerEnded();
     while (!inflight.isEmpty()) {
       long token = inflight.firstToken();
       inflight.removeFirst();
       effects.unknown(token);
     }
     while (!queue.isEmpty()) {
-      Queued queued = queue.remove();
-      turnAway(queued.token(), queued.batch(), refusal, effects);
+      effects.refused(queue.remove().token(), refusal);
     }
     queuedBytes = 0;
     tenure.end(effects);

@@ -56,6 +56,10 @@ public sealed interface WriterEvent {
   /// @param nowNanos of a clock that does not go back
   record Tick(long nowNanos) implements WriterEvent {}
 
+  /// The writer has run for longer than two requests that a client sends at once lie apart: what
+  /// followed a batch that was refused before the writer began has arrived.
+  record StragglersPassed() implements WriterEvent {}
+
   /// The writer's own store failed: what it did not report durable never will be.
   record StoreFailed() implements WriterEvent {}
 

@@ -143,7 +143,10 @@ class WriterCoreTest {
   @Test
   void refusesGapsAndOldEpochs() {
     WriterCore writer = writer(1, 1);
-    assertThat(step(writer, new Append(1, Batches.of(5, 1, 40, 2)))).hasSize(1);
+    step(writer, new WriterEvent.StragglersPassed());
+    step(writer, new Append(0, Batches.of(5, 1, 40, 2)));
+    assertThat(step(writer, new Append(1, Batches.of(5, 1, 40, 2))))
+        .containsExactly("write 1 at 0 epoch 4");
     assertThat(step(writer, new Append(2, Batches.of(5, 1, 43, 1))))
         .containsExactly("refused 2 OUT_OF_ORDER_SEQUENCE");
     assertThat(step(writer, new Append(3, Batches.of(5, 0, 42, 1))))
@@ -159,6 +162,7 @@ class WriterCoreTest {
   @Test
   void newProducerThatWasTurnedAwayMustBeginAtItsFirstBatch() {
     WriterCore writer = writer(1, 1);
+    step(writer, new WriterEvent.StragglersPassed());
     assertThat(step(writer, new AppendWithoutSpace(1, Batches.of(5, 0, 0, 1))))
         .containsExactly("refused 1 NO_SPACE");
     assertThat(step(writer, new Append(2, Batches.of(5, 0, 1, 1))))
@@ -166,6 +170,75 @@ class WriterCoreTest {
     assertThat(step(writer, new Append(3, Batches.of(5, 0, 0, 1)))).hasSize(1);
     assertThat(step(writer, new Append(4, Batches.of(5, 0, 1, 1))))
         .containsExactly("write 4 at 1 epoch 4");
+  }
+
+  /// The first one was refused before it came here, or waits at a former writer.
+  @Test
+  void laterBatchesDoNotOvertakeAFirstOneThatTheWriterNeverSaw() {
+    WriterCore writer = writer(1, 1);
+    step(writer, new WriterEvent.StragglersPassed());
+    assertThat(step(writer, new Append(1, Batches.of(5, 0, 1, 1))))
+        .containsExactly("refused 1 UNKNOWN_PRODUCER");
+    for (int token = 2; token <= 3; token++) {
+      assertThat(step(writer, new Append(token, Batches.of(5, 0, 2, 1))))
+          .containsExactly("refused " + token + " OUT_OF_ORDER_SEQUENCE");
+    }
+    for (int sequence = 0; sequence <= 2; sequence++) {
+      assertThat(step(writer, new Append(10 + sequence, Batches.of(5, 0, sequence, 1))))
+          .containsExactly("write " + (10 + sequence) + " at " + sequence + " epoch 4");
+    }
+  }
+
+  /// It was forgotten, or wrote to a deleted topic of the same name.
+  @Test
+  void takesANewcomerInMidSequenceWhenItsEarliestBatchComesAgain() {
+    WriterCore writer = writer(1, 1);
+    step(writer, new WriterEvent.StragglersPassed());
+    assertThat(step(writer, new Append(1, Batches.of(5, 0, 41, 1))))
+        .containsExactly("refused 1 UNKNOWN_PRODUCER");
+    assertThat(step(writer, new Append(2, Batches.of(5, 0, 40, 1))))
+        .containsExactly("refused 2 UNKNOWN_PRODUCER");
+    assertThat(step(writer, new Append(3, Batches.of(5, 0, 41, 1))))
+        .containsExactly("refused 3 OUT_OF_ORDER_SEQUENCE");
+    assertThat(step(writer, new Append(4, Batches.of(5, 0, 40, 1))))
+        .containsExactly("write 4 at 0 epoch 4");
+  }
+
+  /// Two connections had the first batch refused just before the writer began.
+  @Test
+  void aNewWriterTakesNoStragglersForABatchThatComesAgain() {
+    WriterCore writer = writer(1, 1);
+    for (int token = 1; token <= 2; token++) {
+      assertThat(step(writer, new Append(token, Batches.of(5, 0, 1, 1))))
+          .containsExactly("refused " + token + " UNKNOWN_PRODUCER");
+    }
+    step(writer, new WriterEvent.StragglersPassed());
+    assertThat(step(writer, new Append(3, Batches.of(5, 0, 1, 1))))
+        .containsExactly("write 3 at 0 epoch 4");
+  }
+
+  @Test
+  void aNewcomersNewEpochBeginsAnew() {
+    WriterCore writer = writer(1, 1);
+    step(writer, new WriterEvent.StragglersPassed());
+    step(writer, new Append(1, Batches.of(5, 0, 1, 1)));
+    assertThat(step(writer, new Append(2, Batches.of(5, 1, 1, 1))))
+        .containsExactly("refused 2 UNKNOWN_PRODUCER");
+    assertThat(step(writer, new Append(3, Batches.of(5, 0, 1, 1))))
+        .containsExactly("refused 3 OUT_OF_ORDER_SEQUENCE");
+  }
+
+  @Test
+  void asksANewcomerOnceMoreWhenTooManyCameAfterIt() {
+    WriterCore writer = writer(1, 1);
+    step(writer, new WriterEvent.StragglersPassed());
+    for (int producer = 0; producer <= ProducerTable.PRODUCERS_MAX; producer++) {
+      step(writer, new Append(producer, Batches.of(producer, 0, 7, 1)));
+    }
+    assertThat(step(writer, new Append(1, Batches.of(1, 0, 7, 1))))
+        .containsExactly("write 1 at 0 epoch 4");
+    assertThat(step(writer, new Append(2, Batches.of(0, 0, 7, 1))))
+        .containsExactly("refused 2 UNKNOWN_PRODUCER");
   }
 
   @Test
@@ -317,8 +390,10 @@ class WriterCoreTest {
   }
 
   @Test
-  void reopenedWriterRemembersWhomTheEndedOneTurnedAway() {
+  void reopenedWriterTakesNoSecondBatchForAFirstThatTheEndedOneRefused() {
     WriterCore writer = writer(1, 1);
+    step(writer, new WriterEvent.StragglersPassed());
+    step(writer, new Append(0, Batches.of(5, 0, 1, 1)));
     step(writer, new Fenced());
     assertThat(step(writer, new Append(1, Batches.of(5, 0, 0, 1))))
         .containsExactly("refused 1 NOT_WRITER");
@@ -326,7 +401,7 @@ class WriterCoreTest {
         .isInstanceOf(BrokenInvariant.class);
     WriterCore later = writer.reopened(segment(2, 0, 1, 1), new ProducerTable());
     assertThat(step(later, new Append(2, Batches.of(5, 0, 1, 1))))
-        .containsExactly("refused 2 OUT_OF_ORDER_SEQUENCE");
+        .containsExactly("refused 2 UNKNOWN_PRODUCER");
     assertThat(step(later, new Append(3, Batches.of(5, 0, 0, 1))))
         .containsExactly("write 3 at 0 epoch 4");
   }
