@@ -246,15 +246,14 @@ final class Clients {
 
   /// Starts the node of a user's test, in a new JVM.
   ///
+  /// @param moreFlags of that JVM, beside those that every node needs
   /// @return seconds of the first start and of the second
-  double[] startTestKit(Path home) throws IOException, InterruptedException {
+  double[] startTestKit(Path home, List<String> moreFlags)
+      throws IOException, InterruptedException {
+    List<String> flags = new ArrayList<>(moreFlags);
+    flags.add("@" + home.resolve("config/jvm.options"));
     String[] result =
-        drive(
-            TestKitDriver.class,
-            TestKitDriver.RESULT,
-            "a test's JVM",
-            List.of("@" + home.resolve("config/jvm.options")),
-            List.of());
+        drive(TestKitDriver.class, TestKitDriver.RESULT, "a test's JVM", flags, List.of());
     return new double[] {Long.parseLong(result[0]) / 1e9, Long.parseLong(result[1]) / 1e9};
   }
 

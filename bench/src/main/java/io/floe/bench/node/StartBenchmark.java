@@ -18,7 +18,13 @@ public final class StartBenchmark {
   private static final String IDLE = "idle after start, heap limited to 1 GiB";
   private static final String TEST_KIT = "FloeTestKit: a node in a test's JVM, and a topic";
   private static final String FIRST = "first start of the JVM";
+  private static final String FIRST_UNTUNED = "first start, default compilers and collector";
   private static final String SECOND = "second start";
+
+  /// What `docs/native-client.md` gives the JVM of a test.
+  private static final List<String> TEST_FLAGS =
+      List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+
   private static final double TARGET_SECONDS = 3;
   private static final double TEST_KIT_SECONDS = 2;
   private static final int SECONDS = 10;
@@ -55,9 +61,11 @@ public final class StartBenchmark {
       measure(floe, "floe-" + round, true, round == rounds);
       measure(kafka, "kafka-" + round, true, round == rounds);
       context.progress().step("FloeTestKit");
-      double[] seconds = clients.startTestKit(context.home());
+      double[] seconds = clients.startTestKit(context.home(), TEST_FLAGS);
       log.add(TEST_KIT, FIRST, "seconds", seconds[0]);
       log.add(TEST_KIT, SECOND, "seconds", seconds[1]);
+      log.add(
+          TEST_KIT, FIRST_UNTUNED, "seconds", clients.startTestKit(context.home(), List.of())[0]);
     }
     List<Series> series = log.series();
     return new Report(
@@ -69,12 +77,15 @@ public final class StartBenchmark {
             "floe",
             "exec of ./floe start to its READY line, flags " + NodeBenchmark.FLOE_FLAGS,
             "kafka",
-            "exec of java on a formatted directory to the first answer"),
+            "exec of java on a formatted directory to the first answer",
+            "test kit",
+            "in a new JVM with " + String.join(" ", TEST_FLAGS) + ", and in one without"),
         series,
         List.of(),
         List.of(
             Limit.atMost(log.get(START, FloeServer.NAME, "seconds"), TARGET_SECONDS),
-            Limit.atMost(log.get(TEST_KIT, FIRST, "seconds"), TEST_KIT_SECONDS)));
+            Limit.atMost(log.get(TEST_KIT, FIRST, "seconds"), TEST_KIT_SECONDS),
+            Limit.atMost(log.get(TEST_KIT, FIRST_UNTUNED, "seconds"), TEST_KIT_SECONDS)));
   }
 
   private void measure(Starter starter, String name, boolean counts, boolean isLast)

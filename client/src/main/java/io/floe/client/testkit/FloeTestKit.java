@@ -35,8 +35,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /// A whole node in the process of a test, on a directory of its own that goes with it. Small: a few
-/// megabytes of disk. The first start in a JVM takes some seconds, most of them for loading
-/// classes; each further one half a second.
+/// megabytes of disk. The first start in a JVM takes a few seconds, most of them for loading
+/// classes, and less with `-XX:TieredStopAtLevel=1`; each further one a quarter of a second.
 ///
 /// ```
 /// static final FloeTestKit floe = FloeTestKit.start();
@@ -64,6 +64,10 @@ public final class FloeTestKit implements AutoCloseable {
       floe.store.pool-files-max = 0
       floe.groups.partitions = 1
       """;
+
+  static {
+    ClassesAhead.begin();
+  }
 
   private final EmbeddedFloe floe;
   private final Path directory;
