@@ -77,7 +77,7 @@ final class ConsumerGroupsTest {
   }
 
   @Test
-  void forgetsWhoWroteATopicThatIsDeleted() throws Exception {
+  void aTopicThatIsMadeAnewDoesNotInheritItsWritersEpoch() throws Exception {
     commit(GroupCursorStore.GROUP, cursor(9), -1);
     assertThat(tryCommit(GroupCursorStore.GROUP, cursor(8), -1))
         .isEqualTo(Errors.FENCED_LEADER_EPOCH);
