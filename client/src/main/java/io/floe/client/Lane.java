@@ -21,10 +21,9 @@ import org.jspecify.annotations.Nullable;
 ///                                                 come back first, then the oldest goes alone
 /// ```
 ///
-/// The log takes a producer's batches only in the order of their sequences, except that it has
-/// nothing to compare the first one with. So until something of this lane was acknowledged, and
-/// again after anything came back, one batch at a time is on the way: a second one could be taken
-/// in the place of a first one that was refused.
+/// The log takes a producer's batches only in the order of their sequences, and one that it does
+/// not know at its word when it repeats a batch. So until something of this lane was acknowledged,
+/// and again after anything came back, one batch at a time is on the way.
 ///
 /// Thread-safety: none; belongs to one stage.
 final class Lane {

@@ -200,12 +200,16 @@ public final class MemoryPartition implements PartitionLog {
 
   @Override
   public synchronized void append(
-      ByteBuffer batch, BatchInfo info, Runnable onTaken, Consumer<AppendResult> onResult) {
+      ByteBuffer batch,
+      BatchInfo info,
+      long connection,
+      Runnable onTaken,
+      Consumer<AppendResult> onResult) {
     if (isGivingBackAtOnce) {
       append(batch, info, onResult);
       onTaken.run();
     } else {
-      PartitionLog.super.append(batch, info, onTaken, onResult);
+      PartitionLog.super.append(batch, info, connection, onTaken, onResult);
     }
   }
 

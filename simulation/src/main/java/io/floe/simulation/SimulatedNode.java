@@ -274,12 +274,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
             ? changed(segment, segment.id(), segment.epoch() - 1, segment.baseOffset())
             : segment;
     byte[] stored = table.encode();
-    WriterCore ended = writer;
-    begin(
-        ended == null
-            ? new WriterCore(opened, table, SETTINGS, this::trace)
-            : ended.reopened(opened, table),
-        stored);
+    begin(new WriterCore(opened, table, SETTINGS, this::trace), stored);
   }
 
   /// From the footer of the segment before it, or replayed when a crash came before the footer.

@@ -37,12 +37,13 @@ import org.jspecify.annotations.Nullable;
 /// `--bug NAME` (see [PlantedBug], [RaftBug], [ClusterBug]), `--trace FILE` (of `--raft --seed N`:
 /// what the members did, of `--cluster --seed N`: what was done with the first partition, for
 /// `./floe dev spec trace FILE`), `--trims`, `--forced-seals`, `--written`, `--uninformed-writers`,
-/// `--drains` (of `--cluster`, see [ClusterSimulation.Special]), `--quiet`.
+/// `--moving-producers`, `--drains` (of `--cluster`, see [ClusterSimulation.Special]), `--quiet`.
 public final class SimulationCommand {
   private static final String USAGE =
       "usage: [--raft | --cluster] --seed N | --seeds A..B [--steps N] [--crash-at N] [--bug NAME]"
           + " [--trace FILE] [--quiet]"
-          + " [--trims | --forced-seals | --written | --uninformed-writers | --drains]";
+          + " [--trims | --forced-seals | --written | --uninformed-writers | --drains"
+          + " | --moving-producers]";
 
   /// So many seeds must have gone through everything.
   private static final int SEEDS_OF_A_SET = 100;
@@ -121,6 +122,10 @@ public final class SimulationCommand {
       }
       if (option.equals("--drains")) {
         beSpecial(ClusterSimulation.Special.DRAINS);
+        continue;
+      }
+      if (option.equals("--moving-producers")) {
+        beSpecial(ClusterSimulation.Special.MOVING_PRODUCERS);
         continue;
       }
       if (option.equals("--written")) {
@@ -247,6 +252,7 @@ public final class SimulationCommand {
       case WRITTEN -> "--cluster --written ";
       case UNINFORMED_WRITERS -> "--cluster --uninformed-writers ";
       case DRAINS -> "--cluster --drains ";
+      case MOVING_PRODUCERS -> "--cluster --moving-producers ";
     };
   }
 

@@ -44,20 +44,25 @@ public interface PartitionLog {
   }
 
   /// Appends one validated batch. Never blocks; batches of one caller to one partition keep their
-  /// order.
+  /// order. An idempotent producer repeats a batch only when all before it are answered.
   ///
   /// @param batch a whole batch between position and limit; belongs to the log until `onResult` is
   ///   called
   /// @param onResult called once, on a thread of the log, and must not block
   void append(ByteBuffer batch, BatchInfo info, Consumer<AppendResult> onResult);
 
-  /// Appends as above, for who needs the batch's memory back before the result: that takes as long
-  /// as too few replicas answer.
+  /// Appends as above, for an edge whose producers repeat several batches at once, and that needs
+  /// the batch's memory back before the result: that takes as long as too few replicas answer.
   ///
+  /// @param connection above 0, and the same only for batches that came over one connection
   /// @param onTaken called once when the batch belongs to the caller again, at the latest with the
   ///   result; on any thread, and must not block
   default void append(
-      ByteBuffer batch, BatchInfo info, Runnable onTaken, Consumer<AppendResult> onResult) {
+      ByteBuffer batch,
+      BatchInfo info,
+      long connection,
+      Runnable onTaken,
+      Consumer<AppendResult> onResult) {
     append(
         batch,
         info,

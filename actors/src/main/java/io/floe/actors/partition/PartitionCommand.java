@@ -5,6 +5,7 @@ import io.floe.consensus.metadata.core.PartitionRecord;
 import io.floe.consensus.metadata.core.SegmentRecord;
 import io.floe.consensus.replication.core.ProducerTable;
 import io.floe.consensus.replication.core.WriterCore;
+import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
@@ -23,13 +24,19 @@ sealed interface PartitionCommand {
   /// @param isOverload whether it comes when too much is in flight already, or was refused by an
   ///   edge: it is to be refused, but by the core, which then knows that the producer's next batch
   ///   must not pass as its first; `batch` is empty then
-  record Append(ByteBuffer batch, BatchInfo info, boolean isOverload, Appender onResult)
+  /// @param connection as in [WriterEvent.Append]
+  record Append(
+      ByteBuffer batch, BatchInfo info, long connection, boolean isOverload, Appender onResult)
       implements PartitionCommand, SegmentWriterCommand {
+
+    WriterEvent.Append event(long token) {
+      return new WriterEvent.Append(token, info, connection);
+    }
 
     /// What is left to wait for the result once nobody here needs the bytes.
     Append taken() {
       onResult.taken();
-      return new Append(ServedPartition.EMPTY, info, isOverload, onResult);
+      return new Append(ServedPartition.EMPTY, info, connection, isOverload, onResult);
     }
 
     /// The same with a batch of its own, while there is memory for that. Whoever waits for long
@@ -42,7 +49,7 @@ sealed interface PartitionCommand {
       }
       ByteBuffer copy = ByteBuffer.allocate(sizeBytes).put(batch.duplicate()).flip();
       onResult.copied(() -> CopiedBatches.give(sizeBytes));
-      return new Append(copy, info, isOverload, onResult);
+      return new Append(copy, info, connection, isOverload, onResult);
     }
   }
 

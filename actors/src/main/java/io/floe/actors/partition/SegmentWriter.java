@@ -76,9 +76,6 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   /// The room that a full disk lacks is often there a moment later: old segments go all the time.
   private static final Duration FULL_PATIENCE = Duration.ofSeconds(3);
 
-  /// Longer than a lost packet takes to come again.
-  private static final Duration STRAGGLERS = Duration.ofMillis(500);
-
   private static final Duration TICK_MIN = Duration.ofMillis(20);
   private static final Duration TICK_MAX = Duration.ofSeconds(1);
 
@@ -177,7 +174,6 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
                 new ToSelf(context.getSelf()));
     this.inbox = new Inbox(context.getSelf());
     follow(record);
-    timers.startSingleTimer(SegmentWriterCommand.StragglersPassed.STRAGGLERS_PASSED, STRAGGLERS);
   }
 
   private void follow(SegmentRecord record) {
@@ -249,10 +245,6 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       }
       case SegmentWriterCommand.SendFrames send -> onSendFrames();
       case SegmentWriterCommand.Tick ticked -> onTick();
-      case SegmentWriterCommand.StragglersPassed passed -> {
-        step(new WriterEvent.StragglersPassed());
-        yield this;
-      }
       case SegmentWriterCommand.Roll wanted -> onRollWanted(wanted);
       case SegmentWriterCommand.Stop stop -> onStop(stop);
       case SegmentWriterCommand.Drain drain -> onDrain();
@@ -288,7 +280,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
           isDiskFull = false;
           long end = segment.endOffset();
           long token = remember(append);
-          step(new WriterEvent.Append(token, append.info()));
+          step(append.event(token));
           if (core.state() == WriterState.OPEN) {
             // Copied; or a repeated one, which waits for the first one's commit and is not written.
             pending.replace(token, append.taken());
@@ -312,13 +304,13 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
         case FAILED -> {
           // Fenced or sealed here before this actor heard of it; otherwise it is the store.
           step(isOvertaken() ? new WriterEvent.Fenced() : new WriterEvent.StoreFailed());
-          step(new WriterEvent.Append(remember(append), append.info()));
+          step(append.event(remember(append)));
         }
       }
     } else if (isRefused) {
       step(new WriterEvent.AppendWithoutSpace(remember(append), append.info()));
     } else {
-      step(new WriterEvent.Append(remember(append), append.info()));
+      step(append.event(remember(append)));
     }
     copyIfItWaits(next);
     return true;

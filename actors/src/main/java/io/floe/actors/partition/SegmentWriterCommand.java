@@ -65,10 +65,6 @@ sealed interface SegmentWriterCommand
     SEND_FRAMES
   }
 
-  enum StragglersPassed implements Own {
-    STRAGGLERS_PASSED
-  }
-
   enum Tick implements Own {
     TICK
   }

@@ -281,12 +281,16 @@ final class ServedPartition implements PartitionLog {
 
   @Override
   public void append(ByteBuffer batch, BatchInfo info, Consumer<AppendResult> onResult) {
-    append(batch, info, () -> {}, onResult);
+    append(batch, info, 0, () -> {}, onResult);
   }
 
   @Override
   public void append(
-      ByteBuffer batch, BatchInfo info, Runnable onTaken, Consumer<AppendResult> onResult) {
+      ByteBuffer batch,
+      BatchInfo info,
+      long connection,
+      Runnable onTaken,
+      Consumer<AppendResult> onResult) {
     ActorRef<PartitionCommand> actor = router;
     if (isGone || actor == null) {
       onTaken.run();
@@ -305,7 +309,9 @@ final class ServedPartition implements PartitionLog {
     if (isOverload) {
       answer.taken();
     }
-    actor.tell(new PartitionCommand.Append(isOverload ? EMPTY : batch, info, isOverload, answer));
+    actor.tell(
+        new PartitionCommand.Append(
+            isOverload ? EMPTY : batch, info, connection, isOverload, answer));
     if (isStopped) {
       // The actor may have ended before the batch reached it, after those left were answered.
       answer.unknown();

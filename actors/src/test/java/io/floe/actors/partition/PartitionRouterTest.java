@@ -155,7 +155,7 @@ class PartitionRouterTest {
         new PartitionCommand.HandedOver(
             List.of(
                 new PartitionCommand.Append(
-                    batch, BatchInfo.of(batch, 0), false, queued::complete)),
+                    batch, BatchInfo.of(batch, 0), 0, false, queued::complete)),
             sealed,
             false));
     acked(queued, 1);
@@ -233,7 +233,7 @@ class PartitionRouterTest {
       CompletableFuture<Boolean> taken = new CompletableFuture<>();
       CompletableFuture<AppendResult> result = new CompletableFuture<>();
       rig.served.append(
-          batch, BatchInfo.of(batch, 0), () -> taken.complete(true), result::complete);
+          batch, BatchInfo.of(batch, 0), 1, () -> taken.complete(true), result::complete);
       assertThat(taken.get(60, TimeUnit.SECONDS)).isTrue();
       assertThat(result).isNotDone();
       results.add(result);
@@ -252,7 +252,8 @@ class PartitionRouterTest {
     ByteBuffer batch = PartitionRig.batch("waits", 0);
     CompletableFuture<Boolean> taken = new CompletableFuture<>();
     CompletableFuture<AppendResult> result = new CompletableFuture<>();
-    rig.served.append(batch, BatchInfo.of(batch, 0), () -> taken.complete(true), result::complete);
+    rig.served.append(
+        batch, BatchInfo.of(batch, 0), 1, () -> taken.complete(true), result::complete);
     assertThat(taken.get(60, TimeUnit.SECONDS)).isTrue();
     assertThat(result).isNotDone();
     for (int i = 0; i < batch.limit(); i++) {
@@ -537,7 +538,7 @@ class PartitionRouterTest {
     CompletableFuture<AppendResult> late = new CompletableFuture<>();
     var batch = PartitionRig.batch("late", 0);
     rig.router.tell(
-        new PartitionCommand.Append(batch, BatchInfo.of(batch, 0), false, late::complete));
+        new PartitionCommand.Append(batch, BatchInfo.of(batch, 0), 0, false, late::complete));
     refused(late, AppendResult.Reason.UNKNOWN_PARTITION);
   }
 

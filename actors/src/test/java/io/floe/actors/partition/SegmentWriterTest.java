@@ -54,7 +54,7 @@ class SegmentWriterTest {
     ByteBuffer batch = PartitionRig.batch(text, padding);
     CompletableFuture<AppendResult> result = new CompletableFuture<>();
     writer.tell(
-        new PartitionCommand.Append(batch, BatchInfo.of(batch, 0), false, result::complete));
+        new PartitionCommand.Append(batch, BatchInfo.of(batch, 0), 0, false, result::complete));
     return result;
   }
 
@@ -270,7 +270,8 @@ class SegmentWriterTest {
     rig.store.automatic();
     CompletableFuture<AppendResult> result = new CompletableFuture<>();
     BatchInfo info = BatchInfo.of(PartitionRig.batch("a", 0), 0);
-    writer.tell(new PartitionCommand.Append(ByteBuffer.allocate(0), info, true, result::complete));
+    writer.tell(
+        new PartitionCommand.Append(ByteBuffer.allocate(0), info, 0, true, result::complete));
     refused(result, AppendResult.Reason.OVERLOADED);
     assertThat(rig.store.values()).isEmpty();
     acked(append(writer, "b", 0), 0);

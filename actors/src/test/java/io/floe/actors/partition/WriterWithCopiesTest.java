@@ -167,7 +167,7 @@ class WriterWithCopiesTest {
     ByteBuffer batch = PartitionRig.batch(text, 0);
     CompletableFuture<AppendResult> result = new CompletableFuture<>();
     writer.tell(
-        new PartitionCommand.Append(batch, BatchInfo.of(batch, 0), false, result::complete));
+        new PartitionCommand.Append(batch, BatchInfo.of(batch, 0), 0, false, result::complete));
     return result;
   }
 

@@ -113,6 +113,7 @@ final class ProduceRequests {
               .append(
                   batch,
                   info,
+                  pending.call.exchange().connectionNumber(),
                   pending.call.exchange()::letGo,
                   result -> pending.finish(i, new Outcome.Answered(id, result)));
         }

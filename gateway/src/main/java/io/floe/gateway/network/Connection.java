@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.NetworkSend;
@@ -22,6 +23,9 @@ public final class Connection {
   /// than a lost packet takes to come again.
   private static final double SHORT_PATIENCE_SECONDS = 2;
 
+  private static final AtomicLong OPENED = new AtomicLong();
+
+  private final long number = OPENED.incrementAndGet();
   private final String id;
   private final InetAddress clientAddress;
   private final NetworkThread thread;
@@ -63,6 +67,10 @@ public final class Connection {
 
   public String id() {
     return id;
+  }
+
+  long number() {
+    return number;
   }
 
   public InetAddress clientAddress() {

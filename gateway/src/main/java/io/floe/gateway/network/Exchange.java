@@ -44,6 +44,11 @@ public final class Exchange {
     return connection.id();
   }
 
+  /// Above 0; no other connection of this process has or had it.
+  public long connectionNumber() {
+    return connection.number();
+  }
+
   public InetAddress clientAddress() {
     return connection.clientAddress();
   }

@@ -76,6 +76,13 @@ final class RefusedFirstBatchTest {
       assertThat(send(client, damaged, batch(8, 1, "b")))
           .containsExactly(Errors.CORRUPT_MESSAGE, Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
       assertThat(send(client, batch(8, 0, "a"), batch(8, 1, "b"))).containsOnly(Errors.NONE);
+
+      try (RawClient other = new RawClient(gateway.boundAddress().getPort())) {
+        assertThat(send(other, batch(9, 1, "b"))).containsExactly(Errors.REQUEST_TIMED_OUT);
+      }
+      assertThat(send(client, batch(9, 1, "b"), batch(9, 1, "b")))
+          .as("only what comes again over the same connection is repeated")
+          .containsExactly(Errors.REQUEST_TIMED_OUT, Errors.NONE);
     }
   }
 

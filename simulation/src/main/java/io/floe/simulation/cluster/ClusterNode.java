@@ -116,7 +116,7 @@ final class ClusterNode implements ClusterStore.Listener {
   private boolean isRunning;
 
   /// What a producer asks for.
-  record Request(long content, BatchInfo batch, Consumer<Answer> onAnswer) {}
+  record Request(long content, BatchInfo batch, long connection, Consumer<Answer> onAnswer) {}
 
   /// What it hears.
   sealed interface Answer {
@@ -1246,13 +1246,9 @@ final class ClusterNode implements ClusterStore.Listener {
   }
 
   private void writeAfter(PartitionId pid, SegmentRecord segment, byte[] tableAtBase) {
-    WriterShell before = writers.get(pid);
     byte[] table = asBug(tableAtBase, segment.baseOffset());
     ProducerTable decoded = ProducerTable.decode(table);
-    WriterCore core =
-        before != null && !before.isLive()
-            ? before.core.reopened(segment, decoded)
-            : new WriterCore(segment, decoded, SETTINGS, this::trace);
+    WriterCore core = new WriterCore(segment, decoded, SETTINGS, this::trace);
     write(pid, segment, core, table);
   }
 

@@ -26,6 +26,7 @@ final class ClusterProducer {
   private final List<ClusterNode> nodes;
   private final PartitionId partition;
   private final long id;
+  private final boolean isMoving;
   private final List<Unacked> unacked = new ArrayList<>();
   private Connection connection;
   private long nextContent;
@@ -51,25 +52,33 @@ final class ClusterProducer {
   private static final class Connection {
     final ClusterNode node;
     final long nodeLife;
+    final long number;
     boolean isBroken;
     boolean arrivesLate;
     boolean isGone;
+    boolean hasRepeated;
     long lastArrivalNanos;
 
-    Connection(ClusterNode node) {
+    Connection(ClusterNode node, long number) {
+      this.number = number;
       this.node = node;
       nodeLife = node.life();
     }
   }
 
   ClusterProducer(
-      World<ClusterFault> world, List<ClusterNode> nodes, PartitionId partition, long id) {
+      World<ClusterFault> world,
+      List<ClusterNode> nodes,
+      PartitionId partition,
+      long id,
+      boolean isMoving) {
+    this.isMoving = isMoving;
     this.world = world;
     this.nodes = nodes;
     this.partition = partition;
     this.id = id;
     nextContent = id * CONTENTS_OF_ONE;
-    connection = new Connection(nodes.getFirst());
+    connection = new Connection(nodes.getFirst(), 1);
     world.soon(PAUSE_NANOS_MAX, this::tick);
   }
 
@@ -90,7 +99,7 @@ final class ClusterProducer {
       world.count(ClusterFault.CONNECTION_BROKEN);
       mustResend = true;
     }
-    if (!mustResend && world.strikes(40)) {
+    if (isMoving && !mustResend && world.strikes(10)) {
       moveOn();
     }
     if (mustResend) {
@@ -151,7 +160,7 @@ final class ClusterProducer {
   private void reconnect() {
     connection.isBroken = true;
     connection.arrivesLate = world.strikes(2);
-    connection = new Connection(leader());
+    connection = new Connection(leader(), connection.number + 1);
   }
 
   /// Whom some node takes for the writer.
@@ -203,7 +212,10 @@ final class ClusterProducer {
                 node.append(
                     partition,
                     new ClusterNode.Request(
-                        batch.content, batch.batch, answer -> answered(used, batch, answer))))
+                        batch.content,
+                        batch.batch,
+                        used.number,
+                        answer -> answered(used, batch, answer))))
         .run();
   }
 
@@ -229,6 +241,13 @@ final class ClusterProducer {
     }
     switch (answer) {
       case Answer.Acked acked -> unacked.remove(batch);
+      case Answer.Refused(AppendRefusal reason) when reason == AppendRefusal.UNKNOWN_PRODUCER -> {
+        // Once, as the first refusal of a round: the time limit sees to the rest.
+        if (!used.hasRepeated) {
+          used.hasRepeated = true;
+          unacked.forEach(this::send);
+        }
+      }
       case Answer.Refused refused -> {
         mustResend = true;
         if (refused.reason() == AppendRefusal.OUT_OF_ORDER_SEQUENCE) {

@@ -85,7 +85,9 @@ public final class ClusterSimulation {
     /// which nobody that an old writer asks knows that it was replaced.
     UNINFORMED_WRITERS,
     /// Nodes are emptied one after the other, and take copies again before they are, or after.
-    DRAINS
+    DRAINS,
+    /// Producers send their next batches to a new writer while earlier ones wait at the old one.
+    MOVING_PRODUCERS
   }
 
   /// What a run went through.
@@ -170,7 +172,9 @@ public final class ClusterSimulation {
     for (int index = 0; index < PARTITIONS; index++) {
       PartitionId partition = new PartitionId(TOPIC, index);
       for (int i = 0; i < PRODUCERS_OF_A_PARTITION; i++) {
-        producers.add(new ClusterProducer(world, nodes, partition, id++));
+        producers.add(
+            new ClusterProducer(
+                world, nodes, partition, id++, plan.special() == Special.MOVING_PRODUCERS));
       }
       consumers.put(partition, new ClusterConsumer(world, history, nodes, partition));
     }

@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The simulator's shell of one [WriterCore] and its [FollowerSender]s.
 final class WriterShell implements WriterEffects {
-  private static final long STRAGGLERS_NANOS = 10 * World.MILLISECOND;
   static final FollowerSettings FOLLOWERS =
       new FollowerSettings(600, 1_500, 4_000, 25 * World.MILLISECOND, 2 * World.MILLISECOND);
 
@@ -62,7 +61,6 @@ final class WriterShell implements WriterEffects {
   private final Map<Long, Consumer<Long>> tenures = new TreeMap<>();
   final List<ClusterNode.Request> handedOver = new ArrayList<>();
   private final int ownReplica;
-  private final long beganNanos;
   private long nextToken = 1;
 
   /// Who is to write the next segment; null for whoever is best.
@@ -197,7 +195,6 @@ final class WriterShell implements WriterEffects {
     this.core = core;
     world = node.world;
     segment = SegmentDescription.of(partition, record);
-    beganNanos = world.nowNanos();
     ownReplica = record.replicas().indexOf(node.replica());
     for (int i = 0; i < record.replicas().size(); i++) {
       if (i != ownReplica) {
@@ -248,7 +245,7 @@ final class WriterShell implements WriterEffects {
     step(
         isFull
             ? new WriterEvent.AppendWithoutSpace(token, request.batch())
-            : new WriterEvent.Append(token, request.batch()));
+            : new WriterEvent.Append(token, request.batch(), request.connection()));
     if (core.state() == WriterState.OPEN && file().batches.size() >= SEGMENT_BATCHES_MAX) {
       roll("size", null);
     }
@@ -294,9 +291,6 @@ final class WriterShell implements WriterEffects {
   void tick(long nowNanos) {
     if (isLive()) {
       step(new WriterEvent.Tick(nowNanos));
-      if (world.nowNanos() - beganNanos > STRAGGLERS_NANOS) {
-        step(new WriterEvent.StragglersPassed());
-      }
       senders.values().forEach(sender -> sender.step(new FollowerEvent.Tick(nowNanos)));
     }
   }

@@ -103,9 +103,9 @@ class ClusterSimulationTest {
 
   /// Acknowledged records may be lost by an operator's force, and only where the metadata says so;
   /// an old writer answers nothing while nobody around it knows that it was replaced; and nodes
-  /// that are emptied lose nothing.
+  /// that are emptied lose nothing, and no producer's batch overtakes its first.
   @ParameterizedTest
-  @EnumSource(names = {"FORCED_SEALS", "UNINFORMED_WRITERS", "DRAINS"})
+  @EnumSource(names = {"FORCED_SEALS", "UNINFORMED_WRITERS", "DRAINS", "MOVING_PRODUCERS"})
   void keepsEveryPromiseInSpecialRuns(ClusterSimulation.Special special) {
     for (long seed = 1; seed <= SPECIAL_SEEDS; seed++) {
       ClusterSimulation.Plan plan = new ClusterSimulation.Plan(seed, STEPS, null, special);
@@ -122,11 +122,21 @@ class ClusterSimulationTest {
   /// (19, 60), a wiped node whose process has the old number (20), a lost store and a copy in doubt
   /// (64), an older OPEN applied over a footer (70), a segment opened on two stores that had been
   /// wiped before and were registered still (411: more loss than is promised to be survived, which
-  /// the simulator must not do), a second batch that two connections bring to a new writer (5274).
+  /// the simulator must not do).
   @ParameterizedTest
-  @ValueSource(longs = {14, 19, 20, 60, 64, 70, 411, 5274})
+  @ValueSource(longs = {14, 19, 20, 60, 64, 70, 411})
   void keepsEveryPromiseWithSeedsThatFoundSomething(long seed) {
     assertThat(run(seed).steps()).isGreaterThan(STEPS);
+  }
+
+  /// A second batch reaches the writer before the first (42), and over two connections (2379).
+  @ParameterizedTest
+  @ValueSource(longs = {42, 2379})
+  void noBatchOvertakesAProducersFirst(long seed) {
+    ClusterSimulation.Plan plan =
+        new ClusterSimulation.Plan(seed, 100, null, ClusterSimulation.Special.MOVING_PRODUCERS);
+    assertThat(ClusterSimulation.run(plan, null).faults().get(ClusterFault.FIRST_BATCH_OVERTAKEN))
+        .isPositive();
   }
 
   @Test

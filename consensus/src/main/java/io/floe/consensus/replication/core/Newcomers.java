@@ -2,6 +2,7 @@ package io.floe.consensus.replication.core;
 
 import io.floe.model.batch.BatchInfo;
 import java.util.LinkedHashMap;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -13,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// keeps its sequence when a topic is deleted and made anew.
 ///
 /// So a newcomer in mid-sequence is asked to send again, and is taken when the earliest batch that
-/// was seen of it comes a second time. Clients repeat their oldest batch first: if there is an
-/// earlier one, it comes before that. Right after the writer began that is not enough: two
-/// connections may each have had the first batch refused a moment ago, and bring the second.
+/// was seen of it comes again over the connection on which it was asked. Clients repeat their
+/// oldest batch first, and a connection keeps the order: if there is an earlier one, it came in
+/// between. Another connection proves nothing: it may be an old one, whose first batch was refused
+/// before this writer began.
 ///
 /// Not part of the log: a writer that knows none of this only asks once more. Bounded: whoever came
 /// longest ago is forgotten.
@@ -23,53 +25,55 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: none. Source: ADR 0016.
 final class Newcomers {
   private final SequencedMap<Long, Start> earliest = new LinkedHashMap<>();
-  private boolean mayStragglersCome = true;
 
-  private record Start(short epoch, int sequence) {
+  /// @param askedOn the connection that was last asked to send it again
+  private record Start(short epoch, int sequence, OptionalLong askedOn) {
     boolean is(BatchInfo batch) {
       return batch.producerEpoch() == epoch && batch.baseSequence() == sequence;
     }
 
     boolean givesWayTo(BatchInfo batch) {
       return batch.producerEpoch() == epoch
-          ? batch.baseSequence() < sequence
+          ? ProducerTable.isBefore(batch.baseSequence(), sequence)
           : batch.producerEpoch() > epoch;
     }
   }
 
-  /// Why a newcomer cannot begin with this batch; null when it can.
-  @Nullable AppendRefusal refusalOf(BatchInfo batch) {
-    if (batch.baseSequence() == 0) {
+  /// Judges a newcomer's batch for which there is room.
+  ///
+  /// @return why it is refused; null when it is to be given its place
+  @Nullable AppendRefusal admit(BatchInfo batch, long connection) {
+    OptionalLong here = OptionalLong.of(connection);
+    Start start = earliest.get(batch.producerId());
+    boolean isRepeated = start != null && start.is(batch) && start.askedOn().equals(here);
+    if (batch.baseSequence() == 0 || isRepeated) {
+      earliest.remove(batch.producerId());
       return null;
     }
-    Start start = earliest.get(batch.producerId());
-    if (start == null || start.givesWayTo(batch)) {
+    if (start == null || start.is(batch) || start.givesWayTo(batch)) {
+      remember(batch, here);
       return AppendRefusal.UNKNOWN_PRODUCER;
     }
-    if (!start.is(batch)) {
-      return AppendRefusal.OUT_OF_ORDER_SEQUENCE;
-    }
-    return mayStragglersCome ? AppendRefusal.UNKNOWN_PRODUCER : null;
+    // A client that has given its very first batch up takes a new epoch when it hears of the gap.
+    // One that was merely forgotten must not: what it has under way elsewhere would be doubled.
+    return start.sequence() == 0
+        ? AppendRefusal.OUT_OF_ORDER_SEQUENCE
+        : AppendRefusal.UNKNOWN_PRODUCER;
   }
 
-  /// See [WriterEvent.StragglersPassed].
-  void stragglersPassed() {
-    mayStragglersCome = false;
-  }
-
-  /// A newcomer's batch was refused, for whatever reason.
+  /// A newcomer's batch was refused for want of room, or by an edge: no later one may pass it.
   void refused(BatchInfo batch) {
     Start start = earliest.get(batch.producerId());
     if (start == null || start.givesWayTo(batch)) {
-      earliest.put(batch.producerId(), new Start(batch.producerEpoch(), batch.baseSequence()));
-    }
-    if (earliest.size() > ProducerTable.PRODUCERS_MAX) {
-      earliest.pollFirstEntry();
+      remember(batch, OptionalLong.empty());
     }
   }
 
-  /// A newcomer's batch was given its place: from now on the table knows what comes next.
-  void accepted(BatchInfo batch) {
-    earliest.remove(batch.producerId());
+  private void remember(BatchInfo batch, OptionalLong askedOn) {
+    earliest.put(
+        batch.producerId(), new Start(batch.producerEpoch(), batch.baseSequence(), askedOn));
+    if (earliest.size() > ProducerTable.PRODUCERS_MAX) {
+      earliest.pollFirstEntry();
+    }
   }
 }

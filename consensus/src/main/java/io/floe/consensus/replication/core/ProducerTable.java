@@ -148,6 +148,12 @@ public final class ProducerTable {
     return producer.baseOffsets[producer.oldestSlot()];
   }
 
+  /// Whether one sequence comes before another, on the circle on which they run.
+  static boolean isBefore(int sequence, int other) {
+    int distance = Producer.distance(sequence, other);
+    return distance > 0 && distance < SEQUENCES_MAX;
+  }
+
   boolean knows(long producerId) {
     return byId.containsKey(producerId);
   }

@@ -115,18 +115,6 @@ public final class WriterCore {
     return new WriterCore(nextSegment, producers, newcomers, settings, trace);
   }
 
-  /// The writer of a later segment of the partition in this process, after this one ended without a
-  /// planned roll.
-  ///
-  /// @param table the producer table at the segment's base, as recovery found it
-  public WriterCore reopened(SegmentRecord later, ProducerTable table) {
-    check(
-        state.isFinal() && later.id().compareTo(segment.id()) > 0,
-        "I2 OneWriter",
-        "segment " + later.id() + " does not come after the end of this one");
-    return new WriterCore(later, table, settings, trace);
-  }
-
   public SegmentRecord segment() {
     return segment;
   }
@@ -178,8 +166,8 @@ public final class WriterCore {
     check(!isStepping, "one step at a time", "an effect called the writer");
     isStepping = true;
     switch (event) {
-      case WriterEvent.Append e -> append(e.token(), e.batch(), true, effects);
-      case WriterEvent.AppendWithoutSpace e -> append(e.token(), e.batch(), false, effects);
+      case WriterEvent.Append e -> append(e.token(), e.batch(), e.connection(), true, effects);
+      case WriterEvent.AppendWithoutSpace e -> append(e.token(), e.batch(), 0, false, effects);
       case WriterEvent.DurableEnd e -> durableEnd(e, effects);
       case WriterEvent.ReplicaRejoined e -> replicaRejoined(e, effects);
       case WriterEvent.FencedBy e -> fencedBy(e, effects);
@@ -188,7 +176,6 @@ public final class WriterCore {
       case WriterEvent.TenureAnswered e -> tenureAnswered(e, effects);
       case WriterEvent.MetadataAnswers e -> metadataAnswers(e.isAnswering(), effects);
       case WriterEvent.Tick e -> tick(e.nowNanos(), effects);
-      case WriterEvent.StragglersPassed e -> newcomers.stragglersPassed();
       case WriterEvent.Resign e ->
           stepDown(e.reason(), WriterEffects.HaltReason.NO_QUORUM, effects);
       case WriterEvent.StoreFailed e -> storeFailed(effects);
@@ -204,18 +191,19 @@ public final class WriterCore {
     isStepping = false;
   }
 
-  private void append(long token, BatchInfo batch, boolean hasSpace, WriterEffects effects) {
+  private void append(
+      long token, BatchInfo batch, long connection, boolean hasSpace, WriterEffects effects) {
     switch (state) {
-      case OPEN -> appendOpen(token, batch, hasSpace, effects);
+      case OPEN -> appendOpen(token, batch, connection, hasSpace, effects);
       case DRAINING, PROPOSED -> enqueue(token, batch, effects);
       case SEALED -> effects.handOver(token);
       case RESIGNED, FAILED, STOPPED -> effects.refused(token, refusalAtEnd);
     }
   }
 
-  private void appendOpen(long token, BatchInfo batch, boolean hasSpace, WriterEffects effects) {
+  private void appendOpen(
+      long token, BatchInfo batch, long connection, boolean hasSpace, WriterEffects effects) {
     long verdict = producers.check(batch);
-    AppendRefusal asNewcomer = isNewcomer(batch) ? newcomers.refusalOf(batch) : null;
     if (verdict >= 0) {
       duplicate(token, verdict, verdict + batch.recordCount(), effects);
     } else if (verdict == ProducerTable.FORGOTTEN) {
@@ -225,14 +213,17 @@ public final class WriterCore {
       effects.refused(token, AppendRefusal.PRODUCER_FENCED);
     } else if (verdict == ProducerTable.OUT_OF_ORDER) {
       effects.refused(token, AppendRefusal.OUT_OF_ORDER_SEQUENCE);
-    } else if (asNewcomer != null) {
-      turnAway(token, batch, asNewcomer, effects);
     } else if (!hasSpace) {
       turnAway(token, batch, AppendRefusal.NO_SPACE, effects);
     } else if (!inflight.hasRoom(batch.sizeBytes())) {
       turnAway(token, batch, AppendRefusal.OVERLOADED, effects);
     } else {
-      assign(token, batch, effects);
+      AppendRefusal tooEarly = isNewcomer(batch) ? newcomers.admit(batch, connection) : null;
+      if (tooEarly == null) {
+        assign(token, batch, effects);
+      } else {
+        effects.refused(token, tooEarly);
+      }
     }
   }
 
@@ -242,9 +233,6 @@ public final class WriterCore {
 
   private void assign(long token, BatchInfo batch, WriterEffects effects) {
     long baseOffset = endOffset;
-    if (isNewcomer(batch)) {
-      newcomers.accepted(batch);
-    }
     producers.replay(batch, baseOffset);
     endOffset = producers.endOffset();
     if (inflight.isEmpty()) {

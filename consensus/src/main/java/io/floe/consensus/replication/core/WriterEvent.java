@@ -9,7 +9,13 @@ public sealed interface WriterEvent {
   /// A batch to append, for which the store has room.
   ///
   /// @param token names the request in the effects; unique among those not answered yet
-  record Append(long token, BatchInfo batch) implements WriterEvent {}
+  /// @param connection the same for batches that came over one ordered connection; 0 for callers
+  ///   that repeat a batch only when all before it are answered
+  record Append(long token, BatchInfo batch, long connection) implements WriterEvent {
+    public Append(long token, BatchInfo batch) {
+      this(token, batch, 0);
+    }
+  }
 
   /// A batch to append, while the disk is full. (While the store only *prepares* room, the shell
   /// keeps the batch and all that come after it back.)
@@ -55,10 +61,6 @@ public sealed interface WriterEvent {
   ///
   /// @param nowNanos of a clock that does not go back
   record Tick(long nowNanos) implements WriterEvent {}
-
-  /// The writer has run for longer than two requests that a client sends at once lie apart: what
-  /// followed a batch that was refused before the writer began has arrived.
-  record StragglersPassed() implements WriterEvent {}
 
   /// The writer's own store failed: what it did not report durable never will be.
   record StoreFailed() implements WriterEvent {}

@@ -143,7 +143,6 @@ class WriterCoreTest {
   @Test
   void refusesGapsAndOldEpochs() {
     WriterCore writer = writer(1, 1);
-    step(writer, new WriterEvent.StragglersPassed());
     step(writer, new Append(0, Batches.of(5, 1, 40, 2)));
     assertThat(step(writer, new Append(1, Batches.of(5, 1, 40, 2))))
         .containsExactly("write 1 at 0 epoch 4");
@@ -162,7 +161,6 @@ class WriterCoreTest {
   @Test
   void newProducerThatWasTurnedAwayMustBeginAtItsFirstBatch() {
     WriterCore writer = writer(1, 1);
-    step(writer, new WriterEvent.StragglersPassed());
     assertThat(step(writer, new AppendWithoutSpace(1, Batches.of(5, 0, 0, 1))))
         .containsExactly("refused 1 NO_SPACE");
     assertThat(step(writer, new Append(2, Batches.of(5, 0, 1, 1))))
@@ -176,12 +174,11 @@ class WriterCoreTest {
   @Test
   void laterBatchesDoNotOvertakeAFirstOneThatTheWriterNeverSaw() {
     WriterCore writer = writer(1, 1);
-    step(writer, new WriterEvent.StragglersPassed());
     assertThat(step(writer, new Append(1, Batches.of(5, 0, 1, 1))))
         .containsExactly("refused 1 UNKNOWN_PRODUCER");
     for (int token = 2; token <= 3; token++) {
       assertThat(step(writer, new Append(token, Batches.of(5, 0, 2, 1))))
-          .containsExactly("refused " + token + " OUT_OF_ORDER_SEQUENCE");
+          .containsExactly("refused " + token + " UNKNOWN_PRODUCER");
     }
     for (int sequence = 0; sequence <= 2; sequence++) {
       assertThat(step(writer, new Append(10 + sequence, Batches.of(5, 0, sequence, 1))))
@@ -193,45 +190,50 @@ class WriterCoreTest {
   @Test
   void takesANewcomerInMidSequenceWhenItsEarliestBatchComesAgain() {
     WriterCore writer = writer(1, 1);
-    step(writer, new WriterEvent.StragglersPassed());
     assertThat(step(writer, new Append(1, Batches.of(5, 0, 41, 1))))
         .containsExactly("refused 1 UNKNOWN_PRODUCER");
     assertThat(step(writer, new Append(2, Batches.of(5, 0, 40, 1))))
         .containsExactly("refused 2 UNKNOWN_PRODUCER");
     assertThat(step(writer, new Append(3, Batches.of(5, 0, 41, 1))))
-        .containsExactly("refused 3 OUT_OF_ORDER_SEQUENCE");
+        .containsExactly("refused 3 UNKNOWN_PRODUCER");
     assertThat(step(writer, new Append(4, Batches.of(5, 0, 40, 1))))
         .containsExactly("write 4 at 0 epoch 4");
   }
 
-  /// Two connections had the first batch refused just before the writer began.
+  /// Two connections had the first batch refused before the writer began.
   @Test
-  void aNewWriterTakesNoStragglersForABatchThatComesAgain() {
+  void aBatchThatComesOverAnotherConnectionIsNotRepeated() {
     WriterCore writer = writer(1, 1);
-    for (int token = 1; token <= 2; token++) {
-      assertThat(step(writer, new Append(token, Batches.of(5, 0, 1, 1))))
-          .containsExactly("refused " + token + " UNKNOWN_PRODUCER");
+    for (int connection = 1; connection <= 2; connection++) {
+      assertThat(step(writer, new Append(connection, Batches.of(5, 0, 1, 1), connection)))
+          .containsExactly("refused " + connection + " UNKNOWN_PRODUCER");
     }
-    step(writer, new WriterEvent.StragglersPassed());
-    assertThat(step(writer, new Append(3, Batches.of(5, 0, 1, 1))))
+    assertThat(step(writer, new Append(3, Batches.of(5, 0, 1, 1), 2)))
+        .containsExactly("write 3 at 0 epoch 4");
+  }
+
+  @Test
+  void aNewcomerWhoseSequencesWrapBeginsBeforeTheWrap() {
+    WriterCore writer = writer(1, 1);
+    step(writer, new Append(1, Batches.of(5, 0, Integer.MAX_VALUE - 1, 5)));
+    step(writer, new Append(2, Batches.of(5, 0, 3, 1)));
+    assertThat(step(writer, new Append(3, Batches.of(5, 0, Integer.MAX_VALUE - 1, 5))))
         .containsExactly("write 3 at 0 epoch 4");
   }
 
   @Test
   void aNewcomersNewEpochBeginsAnew() {
     WriterCore writer = writer(1, 1);
-    step(writer, new WriterEvent.StragglersPassed());
     step(writer, new Append(1, Batches.of(5, 0, 1, 1)));
     assertThat(step(writer, new Append(2, Batches.of(5, 1, 1, 1))))
         .containsExactly("refused 2 UNKNOWN_PRODUCER");
     assertThat(step(writer, new Append(3, Batches.of(5, 0, 1, 1))))
-        .containsExactly("refused 3 OUT_OF_ORDER_SEQUENCE");
+        .containsExactly("refused 3 UNKNOWN_PRODUCER");
   }
 
   @Test
   void asksANewcomerOnceMoreWhenTooManyCameAfterIt() {
     WriterCore writer = writer(1, 1);
-    step(writer, new WriterEvent.StragglersPassed());
     for (int producer = 0; producer <= ProducerTable.PRODUCERS_MAX; producer++) {
       step(writer, new Append(producer, Batches.of(producer, 0, 7, 1)));
     }
@@ -387,23 +389,6 @@ class WriterCoreTest {
     assertThat(step(writer, new Append(2, Batches.plain(2))))
         .containsExactly("refused 2 NOT_WRITER");
     assertThat(trace).containsExactly("STEP_DOWN OPEN RESIGNED");
-  }
-
-  @Test
-  void reopenedWriterTakesNoSecondBatchForAFirstThatTheEndedOneRefused() {
-    WriterCore writer = writer(1, 1);
-    step(writer, new WriterEvent.StragglersPassed());
-    step(writer, new Append(0, Batches.of(5, 0, 1, 1)));
-    step(writer, new Fenced());
-    assertThat(step(writer, new Append(1, Batches.of(5, 0, 0, 1))))
-        .containsExactly("refused 1 NOT_WRITER");
-    assertThatThrownBy(() -> writer.reopened(segment(1, 0, 1, 1), new ProducerTable()))
-        .isInstanceOf(BrokenInvariant.class);
-    WriterCore later = writer.reopened(segment(2, 0, 1, 1), new ProducerTable());
-    assertThat(step(later, new Append(2, Batches.of(5, 0, 1, 1))))
-        .containsExactly("refused 2 UNKNOWN_PRODUCER");
-    assertThat(step(later, new Append(3, Batches.of(5, 0, 0, 1))))
-        .containsExactly("write 3 at 0 epoch 4");
   }
 
   @Test
