@@ -82,6 +82,11 @@ final class Commands {
   }
 
   static Result run(String input, List<String> command) throws InterruptedException {
+    return run(input, command, LIMIT);
+  }
+
+  static Result run(String input, List<String> command, Duration limit)
+      throws InterruptedException {
     Process process = null;
     try {
       Path out = Files.createTempFile("floe-test-", ".out");
@@ -98,11 +103,11 @@ final class Commands {
         } catch (IOException e) {
           // It ended without reading all of its input; its exit code says why.
         }
-        if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+        if (!process.waitFor(limit.toSeconds(), TimeUnit.SECONDS)) {
           throw new AssertionError(
               command
                   + " still runs after "
-                  + LIMIT.toSeconds()
+                  + limit.toSeconds()
                   + " s\nout: "
                   + text(out)
                   + "\nerr: "
