@@ -43,7 +43,7 @@
 
     <scala.suffix>2.13</scala.suffix>
     <pekko.version>1.7.0</pekko.version>
-    <kafka.version>4.3.1</kafka.version>
+    <kafka.version>4.3.2</kafka.version>
     <pekko.connectors.kafka.version>1.2.0</pekko.connectors.kafka.version>
     <agrona.version>2.4.1</agrona.version>
     <aeron.version>1.51.0</aeron.version>
