@@ -35,8 +35,10 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- JVMs that run the test classes of a module at the same time. -->
     <floe.test.forks>1</floe.test.forks>
-    <!-- A test that fails gets a second try; what needed one is told at the end, as flaky. -->
-    <floe.test.reruns>1</floe.test.reruns>
+    <!-- The default suite leaves out tests with this tag; the profile `full` runs them too. -->
+    <floe.test.excluded>full</floe.test.excluded>
+    <!-- Tests that scale (seeds, rounds, sizes) read this as a system property. -->
+    <floe.test.full>false</floe.test.full>
     <!-- How far the JVM of a module's tests compiles: 1 is cheaper where they run too short for more to pay. -->
     <floe.test.jit>4</floe.test.jit>
     <floe.jvm.options>${maven.multiModuleProjectDirectory}/config/jvm.options</floe.jvm.options>
@@ -229,10 +231,11 @@
           </excludes>
           <!-- Many tests wait more than they compute. Each class runs in one JVM, so its lines stay together. -->
           <forkCount>${floe.test.forks}</forkCount>
-          <rerunFailingTestsCount>${floe.test.reruns}</rerunFailingTestsCount>
+          <excludedGroups>${floe.test.excluded}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <floe.root>${maven.multiModuleProjectDirectory}</floe.root>
+            <floe.test.full>${floe.test.full}</floe.test.full>
             <!-- Whole nodes start and stop in many tests, and each join and leave takes Pekko several rounds of gossip: one a second otherwise. -->
             <pekko.cluster.gossip-interval>100ms</pekko.cluster.gossip-interval>
             <pekko.cluster.leader-actions-interval>100ms</pekko.cluster.leader-actions-interval>
@@ -247,6 +250,14 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- `./floe test` with the option for the full suite: every test, in its long form. -->
+      <id>full</id>
+      <properties>
+        <floe.test.excluded>none</floe.test.excluded>
+        <floe.test.full>true</floe.test.full>
+      </properties>
+    </profile>
     <profile>
       <!-- google-java-format runs in Maven's own JVM and needs a recent one; ./floe always runs Maven on JDK 25. -->
       <id>format</id>

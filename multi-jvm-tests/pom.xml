@@ -51,7 +51,6 @@
           <includes>
             <include>**/*MultiJvmTest.java</include>
           </includes>
-          <rerunFailingTestsCount>${floe.test.reruns}</rerunFailingTestsCount>
           <trimStackTrace>false</trimStackTrace>
           <environmentVariables>
             <!-- A node of a test lives for a minute: optimising its code costs more than it gives. -->
@@ -59,6 +58,7 @@
           </environmentVariables>
           <systemPropertyVariables>
             <floe.root>${maven.multiModuleProjectDirectory}</floe.root>
+            <floe.test.full>${floe.test.full}</floe.test.full>
             <floe.test.logs>${project.build.directory}/node-logs</floe.test.logs>
             <junit.jupiter.execution.timeout.testable.method.default>600 s</junit.jupiter.execution.timeout.testable.method.default>
             <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
@@ -72,7 +72,7 @@
             <id>busy</id>
             <goals><goal>integration-test</goal></goals>
             <configuration>
-              <groups>busy</groups>
+              <groups>busy &amp; !${floe.test.excluded}</groups>
             </configuration>
           </execution>
           <execution>
@@ -82,7 +82,7 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <excludedGroups>busy</excludedGroups>
+              <groups>!busy &amp; !${floe.test.excluded}</groups>
             </configuration>
           </execution>
         </executions>

@@ -9,8 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
@@ -21,25 +19,20 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// The cluster of one test. Its directory, with the data, the logs and the history, stays in
 /// `target/node-logs` when the test fails, and goes otherwise.
 final class ClusterFixture implements BeforeEachCallback, AfterEachCallback {
-  private static final Map<String, Integer> ATTEMPTS = new ConcurrentHashMap<>();
-
   private Path directory = Path.of("target");
   private String test = "";
   private @Nullable TestCluster cluster;
 
   @Override
   public void beforeEach(ExtensionContext context) throws IOException {
-    Safety.begin(context);
     StartupCache.await();
     test =
         context.getRequiredTestClass().getSimpleName()
             + "."
             + context.getRequiredTestMethod().getName();
-    // A second try must not delete what is to be looked at of the first.
-    int attempt = ATTEMPTS.merge(test, 1, Integer::sum);
     directory =
         Path.of(System.getProperty("floe.test.logs", "target/node-logs"))
-            .resolve(attempt == 1 ? test : test + "-" + attempt)
+            .resolve(test)
             .toAbsolutePath();
     delete(directory);
     Files.createDirectories(directory);
@@ -74,7 +67,6 @@ final class ClusterFixture implements BeforeEachCallback, AfterEachCallback {
 
   @Override
   public void afterEach(ExtensionContext context) throws IOException {
-    Safety.end(context);
     TestCluster made = cluster;
     if (made != null) {
       made.close();

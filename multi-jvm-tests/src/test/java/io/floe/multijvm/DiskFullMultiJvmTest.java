@@ -59,7 +59,7 @@ final class DiskFullMultiJvmTest {
             "RESULT full disk: %,d acknowledged, %s%n",
             verdict.acknowledged(),
             verdict.summary());
-        Safety.requireClean(verdict);
+        assertThat(verdict).matches(Verdict::isClean);
         assertThat(node.terminate(Nodes.STOP_LIMIT)).isZero();
       } finally {
         node.close();

@@ -45,7 +45,7 @@ final class KillUnderLoadMultiJvmTest {
       load.finish(Duration.ofSeconds(60));
       reader.finish(Duration.ofSeconds(60));
 
-      Safety.requireClean(load.history.verdict());
+      assertThat(load.history.verdict()).matches(Verdict::isClean);
       load.readBack();
       Verdict verdict = load.history.verdict();
       System.out.printf(
@@ -57,7 +57,7 @@ final class KillUnderLoadMultiJvmTest {
           verdict.acknowledged(),
           verdict.summary(),
           slowestStartMillis);
-      Safety.requireClean(verdict);
+      assertThat(verdict).matches(Verdict::isClean);
       assertThat(verdict.acknowledged()).isEqualTo(verdict.sent()).isGreaterThan(KILLS * 200L);
       assertThat(killsWithWorkInFlight).isGreaterThan(KILLS / 2);
       assertThat(node.terminate(Nodes.STOP_LIMIT)).isZero();

@@ -38,7 +38,7 @@ final class LogNemesisMultiJvmTest {
     MatrixRun.Result result =
         new MatrixRun(cluster, new LogWorkload(100), schedule, System.out::println).run(3);
     System.out.println("RESULT nemesis of the log: " + result);
-    Safety.requireNone(result.findings());
+    assertThat(result.findings()).isEmpty();
     assertThat(result.faults().keySet()).containsExactlyInAnyOrderElementsOf(KINDS);
   }
 }

@@ -40,7 +40,7 @@ final class NemesisMultiJvmTest {
     MatrixRun.Result result =
         new MatrixRun(cluster, new TopicWorkload(100), schedule, System.out::println).run(3);
     System.out.println("RESULT nemesis: " + result);
-    Safety.requireNone(result.findings());
+    assertThat(result.findings()).isEmpty();
     assertThat(result.faults().keySet()).containsExactlyInAnyOrderElementsOf(KINDS);
   }
 }

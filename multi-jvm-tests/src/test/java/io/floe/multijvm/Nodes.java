@@ -28,7 +28,6 @@ final class Nodes implements BeforeEachCallback, AfterEachCallback {
 
   @Override
   public void beforeEach(ExtensionContext context) throws IOException {
-    Safety.begin(context);
     StartupCache.await();
     logs =
         Path.of(System.getProperty("floe.test.logs", "target/node-logs"))
@@ -46,7 +45,6 @@ final class Nodes implements BeforeEachCallback, AfterEachCallback {
 
   @Override
   public void afterEach(ExtensionContext context) throws IOException {
-    Safety.end(context);
     killAll();
     if (context.getExecutionException().isPresent()) {
       System.out.println("NOTE logs of the nodes: " + logs.toAbsolutePath());

@@ -62,7 +62,7 @@ final class PowerLossMultiJvmTest {
             "RESULT 3 power cuts: %,d acknowledged, %s%n",
             verdict.acknowledged(),
             verdict.summary());
-        Safety.requireClean(verdict);
+        assertThat(verdict).matches(Verdict::isClean);
         assertThat(verdict.acknowledged()).isGreaterThan(6_000);
         assertThat(node.terminate(Nodes.STOP_LIMIT)).isZero();
       } finally {

@@ -32,7 +32,7 @@ final class RestartsMultiJvmTest {
     TestCluster cluster = fixture.onLoopback(ClusterOptions.of(3));
     RestartRun.Result result = new RestartRun(cluster, System.out::println).run(3, COMMANDS, 2);
     System.out.println("RESULT restarts: " + result);
-    Safety.requireNone(result.findings());
+    assertThat(result.findings()).isEmpty();
     assertThat(result.restarts()).isEqualTo(6);
     assertThat(result.logEntries()).isGreaterThan(COMMANDS);
     assertThat(result.snapshotIndex()).isGreaterThanOrEqualTo(5_000);

@@ -38,7 +38,7 @@ final class RotNemesisMultiJvmTest {
                 System.out::println)
             .run(3);
     System.out.println("RESULT nemesis of rot: " + result);
-    Safety.requireNone(result.findings());
+    assertThat(result.findings()).isEmpty();
     assertThat(result.faults().keySet()).containsExactlyInAnyOrderElementsOf(KINDS);
   }
 }

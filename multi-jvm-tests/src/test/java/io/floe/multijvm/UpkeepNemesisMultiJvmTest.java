@@ -41,7 +41,7 @@ final class UpkeepNemesisMultiJvmTest {
     MatrixRun.Result result =
         new MatrixRun(cluster, new LogWorkload(100), schedule, System.out::println).run(3);
     System.out.println("RESULT nemesis of upkeep: " + result);
-    Safety.requireNone(result.findings());
+    assertThat(result.findings()).isEmpty();
     assertThat(result.faults().keySet()).containsExactlyInAnyOrderElementsOf(KINDS);
   }
 }
