@@ -583,10 +583,11 @@ final class ServedPartition implements PartitionLog {
       // What is sealed is committed, even if the high watermark says so only a moment later.
       return new EpochEnd(segment.epoch(), endOf(segment, committed));
     }
+    // Retention removed the epoch's segments, which may all have been empty: the epoch ended where
+    // the log begins now, or before. "Unknown" would make a consumer reset its position and skip
+    // records. No writer has epoch 0, so it can only stand for records that were removed.
     long begin = chain.get(0).baseOffset();
-    // Its records went: it ended where the log begins now, or before. "Unknown" would make a
-    // reader that has just read all of it believe that the log was cut under it.
-    return begin > 0 && epoch >= 0 ? new EpochEnd(epoch, begin) : null;
+    return epoch > 0 || (epoch == 0 && begin > 0) ? new EpochEnd(epoch, begin) : null;
   }
 
   private interface LookUp {

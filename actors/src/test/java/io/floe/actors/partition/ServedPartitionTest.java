@@ -393,6 +393,14 @@ class ServedPartitionTest {
     assertThat(served.endOf(-1)).isNull();
   }
 
+  @Test
+  void anEpochWhoseEmptyFirstSegmentWasRemovedEndsAtOffsetZero() {
+    ServedPartition served = served();
+    served.chainChanged(new PartitionRecord(0, 0, TreePVector.from(List.of(segment(3, 4, 0, -1)))));
+    assertThat(served.endOf(1)).isEqualTo(new PartitionLog.EpochEnd(1, 0));
+    assertThat(served.endOf(0)).isNull();
+  }
+
   /// Answers every read with a slice that reaches to the wanted end.
   private static final class FakeReads implements SegmentReads {
     final List<String> calls = new ArrayList<>();
