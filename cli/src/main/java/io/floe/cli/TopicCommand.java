@@ -4,6 +4,7 @@ import io.floe.gateway.tool.CreatedTopic;
 import io.floe.gateway.tool.RemoteLog;
 import io.floe.gateway.tool.TopicDescription;
 import io.floe.gateway.tool.TopicDescription.PartitionDescription;
+import io.floe.gateway.tool.TopicDescription.QuorumShortfall;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -220,6 +221,14 @@ final class TopicCommand implements Runnable {
                 + topic.replicasWished()
                 + (isShortOfNodes ? " (there are no more nodes)" : " (floe doctor says why)"));
       }
+      if (topic.quorumShortfall() instanceof QuorumShortfall(int ackQuorum, int minInsync)) {
+        out.line(
+            "  WARNING the ack quorum is "
+                + ackQuorum
+                + ", below min.insync.replicas="
+                + minInsync
+                + " (floe doctor says what to do)");
+      }
       topic.damagedSegments().forEach(damage -> out.line("  DAMAGED " + damage));
       if (topic.configs().getOrDefault("cleanup.policy", "").contains("compact")) {
         out.line("  not compacted: cleanup.policy=compact is kept, cleaning is not done yet");
@@ -254,6 +263,15 @@ final class TopicCommand implements Runnable {
             Json.strings(json, "retentionDefaults", topic.retentionDefaults());
             Json.known(json, "replicasWished", topic.replicasWished());
             Json.strings(json, "damagedSegments", topic.damagedSegments());
+            json.writeFieldName("quorumBelowMinInsync");
+            if (topic.quorumShortfall() instanceof QuorumShortfall(int ackQuorum, int minInsync)) {
+              json.writeStartObject();
+              json.writeNumberField("ackQuorum", ackQuorum);
+              json.writeNumberField("minInsyncReplicas", minInsync);
+              json.writeEndObject();
+            } else {
+              json.writeNull();
+            }
             json.writeArrayFieldStart("partitions");
             for (PartitionDescription partition : topic.partitions()) {
               json.writeStartObject();

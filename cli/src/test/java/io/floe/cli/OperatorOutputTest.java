@@ -87,14 +87,33 @@ final class OperatorOutputTest {
             new TreeMap<>(),
             new TreeMap<>(Map.of("retention.ms", "604800000")),
             1,
-            List.of());
+            List.of(),
+            null);
     assertThat(written(out -> TopicCommand.Describe.writeText(out, topic)))
         .contains("  retention.ms=604800000 (default)\n")
         .containsPattern("0 +- +- +3,4 +- +- +-\n");
     assertThat(written(out -> TopicCommand.Describe.writeJson(out, topic)))
         .contains("\"configs\":{},\"retentionDefaults\":{\"retention.ms\":\"604800000\"}")
         .contains("\"leader\":null,\"epoch\":null,\"replicas\":[3,4],\"isr\":[4]")
-        .contains("\"earliest\":null,\"latest\":null");
+        .contains("\"earliest\":null,\"latest\":null", "\"quorumBelowMinInsync\":null");
+  }
+
+  @Test
+  void describeWarnsOfAnAckQuorumBelowMinInsyncReplicas() {
+    TopicDescription topic =
+        new TopicDescription(
+            new UUID(1, 2),
+            "t",
+            List.of(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            3,
+            List.of(),
+            new TopicDescription.QuorumShortfall(1, 2));
+    assertThat(written(out -> TopicCommand.Describe.writeText(out, topic)))
+        .contains("WARNING the ack quorum is 1, below min.insync.replicas=2");
+    assertThat(written(out -> TopicCommand.Describe.writeJson(out, topic)))
+        .contains("\"quorumBelowMinInsync\":{\"ackQuorum\":1,\"minInsyncReplicas\":2}");
   }
 
   @Test
@@ -127,7 +146,8 @@ final class OperatorOutputTest {
             new TreeMap<>(Map.of("cleanup.policy", "compact")),
             new TreeMap<>(),
             wished,
-            List.of());
+            List.of(),
+            null);
     return written(out -> TopicCommand.Describe.writeText(out, topic));
   }
 

@@ -185,6 +185,7 @@ public final class Doctor {
                 + " nodes that are registered and do not drain",
             "add nodes; the next roll of each segment makes the copies");
       }
+      checkAckQuorum(topic, id, partition.last().ackQuorum());
       if (!partition.gaps().isEmpty()) {
         found(
             Finding.Kind.FORCED_GAP,
@@ -201,6 +202,23 @@ public final class Doctor {
         }
       }
     }
+  }
+
+  private void checkAckQuorum(TopicRecord topic, PartitionId id, int ackQuorum) {
+    int minInsync = topic.minInsyncReplicas();
+    if (ackQuorum >= minInsync) {
+      return;
+    }
+    found(
+        Finding.Kind.QUORUM_BELOW_MIN_INSYNC,
+        id,
+        List.of(),
+        "the ack quorum is " + ackQuorum + ", below min.insync.replicas=" + minInsync,
+        metadata.takerCount() < minInsync
+            ? "add nodes until " + minInsync + " can hold a replica, or lower min.insync.replicas"
+            : "wait for the next segment, which has the larger quorum; it needs "
+                + minInsync
+                + " live nodes");
   }
 
   private List<NodeId> notLive(Collection<ReplicaId> replicas) {

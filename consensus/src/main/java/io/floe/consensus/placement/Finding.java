@@ -57,6 +57,8 @@ public record Finding(
     FORCED_GAP(Severity.WARN),
     /// Fewer copies than wished, of open or of sealed segments.
     UNDER_REPLICATED(Severity.WARN),
+    /// Records are acknowledged by fewer replicas than the topic's `min.insync.replicas`.
+    QUORUM_BELOW_MIN_INSYNC(Severity.WARN),
     /// A copy of an open segment stays behind its writer.
     LAGGING(Severity.WARN),
     /// All copies are in one rack although there are several.

@@ -4,7 +4,9 @@ import static io.floe.consensus.placement.PlacementCluster.node;
 import static io.floe.consensus.placement.PlacementCluster.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.consensus.metadata.core.MetadataCommand.AlterTopicConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeal;
+import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.MetadataCommand.ForceSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
 import io.floe.consensus.metadata.core.MetadataCommand.SetDraining;
@@ -170,6 +172,29 @@ class DoctorTest {
     Finding finding = only(examine(cluster), Finding.Kind.FACTOR_LOWERED);
     assertThat(finding.partitions()).hasSize(3);
     assertThat(finding.severity()).isEqualTo(Finding.Severity.INFO);
+  }
+
+  @Test
+  void warnsOfAnAckQuorumBelowMinInsyncReplicas() {
+    PlacementCluster cluster = PlacementCluster.of(2);
+    cluster.topic(1, 1, 3, "min.insync.replicas", "3");
+    cluster.topic(2, 1, 3, "min.insync.replicas", "2");
+    Finding finding = only(examine(cluster), Finding.Kind.QUORUM_BELOW_MIN_INSYNC);
+    assertThat(finding.partitions()).containsExactly(P);
+    assertThat(finding.what()).isEqualTo("the ack quorum is 2, below min.insync.replicas=3");
+    assertThat(finding.advice()).startsWith("add nodes");
+    assertThat(examine(cluster).isHealthy()).isFalse();
+  }
+
+  @Test
+  void judgesTheAckQuorumOfTheOpenSegmentNotThatOfTheNext() {
+    PlacementCluster cluster = PlacementCluster.of(3);
+    cluster.topic(1, 1, 3);
+    cluster.apply(
+        new AlterTopicConfigs(
+            P.topic(), -1, List.of(new ConfigChange("min.insync.replicas", "3"))));
+    assertThat(only(examine(cluster), Finding.Kind.QUORUM_BELOW_MIN_INSYNC).advice())
+        .startsWith("wait for the next segment");
   }
 
   @Test

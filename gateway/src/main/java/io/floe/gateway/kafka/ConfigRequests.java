@@ -359,12 +359,11 @@ final class ConfigRequests {
     // A list is changed from what this node has seen of it; all else may cross other changes.
     long expectedVersion =
         resource.configs().stream().anyMatch(ConfigRequests::isOfAList) ? topic.version() : -1;
-    MetadataCommand command =
+    return topics.alter(
         new MetadataCommand.AlterTopicConfigs(
-            topic.id(), expectedVersion, changes, replicationFactor);
-    return validateOnly
-        ? CompletableFuture.completedFuture(topics.validate(command))
-        : topics.submit(command, ALTER_TIMEOUT_MILLIS);
+            topic.id(), expectedVersion, changes, replicationFactor),
+        validateOnly,
+        ALTER_TIMEOUT_MILLIS);
   }
 
   private CompletableFuture<ApiError> alterThisNode(

@@ -90,12 +90,11 @@ final class ReplaceConfigsRequests {
         changes.put(config.name(), new ConfigChange(config.name(), config.value()));
       }
     }
-    MetadataCommand command =
+    return topics.alter(
         new MetadataCommand.AlterTopicConfigs(
-            topic.id(), -1, List.copyOf(changes.values()), replicationFactor);
-    return validateOnly
-        ? CompletableFuture.completedFuture(topics.validate(command))
-        : topics.submit(command, TIMEOUT_MILLIS);
+            topic.id(), -1, List.copyOf(changes.values()), replicationFactor),
+        validateOnly,
+        TIMEOUT_MILLIS);
   }
 
   private static CompletableFuture<ApiError> refused(Errors error, String message) {

@@ -125,8 +125,10 @@ final class ReplicationFactorRequests {
           : CompletableFuture.completedFuture(ApiError.NONE);
     }
     return mayChangeFactor
-        ? topics.submit(
-            new MetadataCommand.AlterTopicConfigs(topic.id(), -1, List.of(), factor), timeoutMillis)
+        ? topics.alter(
+            new MetadataCommand.AlterTopicConfigs(topic.id(), -1, List.of(), factor),
+            false,
+            timeoutMillis)
         : done(
             Errors.INVALID_REPLICATION_FACTOR,
             "the topic has "

@@ -11,6 +11,7 @@ import io.floe.consensus.metadata.core.TopicConfig;
 import io.floe.consensus.metadata.core.TopicConfigs;
 import io.floe.consensus.metadata.core.TopicNames;
 import io.floe.consensus.metadata.core.TopicRecord;
+import io.floe.consensus.placement.MinInsyncPolicy;
 import io.floe.gateway.GatewaySettings;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.model.TopicId;
@@ -112,8 +113,11 @@ final class TopicRequests {
     if (log.metadata().topic(topic.name()) != null) {
       return ApiError.NONE;
     }
-    MetadataCommand command = command(topic);
-    ApiError problem = validate(command);
+    MetadataCommand.CreateTopic command = command(topic);
+    ApiError problem = checkMinInsync(topic, command);
+    if (!problem.isFailure()) {
+      problem = validate(command);
+    }
     if (!problem.isFailure()) {
       var _ = submit(command, (int) CREATE_BY_USE_TIMEOUT.toMillis());
     }
@@ -148,6 +152,28 @@ final class TopicRequests {
       case Decision.Accepted ignored -> ApiError.NONE;
       case Decision.Refused refused -> error(refused.refusal());
     };
+  }
+
+  /// Alters a topic's settings or replication factor, or only checks that it could.
+  CompletableFuture<ApiError> alter(
+      MetadataCommand.AlterTopicConfigs command, boolean validateOnly, int timeoutMillis) {
+    Refusal refusal = MinInsyncPolicy.refusal(log.metadata(), command);
+    if (refusal != null) {
+      return CompletableFuture.completedFuture(error(refusal));
+    }
+    return validateOnly
+        ? CompletableFuture.completedFuture(validate(command))
+        : submit(command, timeoutMillis);
+  }
+
+  /// Checks a new topic against [MinInsyncPolicy]. A topic that leaves the replication factor to
+  /// the cluster passes: applications that set only `min.insync.replicas` must run on one node.
+  private ApiError checkMinInsync(CreatableTopic topic, MetadataCommand.CreateTopic command) {
+    Refusal refusal =
+        topic.replicationFactor() == DEFAULT
+            ? null
+            : MinInsyncPolicy.refusal(log.metadata(), command);
+    return refusal == null ? ApiError.NONE : error(refusal);
   }
 
   private static ApiError error(Refusal refusal) {
@@ -187,6 +213,10 @@ final class TopicRequests {
       return CompletableFuture.completedFuture(result(topic, problem));
     }
     MetadataCommand.CreateTopic command = command(topic);
+    ApiError shortfall = checkMinInsync(topic, command);
+    if (shortfall.isFailure()) {
+      return CompletableFuture.completedFuture(result(topic, shortfall));
+    }
     if (call.request().data().validateOnly()) {
       ApiError error = validate(command);
       return CompletableFuture.completedFuture(

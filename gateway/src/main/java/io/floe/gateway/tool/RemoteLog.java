@@ -361,7 +361,26 @@ public final class RemoteLog implements AutoCloseable {
         configsSet(configs),
         retentionDefaults(configs),
         replicasWished(configs),
-        damagedSegments(configs));
+        damagedSegments(configs),
+        quorumShortfall(name, configs));
+  }
+
+  private TopicDescription.@Nullable QuorumShortfall quorumShortfall(String topic, Config configs) {
+    ConfigEntry setting = configs.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
+    int minInsync = setting == null ? 1 : Integer.parseInt(setting.value());
+    // Kafka's own brokers have neither this config nor a list of segments.
+    if (minInsync == 1 || configs.get(TopicFacts.REPLICAS_WISHED) == null) {
+      return null;
+    }
+    int ackQuorum =
+        segments(topic).segments().stream()
+            .filter(segment -> !segment.isSealed())
+            .mapToInt(TopicSegments.SegmentLine::ackQuorum)
+            .min()
+            .orElse(minInsync);
+    return ackQuorum < minInsync
+        ? new TopicDescription.QuorumShortfall(ackQuorum, minInsync)
+        : null;
   }
 
   /// The offsets of those partitions whose writer answers soon: one without a writer must not hide

@@ -3,6 +3,7 @@ package io.floe.gateway.tool;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// A topic as its node shows it.
 ///
@@ -13,6 +14,7 @@ import java.util.UUID;
 /// @param replicasWished copies of each partition that were asked for, -1 when the node does not
 ///   say
 /// @param damagedSegments where acknowledged records cannot be read, in words
+/// @param quorumShortfall null unless the ack quorum of a partition is below `min.insync.replicas`
 public record TopicDescription(
     UUID id,
     String name,
@@ -20,11 +22,17 @@ public record TopicDescription(
     SortedMap<String, String> configs,
     SortedMap<String, String> retentionDefaults,
     int replicasWished,
-    List<String> damagedSegments) {
+    List<String> damagedSegments,
+    @Nullable QuorumShortfall quorumShortfall) {
   public TopicDescription {
     partitions = List.copyOf(partitions);
     damagedSegments = List.copyOf(damagedSegments);
   }
+
+  /// Records are acknowledged by fewer replicas than the topic's setting asks for.
+  ///
+  /// @param ackQuorum the smallest that is in force in any partition
+  public record QuorumShortfall(int ackQuorum, int minInsyncReplicas) {}
 
   /// One partition.
   ///

@@ -107,6 +107,7 @@ final class RemoteLogTest {
   @Test
   void altersTheNumberOfCopiesWithTheSettings() {
     remote.createTopic("t", 1, 1, Map.of());
+    fixture.log.register(new NodeId(3), "127.0.0.1", fixture.port());
     remote.alterTopic("t", 3, Map.of("min.insync.replicas", "2"), List.of());
     TopicDescription altered = remote.describeTopic("t");
     assertThat(altered.replicasWished()).isEqualTo(3);
@@ -115,6 +116,19 @@ final class RemoteLogTest {
     assertKind(Kind.INVALID, () -> remote.alterTopic("t", 99, Map.of(), List.of()));
     remote.alterTopic("t", -1, Map.of(), List.of("min.insync.replicas"));
     assertThat(remote.describeTopic("t").replicasWished()).isEqualTo(3);
+  }
+
+  @Test
+  void reportsAnAckQuorumBelowMinInsyncReplicas() {
+    Map<String, String> two = Map.of("min.insync.replicas", "2");
+    assertKind(Kind.INVALID, () -> remote.createTopic("t", 1, 3, two));
+    remote.createTopic("t", 1, -1, two);
+    assertThat(remote.describeTopic("t").quorumShortfall())
+        .isEqualTo(new TopicDescription.QuorumShortfall(1, 2));
+    assertThat(remote.diagnose().findings().getFirst().kind()).isEqualTo("QUORUM_BELOW_MIN_INSYNC");
+    remote.alterTopic("t", -1, Map.of(), two.keySet());
+    assertThat(remote.describeTopic("t").quorumShortfall()).isNull();
+    assertThat(remote.diagnose().isHealthy()).isTrue();
   }
 
   @Test

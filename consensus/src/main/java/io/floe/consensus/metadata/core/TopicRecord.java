@@ -53,7 +53,11 @@ public record TopicRecord(
   /// @param takers [MetadataState#takerCount()]: registered nodes, whoever is down
   public int ackQuorum(int takers) {
     int copies = copies(takers);
-    int wished = Integer.parseInt(config(TopicConfigs.MIN_INSYNC_REPLICAS));
-    return Math.min(copies, Math.max(copies / 2 + 1, wished));
+    return Math.min(copies, Math.max(copies / 2 + 1, minInsyncReplicas()));
+  }
+
+  /// The value of `min.insync.replicas`. The ack quorum is below it when there are too few nodes.
+  public int minInsyncReplicas() {
+    return Integer.parseInt(config(TopicConfigs.MIN_INSYNC_REPLICAS));
   }
 }

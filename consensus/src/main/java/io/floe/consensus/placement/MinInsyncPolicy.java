@@ -1,0 +1,74 @@
+package io.floe.consensus.placement;
+
+import io.floe.consensus.metadata.core.MetadataCommand.AlterTopicConfigs;
+import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
+import io.floe.consensus.metadata.core.MetadataCommand.CreateTopic;
+import io.floe.consensus.metadata.core.MetadataState;
+import io.floe.consensus.metadata.core.Refusal;
+import io.floe.consensus.metadata.core.TopicConfigs;
+import io.floe.consensus.metadata.core.TopicRecord;
+import org.jspecify.annotations.Nullable;
+
+/// Refuses topic changes that ask for a `min.insync.replicas` which the cluster cannot provide.
+///
+/// The replication factor is lowered to the number of nodes, and the ack quorum with it. A user who
+/// asks for three replicas and `min.insync.replicas=2` on one node would get acknowledgements from
+/// one disk.
+///
+/// Front ends apply this policy before they propose a command; the state machine does not, because
+/// every version must decide a committed command in the same way. The cluster can also shrink
+/// afterwards, so [Doctor] reports the topics whose ack quorum is too small.
+public final class MinInsyncPolicy {
+  private static final String NAME = TopicConfigs.MIN_INSYNC_REPLICAS.name();
+
+  private MinInsyncPolicy() {}
+
+  /// Returns why the topic must not be created, or null. Mistakes that the state machine refuses
+  /// itself, such as a name that is taken, are left to it.
+  public static @Nullable Refusal refusal(MetadataState state, CreateTopic create) {
+    return state.topic(create.name()) != null
+        ? null
+        : refusal(state, create.replicationFactor(), parse(create.configs().get(NAME)));
+  }
+
+  /// Returns why the topic must not be altered, or null. A change that neither sets another
+  /// replication factor nor raises `min.insync.replicas` always passes, so that a topic which falls
+  /// short already can be maintained.
+  public static @Nullable Refusal refusal(MetadataState state, AlterTopicConfigs alter) {
+    TopicRecord topic = state.topic(alter.id());
+    if (topic == null) {
+      return null;
+    }
+    Integer requested = alter.replicationFactor();
+    int factor = requested == null ? topic.replicationFactor() : requested;
+    int minInsync = topic.minInsyncReplicas();
+    for (ConfigChange change : alter.changes()) {
+      if (change.name().equals(NAME)) {
+        minInsync = parse(change.value());
+      }
+    }
+    return factor != topic.replicationFactor() || minInsync > topic.minInsyncReplicas()
+        ? refusal(state, factor, minInsync)
+        : null;
+  }
+
+  private static @Nullable Refusal refusal(MetadataState state, int factor, int minInsync) {
+    int nodes = Math.max(1, state.takerCount());
+    if (minInsync <= nodes || minInsync > factor) {
+      return null;
+    }
+    return new Refusal(
+        Refusal.Reason.INVALID_REPLICATION_FACTOR,
+        "replication factor %d would be lowered to %d, the number of nodes that can hold a replica,"
+                .formatted(factor, nodes)
+            + " which is below %s=%d: add nodes or lower %s".formatted(NAME, minInsync, NAME));
+  }
+
+  /// An unset or invalid value counts as the default; the state machine refuses an invalid one.
+  private static int parse(@Nullable String value) {
+    return Integer.parseInt(
+        value == null || TopicConfigs.MIN_INSYNC_REPLICAS.problem(value) != null
+            ? TopicConfigs.MIN_INSYNC_REPLICAS.defaultValue()
+            : value.strip());
+  }
+}
