@@ -166,6 +166,8 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
     published.set(now());
   }
 
+  /// Publishes the first view before it returns: the node serves while this actor still starts, and
+  /// without a view a verification would find no replicas and report them all healthy.
   static Behavior<Command> create(
       DataPlane plane,
       NodeId self,
@@ -174,6 +176,8 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
       Set<NodeId> reachable,
       Duration goneAfter,
       AtomicReference<@Nullable ClusterSight> published) {
+    published.set(
+        new Liveness(self, reachable, goneAfter.toNanos()).with(state, System.nanoTime()));
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(

@@ -130,7 +130,8 @@ class HealingNodesTest {
     Files.delete(file);
     cluster.restart(victim, QUIET);
     CopyReport report = verified(victim, "lost");
-    // The start misses the copy, too, and its repair may be quicker than the look.
+    assertThat(report.checked()).as("verified right after the start").isPositive();
+    // Startup also notices the missing file, and on a slow machine its repair can finish first.
     if (!cluster.areEqual(victim, sound, first.id())) {
       assertThat(report.found()).extracting(CopyCheck::segment).contains(first.id());
     }

@@ -1,0 +1,78 @@
+package io.floe.actors.replication;
+
+import static io.floe.actors.replication.ReplicationRig.SELF;
+import static io.floe.actors.replication.ReplicationRig.fake;
+import static io.floe.actors.replication.ReplicationRig.sealedOn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.actors.log.CopyReport;
+import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.model.TopicId;
+import io.floe.storage.SegmentStore;
+import io.floe.storage.StoreSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A node serves as soon as [Replication] is constructed, while its actors may still be starting.
+@Timeout(60)
+class ReplicationStartTest {
+  @TempDir Path dir;
+
+  /// With an empty list of replicas, the report would say "done, nothing damaged".
+  @Test
+  void verificationCoversAllReplicasBeforeTheOtherActorsHaveStarted() throws Exception {
+    ActorTestKit kit = ActorTestKit.create();
+    Replication.Spawner onlyTheScrubber =
+        new Replication.Spawner() {
+          @Override
+          public <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
+            return kit.spawn(name.equals("scrubs") ? behavior : Behaviors.ignore());
+          }
+        };
+    try (DataPlane plane = ReplicationRig.plane(dir);
+        SegmentStore store = SegmentStore.open(StoreSettings.of(dir.resolve("store")))) {
+      Replication replication =
+          new Replication(
+              new Replication.Parts(
+                  store,
+                  plane,
+                  SELF.replica(),
+                  SELF.writer(),
+                  kit.<MetadataProtocol>createTestProbe().getRef(),
+                  fake(Finishing.class, (method, arguments) -> null),
+                  new ReadableEnds(),
+                  Runnable::run,
+                  Duration.ofHours(1),
+                  1 << 20,
+                  new ScrubSettings(Duration.ZERO, 1, 1, dir.resolve("scrubbed")),
+                  cause -> {}),
+              fake(Replication.Writers.class, (method, arguments) -> null),
+              sealedOn(SELF, new TopicId(UUID.randomUUID()), 2, 1),
+              Set.of(SELF.id()),
+              new AtomicReference<>(),
+              onlyTheScrubber);
+
+      CopyReport report =
+          replication
+              .upkeep(kit.scheduler())
+              .verifyCopies("early", null)
+              .toCompletableFuture()
+              .get(30, TimeUnit.SECONDS);
+
+      assertThat(report.total()).isEqualTo(2);
+    } finally {
+      kit.shutdownTestKit();
+    }
+  }
+}
