@@ -59,7 +59,7 @@ public final class FloeJournal extends AsyncWriteJournal {
     super.preStart();
     try {
       JournalSettings settings = JournalSettings.of(config);
-      store = JournalStore.open(settings, PluginIo.open(config));
+      store = JournalStore.open(settings, PluginIo.open(config, settings.directory()));
       LOG.atInfo().addKeyValue("dir", settings.directory()).log("journal is open");
     } catch (StoreException | RuntimeException e) {
       // Throwing would leave persistent actors waiting for a time-out instead of a reason.

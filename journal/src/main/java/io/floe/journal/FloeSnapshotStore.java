@@ -64,7 +64,7 @@ public final class FloeSnapshotStore extends SnapshotStore {
     super.preStart();
     try {
       Path directory = JournalSettings.directory(config, "floe.snapshot-store.dir");
-      files = SnapshotFiles.open(directory, PluginIo.open(config));
+      files = SnapshotFiles.open(directory, PluginIo.open(config, directory));
       LOG.atInfo().addKeyValue("dir", directory).log("snapshot store is open");
     } catch (StoreException | RuntimeException e) {
       openFailure = e;

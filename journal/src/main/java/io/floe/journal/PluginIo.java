@@ -5,6 +5,8 @@ import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.StorageIos;
+import io.floe.storage.io.faulty.Mounts;
+import java.nio.file.Path;
 
 /// Opens the [StorageIo] that the key `io` of a plugin asks for.
 final class PluginIo {
@@ -13,7 +15,8 @@ final class PluginIo {
 
   private PluginIo() {}
 
-  static StorageIo open(Config config) throws StoreException {
-    return StorageIos.open(StoreSettings.Io.of("io", config.getString("io")), DEPTH);
+  static StorageIo open(Config config, Path directory) throws StoreException {
+    StoreSettings.Io choice = StoreSettings.Io.of("io", config.getString("io"));
+    return Mounts.around(directory, StorageIos.open(choice, DEPTH));
   }
 }

@@ -7,6 +7,7 @@ import io.floe.storage.io.FileNames;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.StorageIos;
+import io.floe.storage.io.faulty.Mounts;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -105,7 +106,11 @@ final class FileSegmentStore implements SegmentStore {
   }
 
   static FileSegmentStore open(StoreSettings settings, StoreTuning tuning) throws StoreException {
-    return open(settings, tuning, () -> StorageIos.open(settings.io(), tuning.ioDepth()));
+    return open(
+        settings,
+        tuning,
+        () ->
+            Mounts.around(settings.directory(), StorageIos.open(settings.io(), tuning.ioDepth())));
   }
 
   static FileSegmentStore open(StoreSettings settings, StoreTuning tuning, IoFactory ioFactory)

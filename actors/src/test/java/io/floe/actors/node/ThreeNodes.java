@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.log.AppendResult;
+import io.floe.actors.log.ClusterView;
 import io.floe.actors.log.PartitionLog;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -46,7 +47,11 @@ import org.jspecify.annotations.Nullable;
 final class ThreeNodes implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofSeconds(90);
 
+  /// More than the messages and mailboxes that any acknowledgement passes on its way.
+  private static final int ROUND_TRIPS = 10;
+
   final TreeMap<Integer, FloeNode> nodes = new TreeMap<>();
+  private final List<HostPort> addresses = new ArrayList<>();
   private final List<HostPort> seeds = new ArrayList<>();
   private final Path dir;
   private final IntFunction<FloeNode.StoreOpener> stores;
@@ -71,15 +76,17 @@ final class ThreeNodes implements AutoCloseable {
   }
 
   private static ThreeNodes start(ThreeNodes made, String config) throws IOException {
-    made.seeds.addAll(FreePorts.addresses(3));
-    List<CompletableFuture<FloeNode>> starting = new ArrayList<>();
-    for (int id = 1; id <= 3; id++) {
-      starting.add(made.startLater(id, config));
-    }
-    for (int id = 1; id <= 3; id++) {
-      made.nodes.put(id, starting.get(id - 1).join());
-    }
+    made.addresses.addAll(FreePorts.addresses(3));
+    made.seeds.addAll(made.addresses);
+    made.startTogether(List.of(1, 2, 3), config);
     return made;
+  }
+
+  /// Starts stopped nodes concurrently, because none is ready without a metadata quorum.
+  void startTogether(List<Integer> ids, String config) {
+    Map<Integer, CompletableFuture<FloeNode>> starting = new TreeMap<>();
+    ids.forEach(id -> starting.put(id, startLater(id, config)));
+    starting.forEach((id, node) -> nodes.put(id, node.join()));
   }
 
   CompletableFuture<FloeNode> startLater(int id, String config) {
@@ -90,7 +97,7 @@ final class ThreeNodes implements AutoCloseable {
                 new NodeSettings(
                     dataDir(id),
                     id,
-                    seeds.get(id - 1),
+                    addresses.get(id - 1),
                     seeds,
                     false,
                     new HostPort("127.0.0.1", 9_000 + id),
@@ -108,12 +115,26 @@ final class ThreeNodes implements AutoCloseable {
   }
 
   Path dataDir(int id) {
+    return dataDir(dir, id);
+  }
+
+  static Path dataDir(Path dir, int id) {
     return dir.resolve("n" + id);
   }
 
   /// Stops a node.
   void stop(int id) {
     Objects.requireNonNull(nodes.remove(id)).close();
+  }
+
+  /// Nodes that start from now on do not wait for this one to form their Pekko cluster.
+  void removeSeed(int id) {
+    seeds.remove(addresses.get(id - 1));
+  }
+
+  void stopAll() {
+    closeAll(nodes.values());
+    nodes.clear();
   }
 
   void wipe(int id) throws IOException {
@@ -136,6 +157,29 @@ final class ThreeNodes implements AutoCloseable {
     try (var closing = Executors.newVirtualThreadPerTaskExecutor()) {
       nodes.forEach(node -> closing.execute(node::close));
     }
+  }
+
+  /// Waits until every node knows all three, and all three vote on metadata. Nodes register one
+  /// after the other, and may join the metadata quorum as observers.
+  void awaitFormed() {
+    for (FloeNode node : nodes.values()) {
+      eventually(
+          () -> node.log().metadata().nodes().size() == 3 && voters(node) == 3 ? node : null);
+    }
+  }
+
+  private static long voters(FloeNode node) {
+    return node.log().cluster().toCompletableFuture().join().members().stream()
+        .filter(ClusterView.Member::isVoter)
+        .count();
+  }
+
+  static List<Integer> othersThan(int node) {
+    return List.of(node % 3 + 1, (node + 1) % 3 + 1);
+  }
+
+  FloeNode node(int id) {
+    return Objects.requireNonNull(nodes.get(id));
   }
 
   FloeNode any() {
@@ -197,6 +241,23 @@ final class ThreeNodes implements AutoCloseable {
       LockSupport.parkNanos(20_000_000);
     }
     throw new AssertionError("never acknowledged: " + last(partition));
+  }
+
+  /// Returns once the followers have answered the writer several times. Acknowledgements share a
+  /// lane with those answers, so the writer has by then processed every one that was due.
+  static void exchangeWithFollowers(PartitionLog writer) throws Exception {
+    for (int i = 0; i < ROUND_TRIPS; i++) {
+      var _ = writer.confirmTenure().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    }
+  }
+
+  /// As [#exchangeWithFollowers], between the metadata leader and the other nodes.
+  void exchangeWithMetadataLeader() throws Exception {
+    for (int i = 0; i < ROUND_TRIPS; i++) {
+      for (FloeNode node : nodes.values()) {
+        var _ = node.log().cluster().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      }
+    }
   }
 
   static <T> T eventually(Supplier<@Nullable T> value) {

@@ -1,0 +1,179 @@
+package io.floe.actors.node;
+
+import static io.floe.actors.node.ThreeNodes.eventually;
+import static io.floe.actors.node.ThreeNodes.othersThan;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.actors.log.AppendResult;
+import io.floe.actors.log.PartitionLog;
+import io.floe.consensus.metadata.core.CommandResult;
+import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.SegmentRecord;
+import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
+import io.floe.storage.SegmentStanding;
+import io.floe.storage.SegmentStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A cluster acknowledges a write when two of its three nodes have synced it, and no sooner.
+///
+/// Each test holds the syncs of two nodes, sees that the write stays unanswered, releases one of
+/// the two, and sees the answer. No assertion depends on elapsed time.
+@Timeout(180)
+class QuorumSyncTest {
+  /// A busy machine must not replace the writer while a test watches it.
+  private static final String CONFIG = "floe.replication.peer-timeout = 60 s";
+
+  private static final Map<Integer, SegmentStore> STORES = new ConcurrentHashMap<>();
+
+  @TempDir static Path dir;
+  private static SimulatedDisks disks;
+  private static ThreeNodes cluster;
+
+  private final String marker = UUID.randomUUID().toString();
+
+  @BeforeAll
+  static void start() throws IOException {
+    disks = new SimulatedDisks(dir);
+    cluster =
+        ThreeNodes.start(
+            dir,
+            CONFIG,
+            node ->
+                settings -> {
+                  SegmentStore store = SegmentStore.open(settings);
+                  STORES.put(node, store);
+                  return store;
+                });
+    cluster.awaitFormed();
+  }
+
+  @AfterEach
+  void releaseSyncs() {
+    disks.releaseSyncs();
+  }
+
+  @AfterAll
+  static void stop() {
+    disks.close();
+    cluster.close();
+  }
+
+  @Test
+  void appendSyncedOnlyByTheWriterIsNotAcknowledged() throws Exception {
+    PartitionId partition = replicatedPartition();
+    assertAppendNeedsASecondSync(partition, writerOf(partition));
+  }
+
+  @Test
+  void appendSyncedOnlyByOneFollowerIsNotAcknowledged() throws Exception {
+    PartitionId partition = replicatedPartition();
+    assertAppendNeedsASecondSync(partition, othersThan(writerOf(partition)).getFirst());
+  }
+
+  @Test
+  void metadataChangeSyncedOnlyByTheLeaderIsNotCommitted() throws Exception {
+    assertMetadataChangeNeedsASecondSync(metadataLeader());
+  }
+
+  @Test
+  void metadataChangeSyncedOnlyByOneFollowerIsNotCommitted() throws Exception {
+    assertMetadataChangeNeedsASecondSync(othersThan(metadataLeader()).getFirst());
+  }
+
+  private void assertAppendNeedsASecondSync(PartitionId partition, int syncing) throws Exception {
+    PartitionLog log = eventually(() -> cluster.leader(partition));
+    SegmentRecord segment = cluster.last(partition);
+    long offset = log.highWatermark();
+    List<Integer> held = holdOthersThan(syncing);
+
+    CompletableFuture<AppendResult> result = TestNode.append(log, marker + marker);
+    awaitHeld(held);
+    awaitSynced(syncing, segment, offset + 1);
+    ThreeNodes.exchangeWithFollowers(log);
+
+    assertThat(result).as("synced only on node " + syncing).isNotDone();
+    assertThat(log.highWatermark()).isEqualTo(offset);
+
+    disks.of(held.getFirst()).syncs().release();
+    assertThat(TestNode.acked(result)).isEqualTo(offset);
+  }
+
+  private void assertMetadataChangeNeedsASecondSync(int syncing) throws Exception {
+    String topic = marker + marker;
+    List<Integer> held = holdOthersThan(syncing);
+
+    CompletableFuture<CommandResult> result =
+        cluster
+            .node(syncing)
+            .log()
+            .submit(
+                new MetadataCommand.CreateTopic(
+                    new TopicId(UUID.randomUUID()), topic, 1, 3, new TreeMap<>()))
+            .toCompletableFuture();
+    awaitHeld(held);
+    cluster.exchangeWithMetadataLeader();
+
+    assertThat(result).as("synced only on node " + syncing).isNotDone();
+    assertThat(cluster.nodes.values())
+        .allSatisfy(node -> assertThat(node.log().metadata().topic(topic)).isNull());
+
+    disks.of(held.getFirst()).syncs().release();
+    assertThat(result.get(60, TimeUnit.SECONDS)).isInstanceOf(CommandResult.Applied.class);
+  }
+
+  /// A partition whose first record is synced on all three nodes.
+  private static PartitionId replicatedPartition() throws Exception {
+    PartitionId partition = cluster.create("t" + UUID.randomUUID(), 3, Map.of());
+    cluster.append(partition, 7, 0, "first");
+    for (int node = 1; node <= 3; node++) {
+      awaitSynced(node, cluster.last(partition), 1);
+    }
+    return partition;
+  }
+
+  private List<Integer> holdOthersThan(int syncing) {
+    List<Integer> held = othersThan(syncing);
+    held.forEach(node -> disks.of(node).syncs().holdAfterWriteOf(marker));
+    return held;
+  }
+
+  private static void awaitHeld(List<Integer> nodes) throws Exception {
+    for (int node : nodes) {
+      disks.of(node).syncs().awaitHeld();
+    }
+  }
+
+  private static void awaitSynced(int node, SegmentRecord segment, long endOffset) {
+    SegmentStore store = Objects.requireNonNull(STORES.get(node));
+    eventually(
+        () -> {
+          SegmentStanding standing = store.standing(segment.id());
+          return standing != null && standing.durableEnd() >= endOffset ? standing : null;
+        });
+  }
+
+  private static int writerOf(PartitionId partition) {
+    return cluster.last(partition).writer().node().value();
+  }
+
+  private static int metadataLeader() {
+    return eventually(() -> cluster.any().log().cluster().toCompletableFuture().join().leader())
+        .value();
+  }
+}

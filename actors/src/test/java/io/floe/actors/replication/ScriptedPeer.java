@@ -1,0 +1,165 @@
+package io.floe.actors.replication;
+
+import static io.floe.actors.replication.ReplicationRig.OTHER;
+import static io.floe.actors.replication.ReplicationRig.SELF;
+import static io.floe.actors.replication.ReplicationRig.fake;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.consensus.replication.message.ReplicationMessage;
+import io.floe.model.NodeId;
+import io.floe.model.ProcessIncarnation;
+import io.floe.model.SegmentId;
+import io.floe.model.StoreIncarnation;
+import io.floe.transport.DataAddress;
+import io.floe.transport.Offer;
+import io.floe.transport.Received;
+import io.floe.transport.StreamKind;
+import io.floe.transport.TransportException;
+import io.floe.transport.TransportSettings;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/// Two connected data planes: that of the node under test, and that of another node whose writer,
+/// sealer and repair source a test plays.
+final class ScriptedPeer implements AutoCloseable {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  /// More than the messages that an actor sends itself before it answers.
+  private static final int ROUND_TRIPS = 5;
+
+  private final DataPlane tested;
+  private final DataPlane peer;
+  private final BlockingQueue<ReplicationMessage> heard = new LinkedBlockingQueue<>();
+  private long nonce;
+
+  ScriptedPeer(Path dir) throws TransportException {
+    tested = plane(SELF.id(), dir);
+    peer = plane(OTHER.id(), dir);
+    tested.owner(fake(DataPlane.Owner.class, (method, arguments) -> null));
+    tested.peer(OTHER.id(), peer.address());
+    peer.peer(SELF.id(), tested.address());
+    long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+    while (!tested.isConnected(OTHER.id()) || !peer.isConnected(SELF.id())) {
+      assertThat(deadlineNanos - System.nanoTime()).as("time left to connect").isPositive();
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  private static DataPlane plane(NodeId node, Path dir) throws TransportException {
+    return DataPlane.start(
+        TransportSettings.builder(
+                node, "c", new ProcessIncarnation(1), new DataAddress("127.0.0.1", 0))
+            .directory(dir)
+            .peerTimeout(Duration.ofSeconds(8))
+            .build(),
+        cause -> {});
+  }
+
+  /// The data plane of the node under test.
+  DataPlane testedPlane() {
+    return tested;
+  }
+
+  /// Listens for what the tested node says about this segment, and forgets earlier messages.
+  void watch(SegmentId segment) {
+    heard.clear();
+    Inbox inbox = new Inbox(segment);
+    peer.owner(inbox);
+    peer.registerWriter(segment, inbox);
+  }
+
+  /// Everything travels on one lane, so the tested node receives it in the order of the calls.
+  void send(ReplicationMessage message, ByteBuffer... bytes) {
+    assertThat(peer.offer(SELF.id(), StreamKind.ACKS, message, bytes)).isEqualTo(Offer.SENT);
+  }
+
+  /// Returns the next message of a type, skipping others.
+  <T extends ReplicationMessage> T next(Class<T> type) throws InterruptedException {
+    while (true) {
+      ReplicationMessage message = next();
+      if (type.isInstance(message)) {
+        return type.cast(message);
+      }
+    }
+  }
+
+  private ReplicationMessage next() throws InterruptedException {
+    return Objects.requireNonNull(
+        heard.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "the tested node sent nothing");
+  }
+
+  /// Returns everything that the replica of a segment has to say so far. The replica answers
+  /// questions in order, so what was due arrives before the last answer.
+  List<ReplicationMessage> drain(SegmentId segment) throws InterruptedException {
+    List<ReplicationMessage> messages = new ArrayList<>();
+    for (int i = 0; i < ROUND_TRIPS; i++) {
+      send(new ReplicationMessage.TenureCheck(segment, 0, ++nonce));
+      for (var message = next();
+          !(message instanceof ReplicationMessage.TenureReply);
+          message = next()) {
+        messages.add(message);
+      }
+    }
+    return messages;
+  }
+
+  @Override
+  public void close() {
+    tested.close();
+    peer.close();
+  }
+
+  private final class Inbox implements DataPlane.Owner, WriterInbox {
+    private final SegmentId segment;
+
+    Inbox(SegmentId segment) {
+      this.segment = segment;
+    }
+
+    @Override
+    public void onAck(NodeId from, StoreIncarnation store, long life, long endOffset) {
+      heard.add(
+          new ReplicationMessage.Acks(
+              store, life, List.of(new ReplicationMessage.DurableEnd(segment, endOffset))));
+    }
+
+    @Override
+    public void onMessage(NodeId from, ReplicationMessage.OfSegment message) {
+      heard.add(message);
+    }
+
+    @Override
+    public void onSealerMessage(NodeId from, ReplicationMessage.OfSegment message) {
+      heard.add(message);
+    }
+
+    @Override
+    public void onFetch(NodeId from, ReplicationMessage.OfSegment request) {
+      heard.add(request);
+    }
+
+    @Override
+    public void onReplicaMessage(
+        NodeId from, ReplicationMessage.OfSegment message, @Nullable Received bytes) {
+      heard.add(message);
+    }
+
+    @Override
+    public void onSession(NodeId node, boolean isOpen) {}
+
+    @Override
+    public void onSession(NodeId node) {}
+
+    @Override
+    public void onSessionLost(NodeId node) {}
+  }
+}
