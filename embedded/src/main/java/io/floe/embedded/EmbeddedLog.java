@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import org.agrona.UnsafeApi;
 import org.jspecify.annotations.Nullable;
 
 /// Durable topics inside a process: append, read, named cursors. No cluster, no network; one
@@ -166,12 +167,27 @@ public final class EmbeddedLog implements AutoCloseable {
 
   /// Opens a directory, or makes it.
   ///
-  /// @throws EmbeddedException LOCKED, DAMAGED or FAILED, with the path
+  /// @throws EmbeddedException LOCKED, DAMAGED or FAILED, with the path; FAILED, with the flag, if
+  ///   the JVM lacks `--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED`
   public static EmbeddedLog open(Path directory, EmbeddedSettings settings) {
+    requireJvmFlag();
     try {
       return on(SegmentStore.open(StoreSettings.of(directory)), settings);
     } catch (StoreException e) {
       throw of(e);
+    }
+  }
+
+  /// The store uses Agrona's queues, which otherwise fail with an `IllegalAccessError` after the
+  /// directory has been created and locked.
+  private static void requireJvmFlag() {
+    Module agrona = UnsafeApi.class.getModule();
+    if (!Object.class.getModule().isExported("jdk.internal.misc", agrona)) {
+      throw new EmbeddedException(
+          Reason.FAILED,
+          "the embedded log needs the JVM flag --add-opens=java.base/jdk.internal.misc="
+              + (agrona.isNamed() ? agrona.getName() : "ALL-UNNAMED")
+              + ": add it to the java command or to JDK_JAVA_OPTIONS");
     }
   }
 
