@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
@@ -157,20 +158,27 @@ public final class RemoteGroups {
     for (StreamsGroupSubtopologyDescription part : group.subtopologies()) {
       Set<String> topics = new HashSet<>(part.sourceTopics());
       topics.addAll(part.repartitionSourceTopics().keySet());
-      Set<TopicPartition> partitions = new HashSet<>();
-      for (String topic : topics) {
-        try {
-          partitions.addAll(partitions(action, topic, Set.of()));
-        } catch (RemoteException e) {
-          // A group may wait for topics that do not exist yet.
-          if (e.kind() != Kind.UNKNOWN_TOPIC) {
-            throw e;
-          }
-        }
-      }
-      sources.put(part.subtopologyId(), partitions);
+      sources.put(part.subtopologyId(), existingPartitions(action, topics));
     }
     return sources;
+  }
+
+  /// All partitions of those topics that exist. A group may wait for a topic to be created, or have
+  /// offsets for one that was just deleted.
+  private Set<TopicPartition> existingPartitions(String action, Set<String> topics) {
+    Set<TopicPartition> partitions = new HashSet<>();
+    for (var topic : admin.describeTopics(topics).topicNameValues().entrySet()) {
+      try {
+        RemoteFailures.await(action, topic.getValue())
+            .partitions()
+            .forEach(each -> partitions.add(new TopicPartition(topic.getKey(), each.partition())));
+      } catch (RemoteException e) {
+        if (e.kind() != Kind.UNKNOWN_TOPIC) {
+          throw e;
+        }
+      }
+    }
+    return partitions;
   }
 
   private static List<String> names(Set<TopicPartition> partitions) {
@@ -194,6 +202,10 @@ public final class RemoteGroups {
       String action, Map<TopicPartition, Long> committed, Map<TopicPartition, String> readers) {
     Set<TopicPartition> partitions = new HashSet<>(committed.keySet());
     partitions.addAll(readers.keySet());
+    // Records also wait in partitions that have neither a committed offset nor a member.
+    partitions.addAll(
+        existingPartitions(
+            action, partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet())));
     Map<TopicPartition, ListOffsetsResultInfo> starts =
         RemoteLog.knownOffsets(admin, action, partitions, OffsetSpec.earliest());
     Map<TopicPartition, ListOffsetsResultInfo> ends =
