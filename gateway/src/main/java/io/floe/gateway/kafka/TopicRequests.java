@@ -177,7 +177,8 @@ final class TopicRequests {
   }
 
   private static ApiError error(Refusal refusal) {
-    return new ApiError(KafkaErrors.of(refusal.reason()), refusal.message());
+    return new ApiError(
+        KafkaErrors.of(refusal.reason()), TopicConfigNames.withSuggestion(refusal.message()));
   }
 
   // CreateTopics
