@@ -20,6 +20,8 @@ COPY floe /usr/local/bin/floe
 # Data belongs into a volume: what is written into the container goes with it.
 VOLUME /var/lib/floe
 ENV FLOE_DATA_DIR=/var/lib/floe
+# Without a locale the JVM can neither open nor print names outside ASCII.
+ENV LANG=C.UTF-8
 # 9092: Kafka clients. 25520: other nodes, who also need the ports of --data (UDP) and --native.
 EXPOSE 9092 25520
 

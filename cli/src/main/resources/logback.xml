@@ -1,9 +1,12 @@
 <configuration>
+  <!-- Clients choose group ids and client ids: control characters in them must not reach the log. -->
+  <conversionRule conversionWord="escaped" class="io.floe.cli.LogEscaping$Line"/>
+  <conversionRule conversionWord="escapedException" class="io.floe.cli.LogEscaping$StackTrace"/>
   <!-- Everything goes to standard error: standard output belongs to READY and to the tools' data. -->
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSSXXX"} %-5level %logger{0}: %msg%replace( %kvp{NONE}){'^ $', ''}%n%ex{full}</pattern>
+      <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSSXXX"} %-5level %logger{0}: %escaped(%msg%replace( %kvp{NONE}){'^ $', ''}){}%n%escapedException{full}</pattern>
     </encoder>
   </appender>
   <logger name="io.floe" level="${floe.log.level:-INFO}"/>

@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 /// Which node a client command talks to.
 final class BootstrapOption {
   @Option(
-      names = {"-b", "--bootstrap"},
+      names = {"-b", "--bootstrap", "--bootstrap-server"},
       paramLabel = "HOST:PORT",
       defaultValue = "127.0.0.1:9092",
       description =

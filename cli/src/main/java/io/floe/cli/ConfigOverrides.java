@@ -8,8 +8,9 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import io.floe.actors.node.NodeConfig;
-import java.util.Comparator;
+import io.floe.model.Spelling;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /// Settings given as `--set key=value`.
@@ -22,20 +23,34 @@ final class ConfigOverrides {
           "pekko.remote.artery.canonical.hostname", "--cluster",
           "pekko.remote.artery.canonical.port", "--cluster");
 
+  /// The configuration library reads these words in lower case only.
+  private static final String BOOLEAN = "true|false|on|off|yes|no";
+
   private ConfigOverrides() {}
 
   /// The whole configuration of a node.
   static Config apply(Map<String, String> overrides) {
-    return NodeConfig.of(given(overrides, ConfigFactory.defaultReference()));
+    return NodeConfig.of(
+        given(overrides, ConfigFactory.defaultReference(), Terminal.standardError()));
   }
 
   /// Only what was given, checked against what there is.
-  static Config given(Map<String, String> overrides, Config defaults) {
+  static Config given(Map<String, String> overrides, Config defaults, Terminal terminal) {
     Config config = ConfigFactory.empty();
     for (Map.Entry<String, String> override : overrides.entrySet()) {
       String key = override.getKey();
       requireKnown(key, defaults);
-      config = config.withValue(key, value(key, override.getValue()));
+      String text = override.getValue();
+      String byDefault = defaults.hasPath(key) ? defaults.getAnyRef(key).toString() : "";
+      if (seemsToLackAUnit(text, byDefault)) {
+        terminal.warn(
+            "--set %s=%s has no unit, so it means %s (the default is %s)"
+                .formatted(key, text, Durations.describe(Long.parseLong(text)), byDefault));
+      }
+      if (byDefault.matches(BOOLEAN) && text.toLowerCase(Locale.ROOT).matches(BOOLEAN)) {
+        text = text.toLowerCase(Locale.ROOT);
+      }
+      config = config.withValue(key, value(key, text));
     }
     for (Map.Entry<String, String> option : OPTIONS.entrySet()) {
       if (config.hasPathOrNull(option.getKey())) {
@@ -44,6 +59,15 @@ final class ConfigOverrides {
       }
     }
     return config;
+  }
+
+  /// Whether a plain number, read as milliseconds, is less than a tenth of a default of a second or
+  /// more.
+  private static boolean seemsToLackAUnit(String text, String byDefault) {
+    long defaultMillis = Durations.parseMillis(byDefault).orElse(0);
+    return defaultMillis >= 1_000
+        && text.matches("[1-9]\\d{0,17}")
+        && Long.parseLong(text) < defaultMillis / 10;
   }
 
   private static void requireKnown(String key, Config defaults) {
@@ -59,14 +83,13 @@ final class ConfigOverrides {
     if (isForeign || defaults.hasPathOrNull(key) || isUnderEmpty(path, defaults)) {
       return;
     }
-    String nearest =
+    List<String> known =
         defaults.entrySet().stream()
             .map(Map.Entry::getKey)
-            .filter(known -> known.startsWith("floe."))
-            .min(Comparator.comparingInt(known -> distance(known, key)))
-            .filter(known -> distance(known, key) <= Math.max(3, key.length() / 3))
-            .map(known -> "; did you mean " + known + "?")
-            .orElse("");
+            .filter(name -> name.startsWith("floe."))
+            .sorted()
+            .toList();
+    String nearest = Spelling.suggestion(key, known);
     throw CommandFailure.usage("--set " + key + ": there is no such setting" + nearest);
   }
 
@@ -95,23 +118,5 @@ final class ConfigOverrides {
     } catch (ConfigException e) {
       throw CommandFailure.usage("--set " + key + ": " + e.getMessage());
     }
-  }
-
-  /// Levenshtein distance.
-  static int distance(String a, String b) {
-    int[] previous = new int[b.length() + 1];
-    for (int j = 0; j <= b.length(); j++) {
-      previous[j] = j;
-    }
-    for (int i = 1; i <= a.length(); i++) {
-      int[] current = new int[b.length() + 1];
-      current[0] = i;
-      for (int j = 1; j <= b.length(); j++) {
-        int change = previous[j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-        current[j] = Math.min(change, 1 + Math.min(previous[j], current[j - 1]));
-      }
-      previous = current;
-    }
-    return previous[b.length()];
   }
 }

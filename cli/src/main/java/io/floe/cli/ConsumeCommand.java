@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
       "  floe consume orders --until-end --json",
       "  floe consume orders --from latest --print key,offset",
       "  floe consume orders --from 2026-01-31T12:00:00Z --count 10",
+      "  floe consume orders --from 1h          # the last hour, then wait for more",
       "  floe consume orders --partition 2 --from 1500",
       "  floe consume orders --group billing    # shares the partitions with others",
       "",
@@ -40,11 +41,14 @@ final class ConsumeCommand implements Runnable {
   @Option(
       names = {"-f", "--from"},
       paramLabel = "WHERE",
-      defaultValue = "earliest",
       description =
-          "earliest, latest, an offset, a time in ISO-8601 or @milliseconds (default:"
-              + " ${DEFAULT-VALUE}). With --group only earliest or latest, where nothing is committed.")
-  ConsumeFrom from = ConsumeFrom.parse("earliest");
+          ConsumeFrom.HELP
+              + " (default: earliest). With --group only earliest or latest, which apply where"
+              + " nothing is committed.")
+  @Nullable ConsumeFrom from;
+
+  @Option(names = "--from-beginning", description = "The same as --from earliest.")
+  boolean isFromBeginning;
 
   @Option(
       names = {"-g", "--group"},
@@ -92,8 +96,13 @@ final class ConsumeCommand implements Runnable {
     if (isJson && !fields.isEmpty()) {
       throw CommandFailure.usage("--json has all fields; leave out --print");
     }
+    ConsumeFrom where = from == null ? ConsumeFrom.parse("earliest") : from;
+    if (isFromBeginning && !(where.start() instanceof ConsumeOptions.Start.Earliest)) {
+      throw CommandFailure.usage("--from-beginning contradicts --from " + where.text());
+    }
     ConsumeOptions options =
-        new ConsumeOptions(topic, group, partitions, from.start(), count, isUntilEnd);
+        new ConsumeOptions(topic, group, partitions, where.start(), count, isUntilEnd);
+    where.echo("--from", Terminal.standardError());
     try (NormalEnd end = NormalEnd.install();
         StandardOutput out = StandardOutput.open();
         RemoteLog log = RemoteLog.connect(node.address());

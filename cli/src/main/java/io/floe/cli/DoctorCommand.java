@@ -3,8 +3,10 @@ package io.floe.cli;
 import io.floe.gateway.tool.ClusterHealth;
 import io.floe.gateway.tool.ClusterHealth.HealthFinding;
 import io.floe.gateway.tool.RemoteLog;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,10 +21,10 @@ import picocli.CommandLine.Option;
       "  floe doctor",
       "  floe doctor --bootstrap 10.0.0.7:9092 || alarm",
       "",
-      "Which partitions cannot be written and what they wait for, what has too",
-      "few copies or copies that are behind, whose disk is full, which nodes may",
-      "be stopped. It changes nothing. What is live is what the node believes",
-      "that is asked.",
+      "The first line is the verdict. Findings follow, worst first: partitions that",
+      "cannot be written, replicas that are missing or behind, full disks. The last",
+      "line says which nodes are safe to stop. The command changes nothing, and",
+      "reports the view of the node that it asks.",
       "",
       "Exit codes: 0 healthy, 1 something is wrong, or nobody answers.",
     })
@@ -45,7 +47,7 @@ final class DoctorCommand implements Runnable {
       if (isJson) {
         writeJson(out, health);
       } else {
-        lines(health).forEach(out::line);
+        lines(health, isSingleNode(health, log)).forEach(out::line);
       }
     }
     if (!health.isHealthy()) {
@@ -53,17 +55,29 @@ final class DoctorCommand implements Runnable {
     }
   }
 
-  static List<String> lines(ClusterHealth health) {
-    List<String> lines = new java.util.ArrayList<>();
+  /// Only a healthy cluster is asked for its nodes: all of them are live then, and it answers.
+  private static boolean isSingleNode(ClusterHealth health, RemoteLog log) {
+    return health.isHealthy() && log.liveNodeCount() == 1;
+  }
+
+  /// @param isSingleNode whether the cluster is healthy and has one node
+  static List<String> lines(ClusterHealth health, boolean isSingleNode) {
+    List<String> lines = new ArrayList<>(List.of(verdict(health)));
     for (HealthFinding finding : health.findings()) {
+      if (isSingleNode && finding.kind().equals("FACTOR_LOWERED")) {
+        // True of every topic with the default replication factor. The last line covers it.
+        continue;
+      }
       lines.add(finding.severity() + "  " + finding.what());
       if (finding.partitionCount() > 0) {
         lines.add("       " + partitions(finding));
       }
       lines.add("       → " + finding.advice());
     }
-    if (health.findings().isEmpty()) {
-      lines.add("all is well");
+    if (isSingleNode) {
+      lines.add(
+          "single node: each partition has one replica, so stopping the node stops the service");
+      return lines;
     }
     lines.add(
         health.safeToStop().isEmpty()
@@ -73,6 +87,20 @@ final class DoctorCommand implements Runnable {
                     .map(id -> "node " + id)
                     .collect(Collectors.joining(", ")));
     return lines;
+  }
+
+  private static String verdict(ClusterHealth health) {
+    if (health.isHealthy()) {
+      return "healthy: all is well";
+    }
+    return Stream.of(count(health, "ERROR", "error"), count(health, "WARN", "warning"))
+        .filter(count -> !count.isEmpty())
+        .collect(Collectors.joining(", ", "NOT HEALTHY: ", ""));
+  }
+
+  private static String count(ClusterHealth health, String severity, String noun) {
+    long count = health.findings().stream().filter(f -> f.severity().equals(severity)).count();
+    return count == 0 ? "" : count + " " + noun + (count == 1 ? "" : "s");
   }
 
   private static String partitions(HealthFinding finding) {

@@ -1,9 +1,14 @@
 package io.floe.cli;
 
 import io.floe.actors.node.HostPort;
+import io.floe.cli.process.NodeProcessException;
 import io.floe.gateway.tool.RemoteException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -73,7 +78,12 @@ public final class Floe implements Runnable {
       System.setProperty("floe.log.level", isVerbose ? "INFO" : "OFF");
       System.setProperty("floe.log.libraries", isVerbose ? "INFO" : "OFF");
     }
-    System.exit(execute(args));
+    try {
+      System.exit(execute(Arguments.restore(args)));
+    } catch (CommandFailure failure) {
+      Terminal.standardError().note(String.valueOf(failure.getMessage()));
+      System.exit(failure.exitCode());
+    }
   }
 
   static int execute(String... args) {
@@ -88,6 +98,8 @@ public final class Floe implements Runnable {
     CommandLine line = new CommandLine(new Floe());
     line.registerConverter(HostPort.class, Floe::hostPort);
     line.registerConverter(ConsumeFrom.class, ConsumeFrom::parseOption);
+    line.registerConverter(Path.class, Floe::path);
+    line.setExecutionStrategy(Floe::runChecked);
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.setUsageHelpAutoWidth(true);
     line.setParameterExceptionHandler(Floe::reportUsage);
@@ -113,6 +125,24 @@ public final class Floe implements Runnable {
     } catch (IllegalArgumentException e) {
       throw new CommandLine.TypeConversionException(String.valueOf(e.getMessage()));
     }
+  }
+
+  private static Path path(String text) {
+    try {
+      return Path.of(text);
+    } catch (InvalidPathException e) {
+      throw new CommandLine.TypeConversionException(
+          "'" + text + "' cannot be a file name in this locale; set LC_ALL=C.UTF-8");
+    }
+  }
+
+  private static int runChecked(CommandLine.ParseResult parsed) {
+    try {
+      Arguments.requireDecoded(parsed.originalArgs(), parsed.expandedArgs());
+    } catch (CommandFailure failure) {
+      throw new ParameterException(parsed.commandSpec().commandLine(), failure.getMessage());
+    }
+    return new CommandLine.RunLast().execute(parsed);
   }
 
   private static int reportUsage(ParameterException e, String[] args) {
@@ -148,7 +178,14 @@ public final class Floe implements Runnable {
       }
       case CommandFailure failure -> {
         code = failure.exitCode();
-        say(err, String.valueOf(failure.getMessage()));
+        String message = String.valueOf(failure.getMessage());
+        if (failure.getCause() instanceof NodeProcessException) {
+          // The message ends with lines from the log of the node.
+          say(err, message.lines().findFirst().orElse(""));
+          printEscaped(err, message.lines().skip(1));
+        } else {
+          say(err, message);
+        }
       }
       case RemoteException remote -> {
         code = remote.kind() == RemoteException.Kind.INVALID ? ExitCodes.USAGE : ExitCodes.FAILURE;
@@ -162,13 +199,24 @@ public final class Floe implements Runnable {
       }
     }
     if (isVerbose) {
-      e.printStackTrace(err);
+      StringWriter trace = new StringWriter();
+      e.printStackTrace(new PrintWriter(trace));
+      printEscaped(err, trace.toString().lines());
     }
     return code;
   }
 
   private static void say(PrintWriter err, String message) {
-    err.println(Ansi.AUTO.string("@|bold floe:|@ ") + message);
+    err.println(Ansi.AUTO.string("@|bold floe:|@ ") + ControlCharacters.escape(message));
+  }
+
+  /// Keeps the tabs that indent a stack trace.
+  private static void printEscaped(PrintWriter err, Stream<String> lines) {
+    lines.forEach(
+        line -> {
+          String text = line.replaceFirst("^\t+", "");
+          err.println("\t".repeat(line.length() - text.length()) + ControlCharacters.escape(text));
+        });
   }
 
   private static String firstLower(String text) {

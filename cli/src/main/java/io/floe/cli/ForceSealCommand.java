@@ -21,10 +21,9 @@ import picocli.CommandLine.Parameters;
 /// `floe cluster force-seal`.
 @Command(
     name = "force-seal",
-    description = {
-      "Make a partition writable whose copies are lost. ACKNOWLEDGED RECORDS",
-      "MAY BE LOST FOR EVER.",
-    },
+    description =
+        "Make a partition writable after its replicas were lost. ACKNOWLEDGED RECORDS MAY BE LOST"
+            + " FOR EVER.",
     footer = {
       "",
       "Examples:",
@@ -66,11 +65,9 @@ final class ForceSealCommand implements Runnable {
       names = "--lost-node",
       paramLabel = "ID",
       split = ",",
-      description = {
-        "Instead of a topic and a partition: give up all that only",
-        "this node had, as its disk is gone for good. Several, with",
-        "commas between them, when their disks went together.",
-      })
+      description =
+          "Instead of a topic and a partition: give up everything that only this node had, because"
+              + " its disk is gone for good. Separate several nodes with commas.")
   Set<Integer> lostNodes = new TreeSet<>();
 
   @Option(names = "--accept-loss", description = "Do it.")

@@ -90,7 +90,8 @@ final class GroupCommand implements Runnable {
         "",
         "lag is in records; behind is the age of the oldest record that is not",
         "committed: 0 when there is none, ? when it could not be read.",
-        "Where nothing is committed, the lag counts from the first record.",
+        "Every partition of the group's topics is listed. Where nothing is committed,",
+        "the lag counts from the first record.",
         "The end and the lag are - where no node writes the partition now.",
         "A member of a Kafka Streams group reads the partitions of its active tasks.",
         "",
@@ -238,6 +239,7 @@ final class GroupCommand implements Runnable {
         "Examples:",
         "  floe group reset billing --topic orders --to earliest --dry-run",
         "  floe group reset billing --topic orders --to 2026-01-31T12:00:00Z",
+        "  floe group reset billing --topic orders --to 2h      # two hours ago",
         "  floe group reset billing --topic orders --partition 2 --to 1500",
         "",
         "A group that does not exist is made by it.",
@@ -264,7 +266,7 @@ final class GroupCommand implements Runnable {
         names = "--to",
         paramLabel = "WHERE",
         required = true,
-        description = "earliest, latest, an offset, a time in ISO-8601 or @milliseconds.")
+        description = ConsumeFrom.HELP + ".")
     ConsumeFrom to = ConsumeFrom.parse("latest");
 
     @Option(names = "--dry-run", description = "Only say what would be done.")
@@ -275,6 +277,7 @@ final class GroupCommand implements Runnable {
 
     @Override
     public void run() {
+      to.echo("--to", Terminal.standardError());
       try (RemoteLog log = RemoteLog.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
         List<GroupReset> resets =

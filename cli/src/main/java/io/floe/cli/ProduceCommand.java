@@ -16,7 +16,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
@@ -37,6 +36,9 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  seq 1000 | floe produce numbers",
       "  printf 'alice:42\\nbob:7\\n' | floe produce scores --key-separator :",
+      "  floe produce orders --text < saved-on-windows.csv",
+      "",
+      "Without --text, each line is stored byte for byte, without its line feed.",
       "",
       "With --acks all (the default) the command ends with 0 only when every record",
       "is synced on a quorum of disks (only written, for topics with",
@@ -46,9 +48,6 @@ import picocli.CommandLine.Parameters;
 final class ProduceCommand implements Runnable {
   @Mixin HelpOption help = new HelpOption();
 
-  /// More than any default limit of a node; a longer line is most likely no line at all.
-  private static final int LINE_BYTES_MAX = 64 << 20;
-
   @Mixin BootstrapOption node = new BootstrapOption();
 
   @Parameters(paramLabel = "TOPIC", description = "Which topic.")
@@ -57,8 +56,16 @@ final class ProduceCommand implements Runnable {
   @Option(
       names = {"-k", "--key-separator"},
       paramLabel = "TEXT",
-      description = "Split each line at its first TEXT into key and value.")
+      description =
+          "Split each line at its first TEXT into key and value. Blank lines at the end of the input are skipped.")
   @Nullable String keySeparator;
+
+  @Option(
+      names = "--text",
+      description =
+          "Treat the input as text and store it as UTF-8: accept CRLF and CR as line ends, drop a"
+              + " byte order mark, and convert UTF-16.")
+  boolean isText;
 
   @Option(
       names = "--acks",
@@ -92,8 +99,8 @@ final class ProduceCommand implements Runnable {
       names = "--timeout",
       paramLabel = "SECONDS",
       defaultValue = "30",
-      description = "Give a record up after so long (default: ${DEFAULT-VALUE}).")
-  int timeoutSeconds;
+      description = "Give a record up after so long, such as 90 or 2m (default: ${DEFAULT-VALUE}).")
+  String timeout = "30";
 
   @Option(names = "--json", description = "Print one JSON object at the end: counts.")
   boolean isJson;
@@ -101,9 +108,8 @@ final class ProduceCommand implements Runnable {
   @Override
   public void run() {
     ProduceOptions.Acks whom = acks();
-    if (timeoutSeconds < 1) {
-      throw CommandFailure.usage("--timeout " + timeoutSeconds + ": must be at least 1");
-    }
+    Terminal terminal = Terminal.standardError();
+    int timeoutSeconds = Timeouts.parseSeconds(timeout, terminal);
     if (keySeparator != null && keySeparator.isEmpty()) {
       throw CommandFailure.usage("--key-separator: must not be empty");
     }
@@ -113,7 +119,6 @@ final class ProduceCommand implements Runnable {
             .withAcks(whom)
             .withCompression(compression)
             .withTimeout(Duration.ofSeconds(timeoutSeconds));
-    Terminal terminal = Terminal.standardError();
     Outcome outcome = new Outcome();
     long beganNanos = System.nanoTime();
     try (NormalEnd end = NormalEnd.install();
@@ -146,29 +151,16 @@ final class ProduceCommand implements Runnable {
       List<RemoteHeader> recordHeaders,
       Outcome outcome,
       Terminal terminal) {
-    byte @Nullable [] separator =
-        keySeparator == null ? null : keySeparator.getBytes(StandardCharsets.UTF_8);
-    LineReader lines = new LineReader(Channels.newInputStream(input), LINE_BYTES_MAX);
+    InputRecords records =
+        new InputRecords(Channels.newInputStream(input), isText, keySeparator, terminal);
     try {
-      byte[] line;
-      while (outcome.firstFailure.get() == null && (line = lines.next()) != null) {
-        byte @Nullable [] key = null;
-        byte[] value = line;
-        if (separator != null) {
-          int at = indexOf(line, separator);
-          if (at < 0) {
-            outcome.lineWithoutKey = lines.lineNumber();
-            return;
-          }
-          key = Arrays.copyOf(line, at);
-          value = Arrays.copyOfRange(line, at + separator.length, line.length);
-        }
+      while (outcome.firstFailure.get() == null && records.next()) {
         outcome.read++;
-        outcome.bytes += line.length;
+        outcome.bytes += records.lineBytes();
         // Blocks while too much is unsent: memory stays bounded however fast the input is.
         var _ =
             producer
-                .send(topic, partition, key, value, recordHeaders, -1)
+                .send(topic, partition, records.key(), records.value(), recordHeaders, -1)
                 .whenComplete(outcome::add);
         if (terminal.isTerminal() && (outcome.read & 0xff) == 0) {
           terminal.progress(
@@ -176,6 +168,7 @@ final class ProduceCommand implements Runnable {
                   Locale.ROOT, "%,d read, %,d acknowledged", outcome.read, outcome.acked.get()));
         }
       }
+      outcome.inputProblem = records.problem();
     } catch (ClosedChannelException e) {
       outcome.isInterrupted = true;
     } catch (IOException e) {
@@ -207,15 +200,15 @@ final class ProduceCommand implements Runnable {
               + (failure == null ? "" : ", " + failed + " failed: " + failure.getMessage()));
       return;
     }
-    if (outcome.lineWithoutKey > 0) {
+    if (outcome.inputProblem != null) {
       throw new CommandFailure(
           String.format(
               Locale.ROOT,
-              "line %d has no '%s'; the %,d records before it are in %s",
-              outcome.lineWithoutKey,
-              keySeparator,
+              "%s; stopped there, with %,d %s %s",
+              outcome.inputProblem,
               acked,
-              topic));
+              acked == 1 ? "record" : "records",
+              acknowledged()));
     }
     if (failure != null) {
       throw new CommandFailure(
@@ -245,7 +238,7 @@ final class ProduceCommand implements Runnable {
   }
 
   private ProduceOptions.Acks acks() {
-    return switch (acks) {
+    return switch (acks.toLowerCase(Locale.ROOT)) {
       case "0" -> ProduceOptions.Acks.NONE;
       case "1" -> ProduceOptions.Acks.WRITER;
       case "all", "-1" -> ProduceOptions.Acks.QUORUM;
@@ -268,20 +261,11 @@ final class ProduceCommand implements Runnable {
     return parsed;
   }
 
-  static int indexOf(byte[] line, byte[] separator) {
-    for (int at = 0; at + separator.length <= line.length; at++) {
-      if (Arrays.equals(line, at, at + separator.length, separator, 0, separator.length)) {
-        return at;
-      }
-    }
-    return -1;
-  }
-
   /// What became of the records. The reading thread owns the plain fields.
   private static final class Outcome {
     long read;
     long bytes;
-    long lineWithoutKey;
+    @Nullable String inputProblem;
     boolean isInterrupted;
     final AtomicLong acked = new AtomicLong();
     final AtomicLong failed = new AtomicLong();

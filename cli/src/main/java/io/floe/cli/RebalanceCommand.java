@@ -59,8 +59,10 @@ final class RebalanceCommand implements Runnable {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "Give a move up after so long (default: ${DEFAULT-VALUE}).")
-  int timeoutSeconds = 30;
+      description = "Give a move up after so long, such as 90 or 2m (default: ${DEFAULT-VALUE}).")
+  String timeout = "30";
+
+  private int timeoutSeconds;
 
   @Option(names = "--json", description = "Print one JSON object per move.")
   boolean isJson;
@@ -70,9 +72,10 @@ final class RebalanceCommand implements Runnable {
 
   @Override
   public void run() {
-    if (movesMax < 1 || parallel < 1 || timeoutSeconds < 1) {
-      throw CommandFailure.usage("--max-moves, --parallel and --timeout are 1 or more");
+    if (movesMax < 1 || parallel < 1) {
+      throw CommandFailure.usage("--max-moves and --parallel must be at least 1");
     }
+    timeoutSeconds = Timeouts.parseSeconds(timeout, Terminal.standardError());
     int failed;
     try (RemoteLog log = RemoteLog.connect(bootstrap.address());
         StandardOutput out = StandardOutput.open()) {

@@ -24,8 +24,10 @@ final class StandardOutput extends OutputStream {
         new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 64 * 1024));
   }
 
+  /// Writes one line for a person to read, with control characters escaped. Record data goes
+  /// through [#write(byte[])], which changes nothing.
   void line(String text) {
-    write(text.getBytes(StandardCharsets.UTF_8));
+    write(ControlCharacters.escape(text).getBytes(StandardCharsets.UTF_8));
     write('\n');
   }
 

@@ -29,10 +29,23 @@ final class Terminal {
     return isTerminal;
   }
 
-  void say(String line) {
+  /// Prints text of one or more lines, with all other control characters escaped.
+  void say(String text) {
     clearProgress();
-    err.println(line);
+    for (String line : text.split("\n", -1)) {
+      err.println(ControlCharacters.escape(line));
+    }
     err.flush();
+  }
+
+  /// Prints one line under the program's name.
+  void note(String message) {
+    say("floe: " + ControlCharacters.escape(message));
+  }
+
+  /// Prints one line about input that was accepted but is probably a mistake.
+  void warn(String message) {
+    note("warning: " + message);
   }
 
   /// Redraws the progress line, at most five times a second.
@@ -46,7 +59,7 @@ final class Terminal {
     long now = System.nanoTime();
     if (isTerminal && now - lastDrawnNanos >= REDRAW_NANOS) {
       lastDrawnNanos = now;
-      err.print("\r\u001b[K" + line.get());
+      err.print("\r\u001b[K" + ControlCharacters.escape(line.get()));
       err.flush();
       hasProgress = true;
     }

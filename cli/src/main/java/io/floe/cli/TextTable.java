@@ -17,10 +17,12 @@ final class TextTable {
     if (cells.length != widths.length) {
       throw new IllegalArgumentException(cells.length + " cells in " + widths.length + " columns");
     }
+    String[] shown = new String[cells.length];
     for (int i = 0; i < cells.length; i++) {
-      widths[i] = Math.max(widths[i], cells[i].length());
+      shown[i] = ControlCharacters.escape(cells[i]);
+      widths[i] = Math.max(widths[i], shown[i].length());
     }
-    rows.add(cells.clone());
+    rows.add(shown);
   }
 
   List<String> lines() {

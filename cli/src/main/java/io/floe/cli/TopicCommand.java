@@ -1,6 +1,7 @@
 package io.floe.cli;
 
 import io.floe.gateway.tool.CreatedTopic;
+import io.floe.gateway.tool.RemoteException;
 import io.floe.gateway.tool.RemoteLog;
 import io.floe.gateway.tool.TopicDescription;
 import io.floe.gateway.tool.TopicDescription.PartitionDescription;
@@ -52,7 +53,7 @@ final class TopicCommand implements Runnable {
         "",
         "Examples:",
         "  floe topic create orders --partitions 6",
-        "  floe topic create audit --config retention.ms=604800000",
+        "  floe topic create audit --config retention.ms=30d --if-not-exists",
         "",
         "All settings: docs/kafka-compatibility.md, \"Settings of a topic\".",
       })
@@ -72,16 +73,21 @@ final class TopicCommand implements Runnable {
     int partitions;
 
     @Option(
-        names = {"-r", "--replicas"},
+        names = {"-r", "--replicas", "--replication-factor"},
         paramLabel = "N",
-        description = "How many copies of each (default: the cluster's choice).")
+        description = "Replication factor (default: the cluster's choice).")
     @Nullable Integer replicas;
 
     @Option(
         names = {"-c", "--config"},
         paramLabel = "KEY=VALUE",
-        description = "A setting of the topic; may be repeated.")
+        description = TopicSettings.HELP)
     Map<String, String> configs = new LinkedHashMap<>();
+
+    @Option(
+        names = "--if-not-exists",
+        description = "Succeed, and change nothing, if the topic already exists.")
+    boolean isExistingAllowed;
 
     @Option(names = "--json", description = "Print one JSON object.")
     boolean isJson;
@@ -94,19 +100,21 @@ final class TopicCommand implements Runnable {
       if (replicas != null && replicas < 1) {
         throw CommandFailure.usage("--replicas " + replicas + ": must be at least 1");
       }
+      Map<String, String> settings = TopicSettings.convert(configs, Terminal.standardError());
       try (RemoteLog log = RemoteLog.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
-        CreatedTopic created =
-            log.createTopic(name, partitions, replicas == null ? -1 : replicas, configs);
+        CreatedTopic created;
+        try {
+          created = log.createTopic(name, partitions, replicas == null ? -1 : replicas, settings);
+        } catch (RemoteException e) {
+          if (!isExistingAllowed || e.kind() != RemoteException.Kind.TOPIC_EXISTS) {
+            throw e;
+          }
+          reportExisting(out, log.existingTopic(name));
+          return;
+        }
         if (isJson) {
-          Json.line(
-              out,
-              json -> {
-                json.writeStringField("topic", name);
-                json.writeStringField("id", created.id().toString());
-                json.writeNumberField("partitions", created.partitions());
-                json.writeNumberField("replicas", created.replicas());
-              });
+          writeJson(out, created, true);
         } else {
           out.line(
               "created "
@@ -119,6 +127,32 @@ final class TopicCommand implements Runnable {
                   + reduction(created));
         }
       }
+    }
+
+    private void reportExisting(StandardOutput out, CreatedTopic topic) {
+      if (isJson) {
+        writeJson(out, topic, false);
+      } else {
+        out.line(
+            name
+                + " already exists with "
+                + counted(topic.partitions(), "partition")
+                + "; nothing was changed");
+      }
+    }
+
+    private void writeJson(StandardOutput out, CreatedTopic topic, boolean isNew) {
+      Json.line(
+          out,
+          json -> {
+            json.writeStringField("topic", name);
+            json.writeStringField("id", topic.id().toString());
+            json.writeNumberField("partitions", topic.partitions());
+            json.writeNumberField("replicas", topic.replicas());
+            if (isExistingAllowed) {
+              json.writeBooleanField("created", isNew);
+            }
+          });
     }
 
     /// Fewer copies than asked for: as many as there are nodes.
@@ -296,8 +330,8 @@ final class TopicCommand implements Runnable {
       footer = {
         "",
         "Examples:",
-        "  floe topic alter orders --config retention.ms=86400000",
-        "  floe topic alter orders --config retention.bytes=1073741824",
+        "  floe topic alter orders --config retention.ms=1d",
+        "  floe topic alter orders --config retention.bytes=1GiB",
         "  floe topic alter orders --delete-config segment.ms",
         "  floe topic alter orders --replicas 3",
         "  floe topic alter orders --partitions 12",
@@ -322,15 +356,15 @@ final class TopicCommand implements Runnable {
     @Nullable Integer partitions;
 
     @Option(
-        names = {"-r", "--replicas"},
+        names = {"-r", "--replicas", "--replication-factor"},
         paramLabel = "N",
-        description = "How many copies of each partition there are to be.")
+        description = "The new replication factor.")
     @Nullable Integer replicas;
 
     @Option(
         names = {"-c", "--config"},
         paramLabel = "KEY=VALUE",
-        description = "A setting, by Kafka's name; may be repeated.")
+        description = TopicSettings.HELP)
     Map<String, String> configs = new LinkedHashMap<>();
 
     @Option(
@@ -354,8 +388,10 @@ final class TopicCommand implements Runnable {
       if (replicas != null && replicas < 1) {
         throw CommandFailure.usage("--replicas " + replicas + ": must be at least 1");
       }
+      TopicSettings.checkDeleted(deleted, Terminal.standardError());
+      Map<String, String> settings = TopicSettings.convert(configs, Terminal.standardError());
       for (String key : deleted) {
-        if (configs.containsKey(key)) {
+        if (settings.containsKey(key)) {
           throw CommandFailure.usage(key + " is both set and deleted");
         }
       }
@@ -366,7 +402,7 @@ final class TopicCommand implements Runnable {
           out.line("altered " + name + ", which has " + partitions + " partitions now");
           return;
         }
-        log.alterTopic(name, replicas == null ? -1 : replicas, configs, deleted);
+        log.alterTopic(name, replicas == null ? -1 : replicas, settings, deleted);
         out.line(
             "altered "
                 + name
@@ -392,13 +428,23 @@ final class TopicCommand implements Runnable {
     @Parameters(paramLabel = "NAME", arity = "1..*", description = "Which topics.")
     List<String> names = List.of();
 
+    @Option(names = "--if-exists", description = "Skip topics that do not exist.")
+    boolean isMissingAllowed;
+
     @Override
     public void run() {
       try (RemoteLog log = RemoteLog.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
         for (String name : names) {
-          log.deleteTopic(name);
-          out.line("deleted " + name);
+          try {
+            log.deleteTopic(name);
+            out.line("deleted " + name);
+          } catch (RemoteException e) {
+            if (!isMissingAllowed || e.kind() != RemoteException.Kind.UNKNOWN_TOPIC) {
+              throw e;
+            }
+            out.line(name + " does not exist");
+          }
         }
       }
     }

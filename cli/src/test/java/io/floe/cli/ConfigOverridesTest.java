@@ -17,14 +17,35 @@ final class ConfigOverridesTest {
           floe.storage.inflight-bytes-max = 64 MiB
           floe.node.stop-timeout = 8 s
           floe.node.names = [a]
+          floe.node.scrub = on
           floe.node.unset = null
           floe.groups.kafka {}
           floe.journal.dir = ""
           pekko.loglevel = INFO
           """);
 
-  private static Config with(String key, String value) {
-    return ConfigOverrides.given(Map.of(key, value), DEFAULTS);
+  private final CapturedTerminal err = new CapturedTerminal();
+
+  private Config with(String key, String value) {
+    return ConfigOverrides.given(Map.of(key, value), DEFAULTS, err.terminal());
+  }
+
+  @Test
+  void warnsOfADurationWithoutAUnit() {
+    with("floe.node.stop-timeout", "30s");
+    with("floe.node.stop-timeout", "5000");
+    with("floe.storage.inflight-bytes-max", "30");
+    assertThat(err.lines()).isEmpty();
+
+    assertThat(with("floe.node.stop-timeout", "30").getDuration("floe.node.stop-timeout"))
+        .isEqualTo(Duration.ofMillis(30));
+    assertThat(err.lines()).singleElement().asString().contains("means 30 milliseconds", "8 s");
+  }
+
+  @Test
+  void readsBooleansInAnyCaseAndLeavesOtherWordsAlone() {
+    assertThat(with("floe.node.scrub", "False").getBoolean("floe.node.scrub")).isFalse();
+    assertThat(with("floe.storage.io", "No").getString("floe.storage.io")).isEqualTo("No");
   }
 
   @Test

@@ -3,11 +3,16 @@ package io.floe.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.node.FreePorts;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 final class FloeTest {
@@ -47,6 +52,36 @@ final class FloeTest {
         assertThat(line.length()).as(name + ": " + line).isLessThanOrEqualTo(79);
       }
     }
+  }
+
+  /// A command's parent lists only the first element of its description.
+  @Test
+  void summarizesEveryCommandInWholeSentences() {
+    for (CommandLine command : all(Floe.commandLine())) {
+      assertThat(command.getCommandSpec().usageMessage().description())
+          .as(command.getCommandSpec().qualifiedName())
+          .singleElement()
+          .asString()
+          .endsWith(".");
+    }
+  }
+
+  @Test
+  void escapesControlCharactersInErrors() {
+    run("no\033[2J\nsuch");
+    run("produce", "t", "-H", "a\033\nb", "--verbose");
+
+    assertThat(err.toString())
+        .contains("'floe no\\u001b[2J\\nsuch'", "floe: --header a\\u001b\\nb:", "\tat ")
+        .doesNotContain("\033");
+  }
+
+  @Test
+  void refusesAnArgumentFileThatIsNotUtf8(@TempDir Path dir) throws IOException {
+    Path file = Files.writeString(dir.resolve("args"), "--acks Köln", StandardCharsets.ISO_8859_1);
+
+    assertThat(run("produce", "t", "@" + file)).isEqualTo(ExitCodes.USAGE);
+    assertThat(err.toString()).contains("in an @file is not valid UTF-8");
   }
 
   /// All but those whose help comes from elsewhere: the script, the benchmarks.

@@ -164,6 +164,20 @@ final class LauncherScriptTest {
   }
 
   @Test
+  void replacesOnlyAnAsciiLocaleWithUtf8() throws Exception {
+    program("jdk-99/bin/java", "#!/bin/sh\necho \"$LC_ALL\"\n");
+    program(
+        "fakes/locale",
+        "#!/bin/sh\nif [ $LC_ALL = C ]; then echo ANSI_X3.4-1968; else echo ISO-8859-1; fi\n");
+
+    assertThat(start(Map.of("JAVA_HOME", jdk.toString(), "LC_ALL", "C"), "doctor").result().out())
+        .isEqualTo("C.UTF-8\n");
+    assertThat(
+            start(Map.of("JAVA_HOME", jdk.toString(), "LC_ALL", "de_DE"), "doctor").result().out())
+        .isEqualTo("de_DE\n");
+  }
+
+  @Test
   void becomesTheCommandAndEndsWithItsExitCode() throws Exception {
     Result result = floe("topic", "list");
 

@@ -1,5 +1,6 @@
 package io.floe.gateway.tool;
 
+import io.floe.actors.node.HostPort;
 import io.floe.gateway.kafka.ClusterFacts;
 import io.floe.gateway.kafka.NodeOrders;
 import io.floe.gateway.kafka.TopicFacts;
@@ -68,9 +69,11 @@ public final class RemoteLog implements AutoCloseable {
 
   /// Connects, and asks the node who it is, so that a wrong address fails here and at once.
   ///
-  /// @param bootstrap `HOST:PORT`, several separated by commas
-  public static RemoteLog connect(String bootstrap) {
-    requireSomeoneListens(bootstrap);
+  /// @param addresses as [BootstrapServers#parse] reads them
+  public static RemoteLog connect(String addresses) {
+    BootstrapServers servers = BootstrapServers.parse(addresses);
+    requireSomeoneListens(servers);
+    String bootstrap = servers.toString();
     Map<String, Object> settings = new HashMap<>();
     settings.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
     settings.put(AdminClientConfig.CLIENT_ID_CONFIG, "floe-tool");
@@ -126,13 +129,28 @@ public final class RemoteLog implements AutoCloseable {
         RemoteFailures.await(action, result.replicationFactor(name)));
   }
 
+  /// What [#createTopic] reports, for a topic that already exists.
+  public CreatedTopic existingTopic(String name) {
+    org.apache.kafka.clients.admin.TopicDescription topic =
+        describe("describe topic " + name, name);
+    return new CreatedTopic(
+        toUuid(topic.topicId()),
+        topic.partitions().size(),
+        topic.partitions().getFirst().replicas().size());
+  }
+
+  /// How many nodes the connected node considers live.
+  public int liveNodeCount() {
+    return RemoteFailures.await("list the nodes", admin.describeCluster().nodes()).size();
+  }
+
   /// The cluster as its leader sees it, or, when there is none, as the connected node does.
   public ClusterDescription describeCluster() {
     String action = "describe the cluster";
     DescribeClusterResult cluster = admin.describeCluster();
     Map<Integer, String> addresses = new HashMap<>();
     for (Node node : RemoteFailures.await(action, cluster.nodes())) {
-      addresses.put(node.id(), node.host() + ":" + node.port());
+      addresses.put(node.id(), new HostPort(node.host(), node.port()).toString());
     }
     String clusterId = RemoteFailures.await(action, cluster.clusterId());
     QuorumInfo quorum = RemoteFailures.await(action, admin.describeMetadataQuorum().quorumInfo());
@@ -526,10 +544,10 @@ public final class RemoteLog implements AutoCloseable {
   }
 
   /// Kafka's clients retry a refused connection until their timeout; a person wants to know now.
-  private static void requireSomeoneListens(String bootstrap) {
+  private static void requireSomeoneListens(BootstrapServers bootstrap) {
     String reason = "";
-    for (String address : bootstrap.split(",", -1)) {
-      InetSocketAddress target = parse(address.trim());
+    for (HostPort address : bootstrap.addresses()) {
+      InetSocketAddress target = new InetSocketAddress(address.host(), address.port());
       if (target.isUnresolved()) {
         reason = "unknown host " + target.getHostString();
         continue;
@@ -542,24 +560,5 @@ public final class RemoteLog implements AutoCloseable {
       }
     }
     throw new RemoteException("no node answers at " + bootstrap + ": " + reason, Kind.UNREACHABLE);
-  }
-
-  private static InetSocketAddress parse(String address) {
-    int colon = address.lastIndexOf(':');
-    String host = colon < 0 ? "" : address.substring(0, colon);
-    String port = address.substring(colon + 1);
-    if (host.startsWith("[") && host.endsWith("]")) {
-      host = host.substring(1, host.length() - 1);
-    }
-    try {
-      int number = Integer.parseInt(port);
-      if (!host.isEmpty() && number > 0 && number < 65536) {
-        return new InetSocketAddress(host, number);
-      }
-    } catch (NumberFormatException e) {
-      // The message below says it.
-    }
-    throw new RemoteException(
-        "bootstrap address \"" + address + "\" is not HOST:PORT", Kind.INVALID);
   }
 }

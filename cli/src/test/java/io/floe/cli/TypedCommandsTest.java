@@ -1,0 +1,166 @@
+package io.floe.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.floe.actors.node.HostPort;
+import io.floe.gateway.tool.ConsumeOptions;
+import io.floe.gateway.tool.GroupDescription.Progress;
+import io.floe.gateway.tool.ProduceOptions;
+import io.floe.gateway.tool.RemoteLog;
+import io.floe.gateway.tool.RemoteProducer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Commands as people type them, in a shell with `LC_ALL=C`, against one node in this process.
+@Timeout(180)
+@EnabledOnOs(OS.LINUX)
+@SuppressWarnings("NullAway.Init")
+final class TypedCommandsTest {
+  @TempDir static Path dir;
+
+  private static RunningNode node;
+  private static RemoteLog log;
+
+  private record Result(int exitCode, String out, String err) {}
+
+  @BeforeAll
+  static void startNode() {
+    HostPort any = new HostPort("127.0.0.1", 0);
+    node =
+        RunningNode.start(
+            dir.resolve("data"),
+            null,
+            any,
+            List.of(),
+            false,
+            any,
+            any,
+            null,
+            NativeEdge.OFF,
+            ConfigOverrides.apply(Map.of()));
+    log = RemoteLog.connect(node.ready().kafka());
+  }
+
+  @AfterAll
+  static void stopNode() {
+    log.close();
+    node.close();
+  }
+
+  /// Runs a script in which `floe` is the command without its launcher and `$NODE` is the address.
+  private static Result shell(String script) throws Exception {
+    Path file =
+        Files.writeString(
+            dir.resolve("script"),
+            "floe() { \"$JAVA\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC io.floe.cli.Floe \"$@\"; }\n"
+                + script);
+    ProcessBuilder builder =
+        new ProcessBuilder("sh", file.toString())
+            .redirectOutput(dir.resolve("out").toFile())
+            .redirectError(dir.resolve("err").toFile());
+    builder
+        .environment()
+        .putAll(
+            Map.of(
+                "LC_ALL", "C",
+                "JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "CLASSPATH", System.getProperty("java.class.path"),
+                "NODE", node.ready().kafka()));
+    Process process = builder.start();
+    try {
+      return new Result(
+          process.waitFor(),
+          Files.readString(dir.resolve("out")),
+          Files.readString(dir.resolve("err")));
+    } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+    }
+  }
+
+  @Test
+  void createsATopicWithKafkasFlagsAndUnitsOnlyOnce() throws Exception {
+    Result result =
+        shell(
+            """
+            floe topic create units --bootstrap-server "PLAINTEXT://$NODE, " --if-not-exists \
+              --replication-factor 1 -c retention.ms=7d -c unclean.leader.election.enable=False
+            floe topic create units -b $NODE --if-not-exists -p 2 -c retention.ms=-1
+            """);
+
+    assertThat(result)
+        .isEqualTo(
+            new Result(
+                0,
+                """
+                created units with 1 partition, 1 replica each
+                units already exists with 1 partition; nothing was changed
+                """,
+                "floe: retention.ms=7d is 604800000 ms (7 days)\n"));
+    assertThat(log.describeTopic("units").configs())
+        .isEqualTo(Map.of("retention.ms", "604800000", "unclean.leader.election.enable", "false"));
+  }
+
+  @Test
+  void altersWithUnitsAndDeletesWhatExists() throws Exception {
+    log.createTopic("sized", 1, 1, Map.of());
+    assertThat(shell("floe topic alter sized -b $NODE -c retention.bytes=1GB").exitCode()).isZero();
+    assertThat(log.describeTopic("sized").configs()).containsEntry("retention.bytes", "1000000000");
+
+    assertThat(shell("floe topic delete --if-exists absent sized -b $NODE"))
+        .isEqualTo(new Result(0, "absent does not exist\ndeleted sized\n", ""));
+  }
+
+  @Test
+  void keepsTheBytesOfArgumentsAndConvertsText() throws Exception {
+    log.createTopic("cities", 1, 1, Map.of());
+
+    Result result =
+        shell(
+            """
+            printf 'a→1\\r\\n\\r\\n' | floe produce cities -b $NODE --text -k → -H city=Köln
+            floe consume cities -b $NODE --from 1h --until-end --print key,headers
+            echo x | floe produce cities -b $NODE -H "$(printf 'city=K\\366ln')"
+            """);
+
+    assertThat(result.out()).isEqualTo("a\tcity=Köln\t1\n");
+    assertThat(result.err().lines())
+        .satisfiesExactly(
+            echo -> assertThat(echo).startsWith("floe: --from 1h is 2"),
+            refusal -> assertThat(refusal).contains("'city=K\\xf6ln' is not valid UTF-8"));
+    assertThat(result.exitCode()).isEqualTo(ExitCodes.USAGE);
+  }
+
+  @Test
+  void describesPartitionsWithoutACommittedOffset() {
+    log.createTopic("lag", 2, 1, Map.of());
+    try (RemoteProducer producer = log.producer(ProduceOptions.defaults())) {
+      producer.send("lag", 1, null, new byte[1], List.of(), -1).join();
+    }
+    log.groups().reset("g", "lag", Set.of(0), new ConsumeOptions.Start.Latest(), false);
+
+    assertThat(log.groups().describe("g").progress())
+        .extracting(Progress::partition, Progress::committed, Progress::lagRecords)
+        .containsExactly(tuple(0, 0L, 0L), tuple(1, -1L, 1L));
+  }
+
+  @Test
+  void callsAHealthySingleNodeHealthy() throws Exception {
+    log.createTopic("replicated", 1, 3, Map.of());
+
+    Result doctor = shell("floe doctor -b $NODE");
+
+    assertThat(doctor.out()).startsWith("healthy: all is well\nsingle node: ").hasLineCount(2);
+  }
+}
