@@ -1,8 +1,10 @@
 package io.floe.gateway.kafka;
 
 import java.util.Collection;
-import java.util.EnumSet;
-import java.util.Set;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
@@ -13,74 +15,83 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 
 /// The requests that are served, with their versions; clients adapt to what is not listed.
 ///
+/// The versions are pinned here instead of taken from Kafka's library. A new version can change
+/// what a request means, so an upgrade of the library must not advertise one that no handler knows.
+///
 /// FindCoordinator is answered for groups only; who asks for the coordinator of a transaction hears
 /// an error that says so.
 final class SupportedApis {
-  private static final Set<ApiKeys> SERVED =
-      EnumSet.of(
-          ApiKeys.PRODUCE,
-          ApiKeys.FETCH,
-          ApiKeys.LIST_OFFSETS,
-          ApiKeys.METADATA,
-          ApiKeys.OFFSET_COMMIT,
-          ApiKeys.OFFSET_FETCH,
-          ApiKeys.FIND_COORDINATOR,
-          ApiKeys.JOIN_GROUP,
-          ApiKeys.HEARTBEAT,
-          ApiKeys.LEAVE_GROUP,
-          ApiKeys.SYNC_GROUP,
-          ApiKeys.DESCRIBE_GROUPS,
-          ApiKeys.LIST_GROUPS,
-          ApiKeys.API_VERSIONS,
-          ApiKeys.CREATE_TOPICS,
-          ApiKeys.DELETE_TOPICS,
-          ApiKeys.DELETE_RECORDS,
-          ApiKeys.INIT_PRODUCER_ID,
-          ApiKeys.OFFSET_FOR_LEADER_EPOCH,
-          ApiKeys.DESCRIBE_CONFIGS,
-          ApiKeys.ALTER_CONFIGS,
-          ApiKeys.DELETE_GROUPS,
-          ApiKeys.OFFSET_DELETE,
-          ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-          ApiKeys.CONSUMER_GROUP_DESCRIBE,
-          ApiKeys.STREAMS_GROUP_HEARTBEAT,
-          ApiKeys.STREAMS_GROUP_DESCRIBE,
-          ApiKeys.CREATE_PARTITIONS,
-          ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-          ApiKeys.DESCRIBE_CLUSTER,
-          ApiKeys.DESCRIBE_QUORUM,
-          ApiKeys.ADD_RAFT_VOTER,
-          ApiKeys.UNREGISTER_BROKER,
-          ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-          ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
-          ApiKeys.DESCRIBE_LOG_DIRS,
-          ApiKeys.ELECT_LEADERS,
-          ApiKeys.LIST_PARTITION_REASSIGNMENTS,
-          ApiKeys.LIST_CONFIG_RESOURCES,
-          ApiKeys.DESCRIBE_ACLS,
-          ApiKeys.CREATE_ACLS,
-          ApiKeys.DELETE_ACLS,
-          ApiKeys.DESCRIBE_CLIENT_QUOTAS,
-          ApiKeys.ALTER_CLIENT_QUOTAS,
-          ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS);
+  private record Range(int oldest, int newest) {}
+
+  private static final Map<ApiKeys, Range> SERVED =
+      new EnumMap<>(
+          Map.ofEntries(
+              served(ApiKeys.PRODUCE, 3, 13),
+              served(ApiKeys.FETCH, 4, 18),
+              served(ApiKeys.LIST_OFFSETS, 1, 11),
+              served(ApiKeys.METADATA, 0, 13),
+              served(ApiKeys.OFFSET_COMMIT, 2, 10),
+              served(ApiKeys.OFFSET_FETCH, 1, 10),
+              served(ApiKeys.FIND_COORDINATOR, 0, 6),
+              served(ApiKeys.JOIN_GROUP, 0, 9),
+              served(ApiKeys.HEARTBEAT, 0, 4),
+              served(ApiKeys.LEAVE_GROUP, 0, 5),
+              served(ApiKeys.SYNC_GROUP, 0, 5),
+              served(ApiKeys.DESCRIBE_GROUPS, 0, 6),
+              served(ApiKeys.LIST_GROUPS, 0, 5),
+              served(ApiKeys.API_VERSIONS, 0, 4),
+              served(ApiKeys.CREATE_TOPICS, 2, 7),
+              served(ApiKeys.DELETE_TOPICS, 1, 6),
+              served(ApiKeys.DELETE_RECORDS, 0, 2),
+              served(ApiKeys.INIT_PRODUCER_ID, 0, 5),
+              served(ApiKeys.OFFSET_FOR_LEADER_EPOCH, 2, 4),
+              served(ApiKeys.DESCRIBE_ACLS, 1, 3),
+              served(ApiKeys.CREATE_ACLS, 1, 3),
+              served(ApiKeys.DELETE_ACLS, 1, 3),
+              served(ApiKeys.DESCRIBE_CONFIGS, 1, 4),
+              served(ApiKeys.ALTER_CONFIGS, 0, 2),
+              served(ApiKeys.DESCRIBE_LOG_DIRS, 1, 5),
+              served(ApiKeys.CREATE_PARTITIONS, 0, 3),
+              served(ApiKeys.DELETE_GROUPS, 0, 2),
+              served(ApiKeys.ELECT_LEADERS, 0, 2),
+              served(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 0, 1),
+              served(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 0, 1),
+              served(ApiKeys.LIST_PARTITION_REASSIGNMENTS, 0, 0),
+              served(ApiKeys.OFFSET_DELETE, 0, 0),
+              served(ApiKeys.DESCRIBE_CLIENT_QUOTAS, 0, 1),
+              served(ApiKeys.ALTER_CLIENT_QUOTAS, 0, 1),
+              served(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, 0, 0),
+              served(ApiKeys.DESCRIBE_QUORUM, 0, 2),
+              served(ApiKeys.DESCRIBE_CLUSTER, 0, 2),
+              served(ApiKeys.UNREGISTER_BROKER, 0, 0),
+              served(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 0, 1),
+              served(ApiKeys.CONSUMER_GROUP_DESCRIBE, 0, 1),
+              served(ApiKeys.LIST_CONFIG_RESOURCES, 0, 1),
+              served(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, 0, 0),
+              served(ApiKeys.ADD_RAFT_VOTER, 0, 1),
+              served(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 0),
+              served(ApiKeys.STREAMS_GROUP_DESCRIBE, 0, 0)));
 
   private SupportedApis() {}
 
+  private static Map.Entry<ApiKeys, Range> served(ApiKeys api, int oldest, int newest) {
+    return Map.entry(api, new Range(oldest, newest));
+  }
+
   static Collection<ApiKeys> all() {
-    return SERVED;
+    return Collections.unmodifiableSet(SERVED.keySet());
   }
 
   static short oldest(ApiKeys api) {
-    return api.oldestVersion();
+    return (short) Objects.requireNonNull(SERVED.get(api)).oldest();
   }
 
-  /// The newest stable version.
   static short newest(ApiKeys api) {
-    return api.latestVersion(false);
+    return (short) Objects.requireNonNull(SERVED.get(api)).newest();
   }
 
   static boolean isServed(ApiKeys api, short version) {
-    return SERVED.contains(api) && version >= oldest(api) && version <= newest(api);
+    return SERVED.containsKey(api) && version >= oldest(api) && version <= newest(api);
   }
 
   static void handle(Call<ApiVersionsRequest> call) {
@@ -95,7 +106,7 @@ final class SupportedApis {
 
   private static ApiVersionCollection versions() {
     ApiVersionCollection versions = new ApiVersionCollection();
-    for (ApiKeys api : SERVED) {
+    for (ApiKeys api : SERVED.keySet()) {
       versions.add(
           new ApiVersion()
               .setApiKey(api.id)
@@ -108,6 +119,6 @@ final class SupportedApis {
   /// Older librdkafka takes a Produce that does not begin at 0 for a broker without compression and
   /// silently sends uncompressed. Versions 0 to 2 are still refused, as Kafka does (KAFKA-18659).
   private static short advertisedMin(ApiKeys api) {
-    return api == ApiKeys.PRODUCE ? ApiKeys.PRODUCE_API_VERSIONS_RESPONSE_MIN_VERSION : oldest(api);
+    return api == ApiKeys.PRODUCE ? 0 : oldest(api);
   }
 }
