@@ -2,6 +2,7 @@ package io.floe.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.log.LogService;
 import io.floe.client.server.NativeServer;
 import io.floe.client.wire.Frame;
 import io.floe.client.wire.FrameReader;
@@ -14,6 +15,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.Compression;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -22,10 +24,14 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// The listener as a client by hand sees it: its limits and its refusals.
 final class NativeServerTest {
@@ -135,6 +141,71 @@ final class NativeServerTest {
     }
     StreamFixture.eventually(() -> serving.connections() == 0);
     assertThat(serving.requestMemoryUsed()).isZero();
+  }
+
+  /// Serves the log with one method replaced while `isBroken` holds.
+  private NativeServer serveBroken(String name, BooleanSupplier isBroken, Supplier<Object> instead)
+      throws Exception {
+    Object broken =
+        Proxy.newProxyInstance(
+            LogService.class.getClassLoader(),
+            new Class<?>[] {LogService.class},
+            (_, method, arguments) ->
+                method.getName().equals(name) && isBroken.getAsBoolean()
+                    ? instead.get()
+                    : method.invoke(log, arguments));
+    NativeServer serving = Remote.serve((LogService) broken, "");
+    server = serving;
+    return serving;
+  }
+
+  private static Object linkageError() {
+    throw new NoClassDefFoundError("injected");
+  }
+
+  @Test
+  @Timeout(60)
+  void anAppendThatThrowsClosesItsConnectionAndReturnsItsMemory() throws Exception {
+    log.createTopic(TOPIC, 1);
+    AtomicBoolean isBroken = new AtomicBoolean();
+    NativeServer serving = serveBroken("metadata", isBroken::get, NativeServerTest::linkageError);
+    try (Raw raw = new Raw(serving).greeted()) {
+      isBroken.set(true);
+      raw.send(1, new Request.Produce(partition(), ByteBuffer.allocate(100)));
+      assertThat(raw.isClosedByNode()).isTrue();
+    }
+    assertThat(serving.requestMemoryUsed()).isZero();
+  }
+
+  @Test
+  @Timeout(60)
+  void anErrorInOneMetadataUpdateDoesNotStopTheUpdatesOfOtherConnections() throws Exception {
+    AtomicBoolean isBroken = new AtomicBoolean();
+    NativeServer serving =
+        serveBroken(
+            "metadata",
+            () -> Thread.currentThread().getName().equals("floe-native-tell") && isBroken.get(),
+            NativeServerTest::linkageError);
+    try (Raw raw = awaitingTopics(serving)) {
+      isBroken.set(true);
+      log.createTopic("first", 1);
+      assertThat(raw.isClosedByNode()).isTrue();
+    }
+    isBroken.set(false);
+    try (Raw raw = awaitingTopics(serving)) {
+      log.createTopic("second", 1);
+      assertThat(raw.receive().reply()).isInstanceOf(Reply.Topics.class);
+    }
+  }
+
+  private static Raw awaitingTopics(NativeServer serving) throws IOException {
+    Raw raw = new Raw(serving).greeted();
+    raw.send(1, new Request.Topics(false));
+    raw.receive();
+    raw.send(2, new Request.Topics(true));
+    raw.send(3, new Request.Ping());
+    assertThat(raw.receive().reply()).isInstanceOf(Reply.Pong.class);
+    return raw;
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.floe.gateway;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
@@ -44,6 +45,27 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .haveFullyQualifiedName("org.apache.kafka.common.protocol.Errors")
+        .check(FLOE);
+  }
+
+  /// What a callback or a pooled task throws is lost, and the request's response with it. `Call`
+  /// has a guarded form of each of these methods.
+  @Test
+  void requestHandlersContinueOnlyThroughTheirCall() {
+    noClasses()
+        .that()
+        .haveNameMatching("io\\.floe\\.gateway\\.kafka\\.\\w+Requests(\\$.*)?")
+        .should()
+        .callMethodWhere(
+            DescribedPredicate.describe(
+                "a method that runs an unguarded continuation",
+                call ->
+                    call.getTarget()
+                        .getFullName()
+                        .matches(
+                            "(java\\.util\\.concurrent\\.\\w+|[\\w.]+\\.Exchange)\\."
+                                + "(execute|submit|whenFirst|onDeadline"
+                                + "|(whenComplete|thenAccept|thenRun)(Async)?)\\(.*")))
         .check(FLOE);
   }
 

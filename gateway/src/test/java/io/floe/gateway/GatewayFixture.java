@@ -1,11 +1,13 @@
 package io.floe.gateway;
 
 import com.typesafe.config.ConfigFactory;
+import io.floe.actors.log.LogService;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.group.GroupSettings;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A gateway on a node in memory, on a free port.
@@ -14,13 +16,18 @@ public final class GatewayFixture implements AutoCloseable {
   public final KafkaGateway gateway;
   public final ConsumerGroups groups;
 
-  private GatewayFixture(String settings, String groupSettings, @Nullable String rack)
+  private GatewayFixture(
+      String settings,
+      String groupSettings,
+      @Nullable String rack,
+      UnaryOperator<LogService> decorator)
       throws IOException {
     GatewaySettings read = settings(settings);
     ListenSocket socket = ListenSocket.bind(read);
     log.register(MemoryLog.NODE, socket.advertisedHost(), socket.advertisedPort(), rack);
-    groups = ConsumerGroups.start(log, groupSettings(groupSettings));
-    gateway = KafkaGateway.start(log, read, groups, socket);
+    LogService seen = decorator.apply(log);
+    groups = ConsumerGroups.start(seen, groupSettings(groupSettings));
+    gateway = KafkaGateway.start(seen, read, groups, socket);
   }
 
   public static GatewayFixture start() throws IOException {
@@ -32,13 +39,18 @@ public final class GatewayFixture implements AutoCloseable {
     return start(settings, "");
   }
 
+  /// Starts a gateway that sees the log through a decorator.
+  public static GatewayFixture startOn(UnaryOperator<LogService> decorator) throws IOException {
+    return new GatewayFixture("", "", null, decorator);
+  }
+
   public static GatewayFixture startInRack(String rack) throws IOException {
-    return new GatewayFixture("", "", rack);
+    return new GatewayFixture("", "", rack, UnaryOperator.identity());
   }
 
   /// Starts with settings below `floe.gateway` and below `floe.groups`.
   public static GatewayFixture start(String settings, String groupSettings) throws IOException {
-    return new GatewayFixture(settings, groupSettings, null);
+    return new GatewayFixture(settings, groupSettings, null, UnaryOperator.identity());
   }
 
   public static GatewaySettings settings(String settings) {

@@ -170,7 +170,7 @@ final class PlaneCalls implements PeerCalls {
             inHand.decrementAndGet();
             back(from, ANSWER, code, id, answer);
           });
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       // A mistake of an edge must not end the data plane's thread.
       inHand.decrementAndGet();
       LOG.atError().setCause(e).addKeyValue("from", from).log("a call failed");

@@ -39,8 +39,7 @@ final class GroupEdge {
 
   private static <T> void answer(
       CompletionStage<T> stage, Function<T, Reply> reply, Consumer<Reply> answer) {
-    stage.whenComplete(
-        (result, failure) -> answer.accept(failure == null ? reply.apply(result) : not(failure)));
+    stage.thenApply(reply).exceptionally(GroupEdge::not).thenAccept(answer);
   }
 
   private static Reply not(@Nullable Throwable failure) {

@@ -85,7 +85,7 @@ public final class NativeServer implements AutoCloseable {
         adopt(listener.channel().accept());
       } catch (ClosedChannelException e) {
         return;
-      } catch (IOException | RuntimeException | OutOfMemoryError e) {
+      } catch (IOException | RuntimeException | Error e) {
         // Most likely for want of file descriptors, threads or memory: time for some to be freed.
         LOG.atWarn().addKeyValue("cause", e.getMessage()).log("a connection was not accepted");
         pause(ACCEPT_PAUSE.toMillis());
@@ -116,7 +116,7 @@ public final class NativeServer implements AutoCloseable {
       // The client went away at once: its business.
       channel.close();
       return;
-    } catch (RuntimeException | OutOfMemoryError e) {
+    } catch (RuntimeException | Error e) {
       channel.close();
       throw e;
     }
@@ -124,7 +124,7 @@ public final class NativeServer implements AutoCloseable {
     connections.add(connection);
     try {
       connection.start();
-    } catch (RuntimeException | OutOfMemoryError e) {
+    } catch (RuntimeException | Error e) {
       connection.close("it got no thread");
       throw e;
     }
@@ -155,8 +155,11 @@ public final class NativeServer implements AutoCloseable {
       }
       long now = System.nanoTime();
       for (ServerConnection connection : connections) {
-        connection.tellTopics();
-        connection.sweep(now);
+        connection.run(
+            () -> {
+              connection.tellTopics();
+              connection.sweep(now);
+            });
       }
     }
   }

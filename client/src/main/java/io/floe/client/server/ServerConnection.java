@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// `request-memory` of all connections, reads to one slice (the writing thread reads the next when
 /// the last is sent), waits by `awaits-max`.
 ///
-/// Thread-safety: [#start], [#tellTopics], [#sweep], [#drain] and [#close] from any thread.
+/// Thread-safety: [#start], [#run], [#tellTopics], [#sweep], [#drain] and [#close] from any thread.
 final class ServerConnection {
   private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
 
@@ -183,7 +183,7 @@ final class ServerConnection {
       cause = String.valueOf(e.getMessage());
     } catch (InterruptedException e) {
       cause = "interrupted";
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       LOG.atError().addKeyValue("peer", peer).setCause(e).log("a native request failed");
       cause = "a request failed: " + e;
     } finally {
@@ -213,14 +213,14 @@ final class ServerConnection {
                               ? new Reply.Failed(false, "no producer id now: " + failure)
                               : new Reply.ProducerId(id)));
       case Request.Produce produce -> {
-        // The bytes are the log's until it answers.
-        unfinishedBytes = 0;
         appends.append(
             produce,
             answer -> {
               release(bytes);
               reply(correlation, answer);
             });
+        // The bytes are the log's until it answers. If the append threw, they are still ours.
+        unfinishedBytes = 0;
       }
       case Request.Locate locate -> locate(correlation, locate);
       case Request.Fetch fetch -> finish(() -> reads.fetch(correlation, fetch));
@@ -346,6 +346,17 @@ final class ServerConnection {
 
   // ---- replies
 
+  /// Runs work for this connection on a thread that is not its own. If the work throws, the
+  /// connection is closed, so that the client sends its requests again instead of waiting.
+  void run(Runnable work) {
+    try {
+      work.run();
+    } catch (RuntimeException | Error e) {
+      LOG.atError().addKeyValue("peer", peer).setCause(e).log("a native request failed");
+      close("a request failed: " + e);
+    }
+  }
+
   /// The last word on a request.
   private void finish(Job job) {
     jobs.add(
@@ -375,7 +386,7 @@ final class ServerConnection {
       close(String.valueOf(e.getMessage()));
     } catch (InterruptedException e) {
       close("closed");
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       LOG.atError().addKeyValue("peer", peer).setCause(e).log("a native answer failed");
       close("an answer failed: " + e);
     } finally {

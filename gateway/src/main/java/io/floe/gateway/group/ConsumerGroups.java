@@ -135,7 +135,7 @@ public final class ConsumerGroups implements AutoCloseable {
         new OffsetsLog(
             log, loaders, settings.checkpointBytes(), settings.skipsDamage(), this::onTrouble);
     GroupCoordinatorConfig coordinator = settings.coordinator();
-    configs = new GroupConfigs(coordinator);
+    configs = new GroupConfigs(coordinator, settings.kafka());
     service = service(log.nodeId().value(), coordinator, new CoordinatorTime(clockMillis));
     groups = new NodeGroups(log, this);
     cursors = WriterSide.start(log, new GroupCursorStore(log));
@@ -258,14 +258,16 @@ public final class ConsumerGroups implements AutoCloseable {
       mine = new CompletableFuture<>();
       creation = mine;
     }
+    // Composed, so that an exception from the call itself also ends this creation.
     var _ =
-        log.submit(
+        CompletableFuture.completedFuture(
                 new MetadataCommand.CreateTopic(
                     new TopicId(UUID.randomUUID()),
                     TopicNames.GROUP_OFFSETS,
                     settings.partitions(),
                     settings.replicationFactor(),
                     new TreeMap<>(TOPIC_CONFIGS)))
+            .thenCompose(log::submit)
             .whenComplete(
                 (result, failure) -> {
                   if (failure != null || result instanceof CommandResult.Refused) {
@@ -406,7 +408,7 @@ public final class ConsumerGroups implements AutoCloseable {
               () -> {
                 try {
                   task.run();
-                } catch (RuntimeException e) {
+                } catch (RuntimeException | Error e) {
                   LOG.atError().setCause(e).log("the group coordinator could not follow");
                 }
               },

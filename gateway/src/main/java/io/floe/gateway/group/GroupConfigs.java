@@ -1,8 +1,10 @@
 package io.floe.gateway.group;
 
 import io.floe.consensus.metadata.core.MetadataState;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -11,6 +13,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
@@ -26,6 +29,7 @@ public final class GroupConfigs {
   private static final String SHARE = "share.";
 
   private final GroupCoordinatorConfig coordinator;
+  private final Map<String, Object> nodeSettings;
   private final ShareGroupConfig share = ShareGroupConfig.fromProps(Map.of());
   private final TreeMap<String, ConfigDef.ConfigKey> all = new TreeMap<>();
   private final GroupConfigManager manager;
@@ -33,8 +37,10 @@ public final class GroupConfigs {
   /// What the manager was told.
   private final Map<String, SortedMap<String, String>> told = new HashMap<>();
 
-  GroupConfigs(GroupCoordinatorConfig coordinator) {
+  /// @param nodeSettings the coordinator's settings that the node was started with
+  GroupConfigs(GroupCoordinatorConfig coordinator, Map<String, Object> nodeSettings) {
     this.coordinator = coordinator;
+    this.nodeSettings = nodeSettings;
     manager = new GroupConfigManager(defaults(), coordinator, share);
     GroupConfig.CONFIG_DEF
         .configKeys()
@@ -78,14 +84,46 @@ public final class GroupConfigs {
     return all;
   }
 
-  /// What a config is where it was not set; null when it then is as the coordinator decides.
-  public @Nullable String defaultValue(String name) {
-    Object value = defaults().get(name);
-    if (value == null) {
-      ConfigDef.ConfigKey key = all.get(name);
-      value = key == null || !key.hasDefault() ? null : key.defaultValue;
+  /// One value of a config and where it comes from.
+  ///
+  /// @param name of the group's config, or of the node's setting that stands in for it
+  public record Value(String name, @Nullable String value, ConfigSource source) {}
+
+  /// Returns a group's own configs as the coordinator applies them. It clamps a value to the node's
+  /// bounds, which may have changed since the value was set.
+  public Map<String, String> inForce(String group, Map<String, String> stored) {
+    Properties properties = new Properties();
+    properties.putAll(stored);
+    Map<String, String> clamped = new TreeMap<>();
+    GroupConfig.evaluate(properties, group, coordinator, share)
+        .forEach((name, value) -> clamped.put(name.toString(), value.toString()));
+    return clamped;
+  }
+
+  /// Returns the values of a config by precedence: the first one is in force, the last one is
+  /// Kafka's default.
+  ///
+  /// @param own the group's own value; null when it has none
+  public List<Value> values(ConfigDef.ConfigKey key, @Nullable String own) {
+    List<Value> values = new ArrayList<>();
+    if (own != null) {
+      values.add(new Value(key.name, own, ConfigSource.GROUP_CONFIG));
     }
-    return value == null ? null : value.toString();
+    ConfigDef.ConfigKey inherited =
+        GroupConfig.brokerSynonym(key.name)
+            .map(GroupCoordinatorConfig.CONFIG_DEF.configKeys()::get)
+            .orElse(key);
+    Object configured = nodeSettings.get(inherited.name);
+    if (configured != null) {
+      values.add(
+          new Value(inherited.name, configured.toString(), ConfigSource.STATIC_BROKER_CONFIG));
+    }
+    values.add(
+        new Value(
+            inherited.name,
+            ConfigDef.convertToString(inherited.defaultValue, inherited.type),
+            ConfigSource.DEFAULT_CONFIG));
+    return values;
   }
 
   /// Why a group cannot have these configs, or null.

@@ -131,7 +131,7 @@ final class GroupQuestions {
     CompletableFuture<ByteBuffer> answer;
     try {
       answer = answerOf(question);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       answer = CompletableFuture.failedFuture(e);
     }
     var _ =

@@ -175,7 +175,11 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             done.completeExceptionally(e);
-          } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
+          } catch (IOException
+              | ExecutionException
+              | TimeoutException
+              | RuntimeException
+              | Error e) {
             // First, so that the runtime has given up before it is asked to try again.
             if (ifNewest(as, number, () -> done.completeExceptionally(e))) {
               onTrouble.accept(as, "it could not be loaded: " + e);

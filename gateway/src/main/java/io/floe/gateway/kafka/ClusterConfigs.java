@@ -59,14 +59,22 @@ final class ClusterConfigs {
   /// Drains nodes, and ends it; one command each, in id order, up to the first that is refused.
   CompletableFuture<ApiError> alter(List<AlterableConfig> configs, boolean validateOnly) {
     List<SetDraining> commands = new ArrayList<>();
+    boolean isNamed = false;
     for (AlterableConfig config : configs) {
-      if (!config.name().equals(ClusterFacts.DRAINING_NODES) || configs.size() > 1) {
+      if (!config.name().equals(ClusterFacts.DRAINING_NODES)) {
+        if (ConfigRequests.isDelete(config)) {
+          continue;
+        }
         return done(
             Errors.INVALID_REQUEST,
             "only " + ClusterFacts.DRAINING_NODES + " can be changed for the whole cluster");
       }
       OpType operation = OpType.forId(config.configOperation());
-      List<NodeId> named = nodes(config.value());
+      if (isNamed) {
+        return done(Errors.INVALID_REQUEST, config.name() + " is twice in the request");
+      }
+      isNamed = true;
+      List<NodeId> named = operation == OpType.DELETE ? List.of() : nodes(config.value());
       if (operation == null || named == null) {
         return done(
             Errors.INVALID_CONFIG,
@@ -81,7 +89,9 @@ final class ClusterConfigs {
     }
     return validateOnly
         ? CompletableFuture.completedFuture(ApiError.NONE)
-        : submit(commands, 0).orTimeout(ALTER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        : submit(commands, 0)
+            .completeOnTimeout(
+                AdminTimeouts.TIMED_OUT, ALTER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private List<SetDraining> commands(OpType operation, Collection<NodeId> named) {
@@ -113,8 +123,7 @@ final class ClusterConfigs {
         .thenCompose(
             reply ->
                 switch (reply) {
-                  case null ->
-                      done(Errors.REQUEST_TIMED_OUT, "no answer in time; it may still happen");
+                  case null -> CompletableFuture.completedFuture(AdminTimeouts.TIMED_OUT);
                   case CommandResult.Applied _ -> submit(commands, next + 1);
                   // Not as a conflict, which clients would retry until they give up.
                   case CommandResult.Refused refused ->

@@ -70,16 +70,15 @@ final class ClusterRequests {
               "only partition 0 of " + METADATA_TOPIC + " has a quorum"));
       return;
     }
-    var _ =
-        log.cluster()
-            .whenComplete(
-                (view, failure) -> {
-                  if (view == null) {
-                    call.refuse(Errors.REQUEST_TIMED_OUT.exception("the node is busy"));
-                  } else {
-                    call.answer(new DescribeQuorumResponse(described(view, call)));
-                  }
-                });
+    call.whenComplete(
+        log.cluster(),
+        (view, failure) -> {
+          if (view == null) {
+            call.refuse(Errors.REQUEST_TIMED_OUT.exception("the node is busy"));
+          } else {
+            call.answer(new DescribeQuorumResponse(described(view, call)));
+          }
+        });
   }
 
   private DescribeQuorumResponseData described(ClusterView view, Call<DescribeQuorumRequest> call) {
@@ -134,26 +133,24 @@ final class ClusterRequests {
 
   void addVoter(Call<AddRaftVoterRequest> call) {
     NodeId node = node(call.request().data().voterId());
-    change(ClusterChange.ADD_VOTER, node)
-        .thenAccept(
-            reply ->
-                call.answer(
-                    new AddRaftVoterResponse(
-                        new AddRaftVoterResponseData()
-                            .setErrorCode(error(reply))
-                            .setErrorMessage(reply.message()))));
+    call.answerWhen(
+        change(ClusterChange.ADD_VOTER, node),
+        reply ->
+            new AddRaftVoterResponse(
+                new AddRaftVoterResponseData()
+                    .setErrorCode(error(reply))
+                    .setErrorMessage(reply.message())));
   }
 
   void removeNode(Call<UnregisterBrokerRequest> call) {
     NodeId node = node(call.request().data().brokerId());
-    change(ClusterChange.REMOVE_NODE, node)
-        .thenAccept(
-            reply ->
-                call.answer(
-                    new UnregisterBrokerResponse(
-                        new UnregisterBrokerResponseData()
-                            .setErrorCode(error(reply))
-                            .setErrorMessage(reply.message()))));
+    call.answerWhen(
+        change(ClusterChange.REMOVE_NODE, node),
+        reply ->
+            new UnregisterBrokerResponse(
+                new UnregisterBrokerResponseData()
+                    .setErrorCode(error(reply))
+                    .setErrorMessage(reply.message())));
   }
 
   void reassign(Call<AlterPartitionReassignmentsRequest> call) {
@@ -176,9 +173,9 @@ final class ClusterRequests {
       return;
     }
     NodeId target = node(metadata.replicas().getFirst());
-    change(ClusterChange.TRANSFER_LEADERSHIP, target)
-        .thenAccept(
-            reply -> call.answer(answered(topics, Errors.forCode(error(reply)), reply.message())));
+    call.answerWhen(
+        change(ClusterChange.TRANSFER_LEADERSHIP, target),
+        reply -> answered(topics, Errors.forCode(error(reply)), reply.message()));
   }
 
   private static AlterPartitionReassignmentsResponse answered(

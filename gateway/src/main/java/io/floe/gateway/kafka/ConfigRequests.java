@@ -10,9 +10,11 @@ import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.gateway.group.GroupConfigs;
 import io.floe.model.NodeId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -83,10 +85,8 @@ final class ConfigRequests {
             : CompletableFuture.completedStage(List.of());
     CompletionStage<String> report =
         isThisNodeWanted ? orders.report() : CompletableFuture.completedStage("");
-    var _ =
-        voters
-            .thenCombine(report, Asked::new)
-            .thenAccept(asked -> call.answerInTurn(() -> described(call.request(), asked)));
+    call.answerWhen(
+        voters.thenCombine(report, Asked::new), asked -> described(call.request(), asked));
   }
 
   /// What had to be asked for before an answer can be written.
@@ -305,19 +305,16 @@ final class ConfigRequests {
                           .setErrorCode(error.error().code())
                           .setErrorMessage(error.message())));
     }
-    var _ =
-        CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-            .thenRun(
-                () ->
-                    call.answerInTurn(
-                        () ->
-                            new IncrementalAlterConfigsResponse(
-                                new IncrementalAlterConfigsResponseData()
-                                    .setResponses(
-                                        results.stream().map(CompletableFuture::join).toList()))));
+    call.answerWhenAll(
+        results,
+        all ->
+            new IncrementalAlterConfigsResponse(
+                new IncrementalAlterConfigsResponseData().setResponses(all)));
   }
 
-  private CompletableFuture<ApiError> alter(AlterConfigsResource resource, boolean validateOnly) {
+  /// Applies the changes to one resource, all or none. As in Kafka, deleting a config that is not
+  /// set succeeds whatever its name: tools delete every config that they see at its default.
+  CompletableFuture<ApiError> alter(AlterConfigsResource resource, boolean validateOnly) {
     ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
     if (type == ConfigResource.Type.BROKER && resource.resourceName().isEmpty()) {
       return cluster.alter(List.copyOf(resource.configs()), validateOnly);
@@ -343,11 +340,19 @@ final class ConfigRequests {
       if (!seen.add(config.name())) {
         return refused(Errors.INVALID_REQUEST, config.name() + " is twice in the request");
       }
+      if (isDelete(config) && TopicConfigs.named(config.name()) == null) {
+        continue;
+      }
       if (config.name().equals(TopicFacts.REPLICAS_WISHED)) {
         replicationFactor = TopicFacts.replicas(config.value());
-        if (replicationFactor == null || OpType.forId(config.configOperation()) != OpType.SET) {
-          return refused(
-              Errors.INVALID_CONFIG, config.name() + " can only be set, and to a whole number");
+        if (replicationFactor == null || !isSet(config)) {
+          return refused(Errors.INVALID_CONFIG, TopicFacts.REPLICAS_NOT_A_NUMBER);
+        }
+        continue;
+      }
+      if (config.name().equals(TopicFacts.DAMAGED_SEGMENTS)) {
+        if (!isSet(config) || !TopicFacts.damagedSegments(topic).equals(config.value())) {
+          return refused(Errors.INVALID_CONFIG, TopicFacts.DAMAGE_IS_READ_ONLY);
         }
         continue;
       }
@@ -368,7 +373,9 @@ final class ConfigRequests {
 
   private CompletableFuture<ApiError> alterThisNode(
       AlterConfigsResource resource, boolean validateOnly) {
-    List<AlterableConfig> configs = List.copyOf(resource.configs());
+    // No config of a node is ever set dynamically, so there is nothing to delete.
+    List<AlterableConfig> configs =
+        resource.configs().stream().filter(config -> !isDelete(config)).toList();
     if (!resource.resourceName().equals(log.nodeId().toString())) {
       return refused(
           Errors.INVALID_REQUEST,
@@ -377,16 +384,36 @@ final class ConfigRequests {
     if (configs.stream().anyMatch(config -> NodeOrders.isOrder(config.name()))) {
       return orders.alter(configs, validateOnly);
     }
-    // Nothing is ever set, so it is gone already: kafka-reassign-partitions ends with taking away
-    // the throttles that it may have set.
-    return configs.stream().allMatch(ConfigRequests::isDelete)
-        ? CompletableFuture.completedFuture(ApiError.NONE)
-        : refused(
-            Errors.INVALID_REQUEST,
-            "a node's own settings are given at its start: floe start --set KEY=VALUE");
+    CompletableFuture<String> report =
+        configs.stream().anyMatch(config -> config.name().equals(NodeOrders.VERIFY_REPORT))
+            ? orders.report()
+            : CompletableFuture.completedFuture("");
+    return report.thenApply(verifyReport -> requireUnchanged(configs, verifyReport));
   }
 
-  private static boolean isDelete(AlterableConfig config) {
+  /// A node's configs are read-only: they can only be set to the values that they have.
+  private ApiError requireUnchanged(List<AlterableConfig> configs, String verifyReport) {
+    Map<String, String> current = new HashMap<>();
+    brokerConfigs.all().forEach(entry -> current.put(entry.name(), entry.value()));
+    current.put(NodeOrders.VERIFY_REPORT, verifyReport);
+    for (AlterableConfig config : configs) {
+      String value = current.get(config.name());
+      if (!isSet(config) || value == null || !value.equals(config.value())) {
+        return new ApiError(
+            Errors.INVALID_REQUEST,
+            config.name()
+                + " cannot be changed: a node's own settings are given at its start: floe start"
+                + " --set KEY=VALUE");
+      }
+    }
+    return ApiError.NONE;
+  }
+
+  private static boolean isSet(AlterableConfig config) {
+    return OpType.forId(config.configOperation()) == OpType.SET;
+  }
+
+  static boolean isDelete(AlterableConfig config) {
     return OpType.forId(config.configOperation()) == OpType.DELETE;
   }
 
@@ -399,10 +426,8 @@ final class ConfigRequests {
       List<ConfigChange> changes, TopicRecord topic, AlterableConfig change) {
     TopicConfig config = TopicConfigs.named(change.name());
     if (config == null) {
-      return isDelete(change) && TopicConfigs.isOnlyKafkas(change.name())
-          ? null
-          : new ApiError(
-              Errors.INVALID_CONFIG, String.valueOf(TopicConfigs.problem(change.name(), "")));
+      return new ApiError(
+          Errors.INVALID_CONFIG, String.valueOf(TopicConfigs.problem(change.name(), "")));
     }
     OpType operation = OpType.forId(change.configOperation());
     if (operation == null) {

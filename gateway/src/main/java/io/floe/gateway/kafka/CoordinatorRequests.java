@@ -31,15 +31,13 @@ final class CoordinatorRequests {
           Errors.UNSUPPORTED_VERSION.exception("transactions and share groups are not supported"));
       return;
     }
-    var _ =
-        groups
-            .ensureTopic()
-            .whenComplete(
-                (_, _) ->
-                    call.answerInTurn(
-                        () ->
-                            new FindCoordinatorResponse(
-                                find(call.version() >= SEVERAL_SINCE, call.request()))));
+    call.whenComplete(
+        groups.ensureTopic(),
+        (_, _) ->
+            call.answerInTurn(
+                () ->
+                    new FindCoordinatorResponse(
+                        find(call.version() >= SEVERAL_SINCE, call.request()))));
   }
 
   private FindCoordinatorResponseData find(boolean isSeveral, FindCoordinatorRequest request) {

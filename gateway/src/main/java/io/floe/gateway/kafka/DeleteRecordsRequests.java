@@ -52,19 +52,15 @@ final class DeleteRecordsRequests {
       call.answer(answer(call.request(), repeated, Map.of()));
       return;
     }
-    var _ =
+    int waitMillis = AdminTimeouts.waitMillis(call.request().data().timeoutMs());
+    call.answerWhen(
         log.deleteRecords(wanted)
             .toCompletableFuture()
             .copy()
-            .orTimeout(Math.max(1, call.request().data().timeoutMs()), TimeUnit.MILLISECONDS)
-            // Whoever is not in it was not answered in time.
-            .<@Nullable Map<PartitionId, TrimResult>>handle((results, failure) -> results)
-            .thenAccept(
-                results ->
-                    call.answerInTurn(
-                        () ->
-                            answer(
-                                call.request(), repeated, results == null ? Map.of() : results)));
+            .orTimeout(waitMillis, TimeUnit.MILLISECONDS)
+            // A partition without a result is reported as timed out.
+            .exceptionally(_ -> Map.of()),
+        results -> answer(call.request(), repeated, results));
   }
 
   private DeleteRecordsResponse answer(

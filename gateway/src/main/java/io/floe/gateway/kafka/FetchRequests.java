@@ -203,7 +203,8 @@ final class FetchRequests {
     /// From any thread: something changed.
     void wake() {
       if (isWoken.compareAndSet(false, true)) {
-        readers.execute(
+        call.runOn(
+            readers,
             () -> {
               isWoken.set(false);
               var _ = tryFinish();
@@ -227,6 +228,16 @@ final class FetchRequests {
 
     /// Goes on when there is enough to read or no reason to wait, else waits for more.
     private boolean tryFinish() {
+      try {
+        return finishOrWait();
+      } catch (RuntimeException | Error e) {
+        // The request fails: its waits and its timer must not outlive it.
+        giveUp();
+        throw e;
+      }
+    }
+
+    private boolean finishOrWait() {
       long readable;
       synchronized (this) {
         if (isOver) {
@@ -241,7 +252,7 @@ final class FetchRequests {
         isOver = true;
         cleanUp();
       }
-      call.exchange().whenFirst(this::reserve);
+      call.inTurn(this::reserve);
       return true;
     }
 
@@ -329,7 +340,7 @@ final class FetchRequests {
     /// On the network thread, when all earlier answers are out.
     private void reserve() {
       long wanted = wantedBytes();
-      Runnable granted = () -> readers.execute(() -> read(wanted));
+      Runnable granted = () -> call.runOn(readers, () -> read(wanted));
       call.exchange().onAbandoned(() -> memory.cancel(granted));
       memory.reserve(wanted, granted);
     }

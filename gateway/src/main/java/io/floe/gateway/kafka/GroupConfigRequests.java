@@ -20,7 +20,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
-import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.jspecify.annotations.Nullable;
 
 /// The configs of consumer groups, which need not exist yet.
@@ -41,7 +40,7 @@ final class GroupConfigRequests {
 
   List<DescribeConfigsResourceResult> describe(
       DescribeConfigsRequest request, DescribeConfigsResource resource) {
-    Map<String, String> set = log.metadata().groupConfigs(resource.resourceName());
+    Map<String, String> set = inForce(resource.resourceName());
     List<DescribeConfigsResourceResult> entries = new ArrayList<>();
     for (ConfigDef.ConfigKey key : configs.all().values()) {
       if (ConfigRequests.isWanted(resource, key.name)) {
@@ -51,42 +50,46 @@ final class GroupConfigRequests {
     return entries;
   }
 
+  private Map<String, String> inForce(String group) {
+    return configs.inForce(group, log.metadata().groupConfigs(group));
+  }
+
   private DescribeConfigsResourceResult entry(
       DescribeConfigsRequest request, ConfigDef.ConfigKey key, @Nullable String set) {
-    String byDefault = configs.defaultValue(key.name);
+    List<GroupConfigs.Value> values = configs.values(key, set);
     DescribeConfigsResourceResult entry =
         new DescribeConfigsResourceResult()
             .setName(key.name)
-            .setValue(set == null ? byDefault : set)
+            .setValue(values.getFirst().value())
             .setReadOnly(false)
             .setIsSensitive(false)
-            .setConfigSource(
-                (set == null ? ConfigSource.DEFAULT_CONFIG : ConfigSource.GROUP_CONFIG).id())
+            .setConfigSource(values.getFirst().source().id())
             .setConfigType(DescribeConfigsResponse.ConfigType.valueOf(key.type.name()).id())
             .setDocumentation(request.data().includeDocumentation() ? key.documentation : null);
     if (request.data().includeSynonyms()) {
-      if (set != null) {
-        entry.synonyms().add(synonym(key.name, set, ConfigSource.GROUP_CONFIG));
-      }
-      entry.synonyms().add(synonym(key.name, byDefault, ConfigSource.DEFAULT_CONFIG));
+      values.forEach(value -> entry.synonyms().add(synonym(value)));
     }
     return entry;
   }
 
-  private static DescribeConfigsSynonym synonym(
-      String name, @Nullable String value, ConfigSource source) {
-    return new DescribeConfigsSynonym().setName(name).setValue(value).setSource(source.id());
+  private static DescribeConfigsSynonym synonym(GroupConfigs.Value value) {
+    return new DescribeConfigsSynonym()
+        .setName(value.name())
+        .setValue(value.value())
+        .setSource(value.source().id());
   }
 
   CompletableFuture<ApiError> alter(AlterConfigsResource resource, boolean validateOnly) {
-    Map<String, String> after = new TreeMap<>(log.metadata().groupConfigs(resource.resourceName()));
+    Map<String, String> after = new TreeMap<>(inForce(resource.resourceName()));
     List<ConfigChange> changes = new ArrayList<>();
     for (AlterableConfig config : resource.configs()) {
       OpType operation = OpType.forId(config.configOperation());
       String value = config.value();
       if (operation == OpType.DELETE) {
-        after.remove(config.name());
-        changes.add(new ConfigChange(config.name(), null));
+        // The metadata has never stored any other name, and refuses some.
+        if (after.remove(config.name()) != null || configs.all().containsKey(config.name())) {
+          changes.add(new ConfigChange(config.name(), null));
+        }
       } else if (operation == OpType.SET && value != null) {
         after.put(config.name(), value);
         changes.add(new ConfigChange(config.name(), value));

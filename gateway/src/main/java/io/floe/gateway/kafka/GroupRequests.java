@@ -7,7 +7,6 @@ import io.floe.gateway.group.ConsumerGroups;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -29,8 +28,6 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeResponse;
@@ -88,8 +85,7 @@ final class GroupRequests {
   // Members
 
   void join(Call<JoinGroupRequest> call) {
-    answer(
-        call,
+    call.answerWhen(
         groups
             .service()
             .joinGroup(call.context(), call.request().data(), BufferSupplier.NO_CACHING),
@@ -103,8 +99,7 @@ final class GroupRequests {
               new SyncGroupResponseData().setErrorCode(Errors.INCONSISTENT_GROUP_PROTOCOL.code())));
       return;
     }
-    answer(
-        call,
+    call.answerWhen(
         groups
             .service()
             .syncGroup(call.context(), call.request().data(), BufferSupplier.NO_CACHING),
@@ -112,22 +107,18 @@ final class GroupRequests {
   }
 
   void heartbeat(Call<HeartbeatRequest> call) {
-    answer(
-        call,
-        groups.service().heartbeat(call.context(), call.request().data()),
-        HeartbeatResponse::new);
+    call.answerWhen(
+        groups.service().heartbeat(call.context(), call.request().data()), HeartbeatResponse::new);
   }
 
   void leave(Call<LeaveGroupRequest> call) {
-    answer(
-        call,
+    call.answerWhen(
         groups.service().leaveGroup(call.context(), call.request().normalizedData()),
         data -> new LeaveGroupResponse(data, call.version()));
   }
 
   void consumerHeartbeat(Call<ConsumerGroupHeartbeatRequest> call) {
-    answer(
-        call,
+    call.answerWhen(
         groups.heartbeat(call.context(), call.request().data()),
         ConsumerGroupHeartbeatResponse::new);
   }
@@ -135,8 +126,7 @@ final class GroupRequests {
   /// The answer may ask for internal topics of the application: they are made in the background,
   /// the member asks again. Of those that cannot be made it hears why, or it would wait in silence.
   void streamsHeartbeat(Call<StreamsGroupHeartbeatRequest> call) {
-    answer(
-        call,
+    call.answerWhen(
         groups.service().streamsGroupHeartbeat(call.context(), call.request().data()),
         result -> {
           List<String> refused = new ArrayList<>();
@@ -201,8 +191,7 @@ final class GroupRequests {
       call.answer(response.build());
       return;
     }
-    answer(
-        call,
+    call.answerWhen(
         groups.commit(call.context(), named),
         committed -> {
           if (isById) {
@@ -218,8 +207,7 @@ final class GroupRequests {
     for (OffsetFetchRequestGroup group : call.request().groups()) {
       found.add(isById ? fetchById(call, group) : fetchByName(call, group));
     }
-    answer(
-        call,
+    call.answerWhen(
         CompletableFuture.allOf(found.toArray(CompletableFuture[]::new))
             .thenApply(_ -> found.stream().map(CompletableFuture::join).toList()),
         all -> new OffsetFetchResponse.Builder(all).build(call.version()));
@@ -310,8 +298,7 @@ final class GroupRequests {
       call.answer(response.build());
       return;
     }
-    answer(
-        call,
+    call.answerWhen(
         groups.service().deleteOffsets(call.context(), known, BufferSupplier.NO_CACHING),
         data ->
             data.errorCode() == Errors.NONE.code()
@@ -326,15 +313,13 @@ final class GroupRequests {
       call.answer(new ListGroupsResponse(new ListGroupsResponseData()));
       return;
     }
-    answer(
-        call,
+    call.answerWhen(
         groups.service().listGroups(call.context(), call.request().data()),
         ListGroupsResponse::new);
   }
 
   void describe(Call<DescribeGroupsRequest> call) {
-    answer(
-        call,
+    call.answerWhen(
         groups.service().describeGroups(call.context(), call.request().data().groups()),
         found -> {
           if (call.request().data().includeAuthorizedOperations()) {
@@ -345,8 +330,7 @@ final class GroupRequests {
   }
 
   void consumerDescribe(Call<ConsumerGroupDescribeRequest> call) {
-    answer(
-        call,
+    call.answerWhen(
         groups.service().consumerGroupDescribe(call.context(), call.request().data().groupIds()),
         found -> {
           if (call.request().data().includeAuthorizedOperations()) {
@@ -358,8 +342,7 @@ final class GroupRequests {
   }
 
   void streamsDescribe(Call<StreamsGroupDescribeRequest> call) {
-    answer(
-        call,
+    call.answerWhen(
         groups.service().streamsGroupDescribe(call.context(), call.request().data().groupIds()),
         found -> {
           if (call.request().data().includeAuthorizedOperations()) {
@@ -371,25 +354,11 @@ final class GroupRequests {
   }
 
   void delete(Call<DeleteGroupsRequest> call) {
-    answer(
-        call,
+    call.answerWhen(
         groups
             .service()
             .deleteGroups(
                 call.context(), call.request().data().groupsNames(), BufferSupplier.NO_CACHING),
         results -> new DeleteGroupsResponse(new DeleteGroupsResponseData().setResults(results)));
-  }
-
-  private static <R extends AbstractRequest, T> void answer(
-      Call<R> call, CompletableFuture<T> answer, Function<T, AbstractResponse> response) {
-    var _ =
-        answer.whenComplete(
-            (data, failure) -> {
-              if (failure == null) {
-                call.answerInTurn(() -> response.apply(data));
-              } else {
-                call.refuse(Errors.maybeUnwrapException(failure));
-              }
-            });
   }
 }

@@ -139,7 +139,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     configResources = new ConfigResourceRequests(log);
     configs =
         new ConfigRequests(log, new BrokerConfigs(log, settings), topics, coordinator.configs());
-    replacedConfigs = new ReplaceConfigsRequests(log, topics);
+    replacedConfigs = new ReplaceConfigsRequests(configs, coordinator.configs());
     deleteRecords = new DeleteRecordsRequests(log);
   }
 
@@ -200,17 +200,17 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
       exchange.answer(new Answer.Hangup("not a request: " + e.getMessage()));
       return;
     }
+    Call<AbstractRequest> call = new Call<>(exchange, context, request);
     if (header.apiKey() != ApiKeys.API_VERSIONS
         && !SupportedApis.isServed(header.apiKey(), header.apiVersion())) {
       // Told in the request's own answer, so that even a client that did not ask which requests
       // there are fails at once and knows why.
-      new Call<>(exchange, context, request)
-          .refuse(
-              Errors.UNSUPPORTED_VERSION.exception(
-                  header.apiKey() + " version " + header.apiVersion() + " is not supported"));
+      call.refuse(
+          Errors.UNSUPPORTED_VERSION.exception(
+              header.apiKey() + " version " + header.apiVersion() + " is not supported"));
       return;
     }
-    dispatch(exchange, context, request);
+    call.run(() -> dispatch(exchange, context, request));
   }
 
   private static boolean isUnparsable(RequestHeader header) {

@@ -43,7 +43,7 @@ final class LogDirsRequests {
 
   void describe(Call<DescribeLogDirsRequest> call) {
     // In turn: a client that does not read its answers must hold one at most.
-    call.exchange().whenFirst(() -> readers.execute(() -> answer(call)));
+    call.inTurn(() -> call.runOn(readers, () -> answer(call)));
   }
 
   private void answer(Call<DescribeLogDirsRequest> call) {

@@ -65,9 +65,9 @@ final class MetadataRequests {
     List<CompletableFuture<?>> creations = new ArrayList<>();
     missing.forEach(name -> creations.add(topics.createByUse(name)));
     // A failed creation shows as a topic that is still unknown, which clients ask for again.
-    var _ =
-        CompletableFuture.allOf(creations.toArray(CompletableFuture[]::new))
-            .whenComplete((done, failure) -> call.answerInTurn(() -> response(call)));
+    call.whenComplete(
+        CompletableFuture.allOf(creations.toArray(CompletableFuture[]::new)),
+        (_, _) -> call.answerInTurn(() -> response(call)));
   }
 
   private static @Nullable String problem(Call<MetadataRequest> call) {

@@ -189,9 +189,7 @@ public final class NodeOrders {
         .toCompletableFuture()
         .copy()
         .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .exceptionally(
-            failure ->
-                new ApiError(Errors.REQUEST_TIMED_OUT, "no answer in time; it may still happen"));
+        .exceptionally(_ -> AdminTimeouts.TIMED_OUT);
   }
 
   private static CompletableFuture<ApiError> done() {

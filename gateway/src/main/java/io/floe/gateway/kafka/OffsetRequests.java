@@ -82,11 +82,13 @@ final class OffsetRequests {
                 instanceof Lookup.Served(PartitionLog log, var _, var _)) {
           asked.add(
               log.confirmTenure()
-                  .whenComplete(
-                      (isSure, failure) -> {
-                        if (failure != null || !isSure) {
+                  .exceptionally(_ -> false)
+                  .thenApply(
+                      isSure -> {
+                        if (!isSure) {
                           unsure.add(log.id());
                         }
+                        return isSure;
                       })
                   .toCompletableFuture());
         }
@@ -94,7 +96,7 @@ final class OffsetRequests {
     }
     CompletableFuture<Void> all = CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new));
     if (mayBlock || !all.isDone()) {
-      var _ = all.whenCompleteAsync((done, failure) -> answer(call, unsure), readers);
+      call.whenComplete(all, (_, _) -> call.runOn(readers, () -> answer(call, unsure)));
     } else {
       answer(call, unsure);
     }

@@ -158,7 +158,7 @@ final class PartitionAdminRequests {
 
   /// Looks at every segment of the cluster: not on a network thread.
   void listReassignments(Call<ListPartitionReassignmentsRequest> call) {
-    readers.execute(() -> answerReassignments(call));
+    call.runOn(readers, () -> answerReassignments(call));
   }
 
   private void answerReassignments(Call<ListPartitionReassignmentsRequest> call) {

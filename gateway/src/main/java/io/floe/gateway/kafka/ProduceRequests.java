@@ -265,20 +265,22 @@ final class ProduceRequests {
       // it.
       items.forEach(item -> item.part().setRecords(null));
       long timeoutNanos = Duration.ofMillis(Math.max(0, call.request().timeout())).toNanos();
-      call.exchange()
-          .onDeadline(
-              System.nanoTime() + timeoutNanos,
-              call.request().acks() == 0
-                  // Without an answer nothing behind it on the connection gets one.
-                  ? () -> call.exchange().answer(silenceOrHangup())
-                  : () -> call.answerInTurn(this::response));
+      call.onDeadline(
+          System.nanoTime() + timeoutNanos,
+          call.request().acks() == 0
+              // Without an answer nothing behind it on the connection gets one.
+              ? () -> call.exchange().answer(silenceOrHangup())
+              : () -> call.answerInTurn(this::response));
       countDown();
     }
 
     private void countDown() {
-      if (missing.decrementAndGet() != 0) {
-        return;
+      if (missing.decrementAndGet() == 0) {
+        call.run(this::respond);
       }
+    }
+
+    private void respond() {
       if (call.request().acks() == 0) {
         call.exchange().answer(silenceOrHangup());
         return;
@@ -292,10 +294,9 @@ final class ProduceRequests {
           leaders.stream()
               .map(leader -> log.shownBy(leader).toCompletableFuture())
               .toArray(CompletableFuture[]::new);
-      var _ =
-          CompletableFuture.allOf(shown)
-              .orTimeout(HAND_OVER_MILLIS, TimeUnit.MILLISECONDS)
-              .whenComplete((done, failure) -> call.answerInTurn(this::response));
+      call.whenComplete(
+          CompletableFuture.allOf(shown).orTimeout(HAND_OVER_MILLIS, TimeUnit.MILLISECONDS),
+          (_, _) -> call.answerInTurn(this::response));
     }
 
     /// Whom the answer sends the producer to. Right after a hand-over that node may not know of it

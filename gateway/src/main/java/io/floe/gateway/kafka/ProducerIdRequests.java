@@ -28,24 +28,23 @@ final class ProducerIdRequests {
       fail(call, transactionalId.isEmpty() ? Errors.INVALID_REQUEST : Errors.UNSUPPORTED_VERSION);
       return;
     }
-    var _ =
-        log.nextProducerId()
-            .whenComplete(
-                (id, failure) -> {
-                  if (failure == null) {
-                    call.answerInTurn(
-                        () ->
-                            new InitProducerIdResponse(
-                                new InitProducerIdResponseData()
-                                    .setProducerId(id)
-                                    .setProducerEpoch((short) 0)));
-                  } else {
-                    LOG.atWarn()
-                        .addKeyValue("cause", failure.getMessage())
-                        .log("no producer id now; the producer asks again");
-                    fail(call, Errors.COORDINATOR_LOAD_IN_PROGRESS);
-                  }
-                });
+    call.whenComplete(
+        log.nextProducerId(),
+        (id, failure) -> {
+          if (failure == null) {
+            call.answerInTurn(
+                () ->
+                    new InitProducerIdResponse(
+                        new InitProducerIdResponseData()
+                            .setProducerId(id)
+                            .setProducerEpoch((short) 0)));
+          } else {
+            LOG.atWarn()
+                .addKeyValue("cause", failure.getMessage())
+                .log("no producer id now; the producer asks again");
+            fail(call, Errors.COORDINATOR_LOAD_IN_PROGRESS);
+          }
+        });
   }
 
   private static void fail(Call<InitProducerIdRequest> call, Errors error) {

@@ -1,38 +1,40 @@
 package io.floe.gateway.kafka;
 
-import io.floe.actors.log.LogService;
-import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.TopicConfig;
 import io.floe.consensus.metadata.core.TopicConfigs;
-import io.floe.consensus.metadata.core.TopicRecord;
+import io.floe.gateway.group.GroupConfigs;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsResourceResponse;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AlterConfigsRequest;
 import org.apache.kafka.common.requests.AlterConfigsResponse;
 import org.apache.kafka.common.requests.ApiError;
+import org.jspecify.annotations.Nullable;
 
-/// AlterConfigs: the older request, which gives all settings of a topic that are to be set; every
-/// other one goes back to its default. The number of copies has none, and stays unless it is given.
+/// AlterConfigs, the older request that replaces all configs of a resource.
+///
+/// It is translated into an incremental change that sets the named configs and deletes the others.
+/// A topic's replication factor and the cluster's draining nodes stay unless they are named.
 ///
 /// Thread-safety: stateless.
 final class ReplaceConfigsRequests {
-  private static final int TIMEOUT_MILLIS = 30_000;
+  private final ConfigRequests configs;
+  private final GroupConfigs groups;
 
-  private final LogService log;
-  private final TopicRequests topics;
-
-  ReplaceConfigsRequests(LogService log, TopicRequests topics) {
-    this.log = log;
-    this.topics = topics;
+  ReplaceConfigsRequests(ConfigRequests configs, GroupConfigs groups) {
+    this.configs = configs;
+    this.groups = groups;
   }
 
   void replace(Call<AlterConfigsRequest> call) {
@@ -48,56 +50,42 @@ final class ReplaceConfigsRequests {
                           .setErrorCode(error.error().code())
                           .setErrorMessage(error.message())));
     }
-    var _ =
-        CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-            .thenRun(
-                () ->
-                    call.answerInTurn(
-                        () ->
-                            new AlterConfigsResponse(
-                                new AlterConfigsResponseData()
-                                    .setResponses(
-                                        results.stream().map(CompletableFuture::join).toList()))));
+    call.answerWhenAll(
+        results, all -> new AlterConfigsResponse(new AlterConfigsResponseData().setResponses(all)));
   }
 
   private CompletableFuture<ApiError> replace(AlterConfigsResource resource, boolean validateOnly) {
-    if (ConfigResource.Type.forId(resource.resourceType()) != ConfigResource.Type.TOPIC) {
-      return refused(
-          Errors.INVALID_REQUEST,
-          "only the configs of topics can be replaced; those of a node are given at its start:"
-              + " floe start --set KEY=VALUE");
-    }
-    TopicRecord topic = log.metadata().topic(resource.resourceName());
-    if (topic == null) {
-      return refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such topic");
-    }
-    TreeMap<String, ConfigChange> changes = new TreeMap<>();
-    // All, not only what this node has seen set: another change may be on its way.
-    for (TopicConfig config : TopicConfigs.all()) {
-      changes.put(config.name(), new ConfigChange(config.name(), null));
-    }
-    Integer replicationFactor = null;
+    var changes =
+        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+            .setResourceType(resource.resourceType())
+            .setResourceName(resource.resourceName());
+    // All, not only those that this node has seen set: another change may be on its way.
+    Set<String> unnamed = new TreeSet<>(resettable(resource));
     for (AlterableConfig config : resource.configs()) {
       if (config.value() == null) {
-        return refused(Errors.INVALID_REQUEST, config.name() + " has no value");
+        return CompletableFuture.completedFuture(
+            new ApiError(Errors.INVALID_REQUEST, config.name() + " has no value"));
       }
-      if (config.name().equals(TopicFacts.REPLICAS_WISHED)) {
-        replicationFactor = TopicFacts.replicas(config.value());
-        if (replicationFactor == null) {
-          return refused(Errors.INVALID_CONFIG, config.name() + " is set to a whole number");
-        }
-      } else {
-        changes.put(config.name(), new ConfigChange(config.name(), config.value()));
-      }
+      unnamed.remove(config.name());
+      changes.configs().add(change(OpType.SET, config.name(), config.value()));
     }
-    return topics.alter(
-        new MetadataCommand.AlterTopicConfigs(
-            topic.id(), -1, List.copyOf(changes.values()), replicationFactor),
-        validateOnly,
-        TIMEOUT_MILLIS);
+    unnamed.forEach(name -> changes.configs().add(change(OpType.DELETE, name, null)));
+    return configs.alter(changes, validateOnly);
   }
 
-  private static CompletableFuture<ApiError> refused(Errors error, String message) {
-    return CompletableFuture.completedFuture(new ApiError(error, message));
+  private Collection<String> resettable(AlterConfigsResource resource) {
+    return switch (ConfigResource.Type.forId(resource.resourceType())) {
+      case TOPIC -> TopicConfigs.all().stream().map(TopicConfig::name).toList();
+      case GROUP -> groups.all().keySet();
+      default -> List.of();
+    };
+  }
+
+  private static IncrementalAlterConfigsRequestData.AlterableConfig change(
+      OpType operation, String name, @Nullable String value) {
+    return new IncrementalAlterConfigsRequestData.AlterableConfig()
+        .setConfigOperation(operation.id())
+        .setName(name)
+        .setValue(value);
   }
 }

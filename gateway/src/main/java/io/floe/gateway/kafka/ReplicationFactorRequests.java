@@ -48,16 +48,11 @@ final class ReplicationFactorRequests {
           alter(topic, asked.allowReplicationFactorChange(), asked.timeoutMs())
               .thenApply(outcome -> response(topic, outcome)));
     }
-    var _ =
-        CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-            .thenRun(
-                () ->
-                    call.answerInTurn(
-                        () ->
-                            new AlterPartitionReassignmentsResponse(
-                                new AlterPartitionReassignmentsResponseData()
-                                    .setResponses(
-                                        results.stream().map(CompletableFuture::join).toList()))));
+    call.answerWhenAll(
+        results,
+        all ->
+            new AlterPartitionReassignmentsResponse(
+                new AlterPartitionReassignmentsResponseData().setResponses(all)));
   }
 
   /// The same outcome for each partition that was named.

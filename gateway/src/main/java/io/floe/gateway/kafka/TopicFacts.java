@@ -21,6 +21,11 @@ public record TopicFacts(String name, String value, String describe) {
   /// Segments with acknowledged records that cannot be read, separated by `;`.
   public static final String DAMAGED_SEGMENTS = "floe.damaged.segments";
 
+  static final String REPLICAS_NOT_A_NUMBER =
+      REPLICAS_WISHED + " can only be set, and to a whole number";
+  static final String DAMAGE_IS_READ_ONLY =
+      DAMAGED_SEGMENTS + " is read-only: it can only be set to the value that it has";
+
   boolean isReadOnly() {
     return !name.equals(REPLICAS_WISHED);
   }
@@ -43,9 +48,14 @@ public record TopicFacts(String name, String value, String describe) {
                 + " are. Can be changed: the copies follow in the background."),
         new TopicFacts(
             DAMAGED_SEGMENTS,
-            String.join("; ", damaged(topic)),
+            damagedSegments(topic),
             "Segments in which acknowledged records cannot be read on any copy. Reads there fail,"
                 + " all others are served; `floe inspect segment` says which offsets."));
+  }
+
+  /// The value of [#DAMAGED_SEGMENTS].
+  static String damagedSegments(TopicRecord topic) {
+    return String.join("; ", damaged(topic));
   }
 
   /// At most so many are named: the protocol has no strings above 32,767 bytes.

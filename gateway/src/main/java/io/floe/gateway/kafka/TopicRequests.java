@@ -21,13 +21,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -90,21 +90,21 @@ final class TopicRequests {
     if (others != null) {
       return others;
     }
-    var _ =
-        submit(
-                new MetadataCommand.CreateTopic(
-                    newId(),
-                    name,
-                    settings.defaultPartitions(),
-                    settings.defaultReplicationFactor(),
-                    new TreeMap<>()),
-                (int) CREATE_BY_USE_TIMEOUT.toMillis())
-            .whenComplete(
-                (result, failure) -> {
-                  beingCreated.remove(name, mine);
-                  mine.complete(result);
-                });
-    return mine;
+    return submit(
+            new MetadataCommand.CreateTopic(
+                newId(),
+                name,
+                settings.defaultPartitions(),
+                settings.defaultReplicationFactor(),
+                new TreeMap<>()),
+            (int) CREATE_BY_USE_TIMEOUT.toMillis())
+        .handle(
+            (result, failure) -> {
+              ApiError outcome = failure == null ? result : ApiError.fromThrowable(failure);
+              beingCreated.remove(name, mine);
+              mine.complete(outcome);
+              return outcome;
+            });
   }
 
   /// Creates a topic that a Kafka Streams application asked its group's coordinator for, or says
@@ -114,7 +114,10 @@ final class TopicRequests {
       return ApiError.NONE;
     }
     MetadataCommand.CreateTopic command = command(topic);
-    ApiError problem = checkMinInsync(topic, command);
+    ApiError problem = factProblem(topic);
+    if (problem == null) {
+      problem = checkMinInsync(topic, command);
+    }
     if (!problem.isFailure()) {
       problem = validate(command);
     }
@@ -131,16 +134,14 @@ final class TopicRequests {
 
   /// Proposes a change. Never fails: the error says what came of it.
   CompletableFuture<ApiError> submit(MetadataCommand command, int timeoutMillis) {
-    return log.submit(command)
-        .toCompletableFuture()
-        .copy()
-        .orTimeout(Math.max(1, timeoutMillis), TimeUnit.MILLISECONDS)
+    // Composed, so that an exception from the call itself also completes the result.
+    return CompletableFuture.completedFuture(command)
+        .thenCompose(log::submit)
+        .orTimeout(AdminTimeouts.waitMillis(timeoutMillis), TimeUnit.MILLISECONDS)
         .handle(
             (reply, failure) ->
                 switch (reply) {
-                  case null ->
-                      new ApiError(
-                          Errors.REQUEST_TIMED_OUT, "no answer in time; it may still happen");
+                  case null -> AdminTimeouts.TIMED_OUT;
                   case CommandResult.Applied ignored -> ApiError.NONE;
                   case CommandResult.Refused refused -> error(refused.refusal());
                 });
@@ -170,9 +171,7 @@ final class TopicRequests {
   /// the cluster passes: applications that set only `min.insync.replicas` must run on one node.
   private ApiError checkMinInsync(CreatableTopic topic, MetadataCommand.CreateTopic command) {
     Refusal refusal =
-        topic.replicationFactor() == DEFAULT
-            ? null
-            : MinInsyncPolicy.refusal(log.metadata(), command);
+        explicitFactor(topic) == null ? null : MinInsyncPolicy.refusal(log.metadata(), command);
     return refusal == null ? ApiError.NONE : error(refusal);
   }
 
@@ -198,12 +197,12 @@ final class TopicRequests {
                 : create(call, topic));
       }
     }
-    whenAll(
+    call.answerWhenAll(
         results,
         all -> {
           CreateTopicsResponseData data = new CreateTopicsResponseData();
           all.forEach(data.topics()::add);
-          call.answerInTurn(() -> new CreateTopicsResponse(data));
+          return new CreateTopicsResponse(data);
         });
   }
 
@@ -252,19 +251,56 @@ final class TopicRequests {
         return new ApiError(Errors.INVALID_CONFIG, config.name() + " has no value");
       }
     }
-    return null;
+    return factProblem(topic);
+  }
+
+  /// Checks the configs that DescribeConfigs shows and the metadata does not store as configs. A
+  /// tool that copies a topic sends them back.
+  private @Nullable ApiError factProblem(CreatableTopic topic) {
+    CreatableTopicConfig damaged = topic.configs().find(TopicFacts.DAMAGED_SEGMENTS);
+    if (damaged != null && !damaged.value().isEmpty()) {
+      return new ApiError(Errors.INVALID_CONFIG, TopicFacts.DAMAGE_IS_READ_ONLY);
+    }
+    CreatableTopicConfig wished = topic.configs().find(TopicFacts.REPLICAS_WISHED);
+    if (wished == null) {
+      return null;
+    }
+    Integer factor = TopicFacts.replicas(wished.value());
+    if (factor == null) {
+      return new ApiError(Errors.INVALID_CONFIG, TopicFacts.REPLICAS_NOT_A_NUMBER);
+    }
+    // Metadata shows the lowered factor of the topic that is copied.
+    int requested = topic.replicationFactor();
+    return requested == DEFAULT || requested == factor || requested == lowered(factor)
+        ? null
+        : new ApiError(
+            Errors.INVALID_CONFIG,
+            wished.name() + "=" + factor + " contradicts the replication factor " + requested);
+  }
+
+  /// The replication factor that the request names, in its field or as a config; null for none.
+  private static @Nullable Integer explicitFactor(CreatableTopic topic) {
+    CreatableTopicConfig wished = topic.configs().find(TopicFacts.REPLICAS_WISHED);
+    if (wished != null) {
+      return TopicFacts.replicas(wished.value());
+    }
+    return topic.replicationFactor() == DEFAULT ? null : (int) topic.replicationFactor();
+  }
+
+  private int lowered(int replicationFactor) {
+    return Math.max(1, Math.min(replicationFactor, log.metadata().takerCount()));
   }
 
   private MetadataCommand.CreateTopic command(CreatableTopic topic) {
     TreeMap<String, String> configs = new TreeMap<>();
     topic.configs().forEach(config -> configs.put(config.name(), config.value()));
+    configs.remove(TopicFacts.REPLICAS_WISHED);
+    configs.remove(TopicFacts.DAMAGED_SEGMENTS);
     return new MetadataCommand.CreateTopic(
         newId(),
         topic.name(),
         topic.numPartitions() == DEFAULT ? settings.defaultPartitions() : topic.numPartitions(),
-        topic.replicationFactor() == DEFAULT
-            ? settings.defaultReplicationFactor()
-            : topic.replicationFactor(),
+        Objects.requireNonNullElse(explicitFactor(topic), settings.defaultReplicationFactor()),
         configs);
   }
 
@@ -276,7 +312,7 @@ final class TopicRequests {
   }
 
   private CreatableTopicResult wouldBe(CreatableTopic topic, MetadataCommand.CreateTopic command) {
-    int replicas = Math.max(1, Math.min(command.replicationFactor(), log.metadata().takerCount()));
+    int replicas = lowered(command.replicationFactor());
     return described(result(topic, ApiError.NONE), command.partitions(), replicas)
         .setConfigs(configs(command.configs()));
   }
@@ -333,12 +369,12 @@ final class TopicRequests {
     for (DeleteTopicState topic : wanted) {
       results.add(delete(state, topic, seen, call.request().data().timeoutMs()));
     }
-    whenAll(
+    call.answerWhenAll(
         results,
         all -> {
           DeleteTopicsResponseData data = new DeleteTopicsResponseData();
           all.forEach(data.responses()::add);
-          call.answerInTurn(() -> new DeleteTopicsResponse(data));
+          return new DeleteTopicsResponse(data);
         });
   }
 
@@ -401,13 +437,9 @@ final class TopicRequests {
                         .setErrorMessage(error.message())));
       }
     }
-    whenAll(
+    call.answerWhenAll(
         results,
-        all ->
-            call.answerInTurn(
-                () ->
-                    new CreatePartitionsResponse(
-                        new CreatePartitionsResponseData().setResults(all))));
+        all -> new CreatePartitionsResponse(new CreatePartitionsResponseData().setResults(all)));
   }
 
   private CompletableFuture<ApiError> createPartitions(
@@ -439,18 +471,10 @@ final class TopicRequests {
         : submit(command, call.request().data().timeoutMs());
   }
 
-  // Several results, one answer
-
   private static <T> Set<String> duplicates(Iterable<T> items, Function<T, String> name) {
     Map<String, Integer> counts = new HashMap<>();
     items.forEach(item -> counts.merge(name.apply(item), 1, Integer::sum));
     counts.values().removeIf(count -> count == 1);
     return counts.keySet();
-  }
-
-  private static <T> void whenAll(List<CompletableFuture<T>> results, Consumer<List<T>> action) {
-    var _ =
-        CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-            .thenRun(() -> action.accept(results.stream().map(CompletableFuture::join).toList()));
   }
 }

@@ -132,8 +132,9 @@ public final class SocketServer implements AutoCloseable {
         }
       } catch (ClosedChannelException e) {
         return;
-      } catch (IOException e) {
-        LOG.atWarn().addKeyValue("cause", e.getMessage()).log("a connection was not accepted");
+      } catch (IOException | RuntimeException | Error e) {
+        // Without this thread, clients would connect and wait in the backlog for ever.
+        LOG.atWarn().addKeyValue("cause", e.toString()).log("a connection was not accepted");
         pause();
       }
     }

@@ -134,8 +134,7 @@ final class WalrusConnection implements Runnable {
     isExecuting = true;
     try {
       arrived();
-      WalrusCommand command = CommandParser.parse(frame);
-      Reply reply = command instanceof WalrusCommand.Get get ? get(get) : commands.execute(command);
+      Reply reply = execute(frame);
       if (reply.bytes().remaining() >= 3 && isError(reply.bytes())) {
         counters.errors.increment();
       }
@@ -143,6 +142,19 @@ final class WalrusConnection implements Runnable {
       write(reply.bytes());
     } finally {
       isExecuting = false;
+    }
+  }
+
+  /// A command that throws gets an error reply, and then ends the connection: that returns a record
+  /// which the command may have taken for this connection and not delivered.
+  private Reply execute(ByteBuffer frame) throws IOException {
+    try {
+      WalrusCommand command = CommandParser.parse(frame);
+      return command instanceof WalrusCommand.Get get ? get(get) : commands.execute(command);
+    } catch (RuntimeException | Error e) {
+      counters.errors.increment();
+      write(Reply.error("internal error; the command may have been carried out").bytes());
+      throw e;
     }
   }
 

@@ -101,13 +101,23 @@ public final class WalrusGateway implements AutoCloseable {
   private void accept() {
     while (!isClosing) {
       try {
-        adopt(listening.accept());
+        adoptOrClose(listening.accept());
       } catch (ClosedChannelException e) {
         return;
-      } catch (IOException e) {
-        LOG.atWarn().addKeyValue("cause", e.getMessage()).log("a connection was not accepted");
+      } catch (IOException | RuntimeException | Error e) {
+        // Without this thread, clients would connect and wait in the backlog for ever.
+        LOG.atWarn().addKeyValue("cause", e.toString()).log("a connection was not accepted");
         pause(ACCEPT_PAUSE);
       }
+    }
+  }
+
+  private void adoptOrClose(SocketChannel channel) throws IOException {
+    try {
+      adopt(channel);
+    } catch (IOException | RuntimeException | Error e) {
+      channel.close();
+      throw e;
     }
   }
 
@@ -128,7 +138,7 @@ public final class WalrusGateway implements AutoCloseable {
             () -> {
               try {
                 connection.run();
-              } catch (RuntimeException e) {
+              } catch (RuntimeException | Error e) {
                 LOG.atError().setCause(e).log("a Walrus connection failed");
               } finally {
                 connections.remove(connection);
@@ -142,7 +152,7 @@ public final class WalrusGateway implements AutoCloseable {
         commands.sweep();
         long now = System.nanoTime();
         connections.forEach(connection -> connection.sweep(now));
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         LOG.atError().setCause(e).log("looking after Walrus connections failed");
       }
     }

@@ -94,7 +94,7 @@ public final class WriterSide implements AutoCloseable {
   private WriterReply answer(ByteBuffer request) {
     try {
       return handle(WriterRequest.decode(request));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       return new WriterReply.Unknown(e.toString());
     }
   }
@@ -111,7 +111,7 @@ public final class WriterSide implements AutoCloseable {
           refreshedNanos = now;
           refresh();
         }
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         LOG.atError().setCause(e).log("looking after cursors failed");
       }
     }

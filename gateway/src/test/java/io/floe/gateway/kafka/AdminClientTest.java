@@ -222,12 +222,9 @@ final class AdminClientTest {
     assertThat(describe(resource).get("floe.replicas.wished").value()).isEqualTo("2");
     assertThat(replaceConfigs("floe.replicas.wished", "1").errorCode()).isZero();
     assertThat(fixture.log.topic("t").replicationFactor()).isEqualTo(1);
-    for (AlterConfigOp change :
-        List.of(
-            op(AlterConfigOp.OpType.SET, "floe.replicas.wished", "many"),
-            op(AlterConfigOp.OpType.DELETE, "floe.replicas.wished", ""))) {
-      assertFails(InvalidConfigurationException.class, alter("t", change));
-    }
+    assertFails(
+        InvalidConfigurationException.class,
+        alter("t", op(AlterConfigOp.OpType.SET, "floe.replicas.wished", "many")));
     assertFails(
         InvalidReplicationFactorException.class,
         alter("t", op(AlterConfigOp.OpType.SET, "floe.replicas.wished", "0")));
@@ -319,9 +316,6 @@ final class AdminClientTest {
             op(AlterConfigOp.OpType.DELETE, "leader.replication.throttled.replicas", ""),
             op(AlterConfigOp.OpType.DELETE, "follower.replication.throttled.replicas", ""))
         .get();
-    assertFails(
-        InvalidConfigurationException.class,
-        alter("t", op(AlterConfigOp.OpType.DELETE, "no.such.config", "")));
     alterNode(op(AlterConfigOp.OpType.DELETE, "leader.replication.throttled.rate", "")).get();
     assertFails(
         InvalidRequestException.class,

@@ -10,6 +10,7 @@ import io.floe.actors.log.PeerService;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataState;
+import io.floe.gateway.LogFaults;
 import io.floe.gateway.MemoryLog;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -33,6 +34,7 @@ final class WalrusNodes implements AutoCloseable {
   static final NodeId OTHER = new NodeId(9);
 
   final MemoryLog log = new MemoryLog();
+  final LogFaults faults = new LogFaults();
   final MemoryCursors cursors = new MemoryCursors();
   private final Map<NodeId, PeerCalls.Handler> handlers = new HashMap<>();
   private final Map<NodeId, WriterSide> sides = new HashMap<>();
@@ -67,7 +69,8 @@ final class WalrusNodes implements AutoCloseable {
                 .resolve());
     gateways.put(
         node,
-        WalrusGateway.start(new View(node), settings, side(node), WalrusGateway.bind(settings)));
+        WalrusGateway.start(
+            faults.decorate(new View(node)), settings, side(node), WalrusGateway.bind(settings)));
   }
 
   /// A second node, which writes nothing.

@@ -58,6 +58,15 @@ class WalrusProtocolTest {
   }
 
   @Test
+  void aCommandThatThrowsGetsAnErrorReplyBeforeTheConnectionCloses() throws Exception {
+    nodes.faults.breakLinkage("submit");
+    try (WalrusClient client = nodes.client()) {
+      assertThat(client.ask("REGISTER logs")).startsWith("ERR internal error");
+      assertThat(client.rest()).isEmpty();
+    }
+  }
+
+  @Test
   void registersOnceAndForAll() throws Exception {
     try (WalrusClient client = nodes.client()) {
       assertThat(client.ask("REGISTER logs")).isEqualTo("OK");
