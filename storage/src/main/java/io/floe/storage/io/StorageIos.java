@@ -40,17 +40,26 @@ public final class StorageIos {
     try {
       return uring.open(depth);
     } catch (UringUnavailableException e) {
-      if (choice == StoreSettings.Io.IO_URING) {
-        throw new StoreException(
-            StoreException.Category.IO,
-            "io_uring was demanded but is not available: " + e.getMessage(),
-            e);
-      }
-      LOG.atWarn()
-          .addKeyValue("io", FileChannelIo.NAME)
-          .addKeyValue("cause", e.getMessage())
-          .log("io_uring is not available, falling back to file channels");
-      return FileChannelIo.create(depth);
+      return fallBack(choice, depth, String.valueOf(e.getMessage()), e);
+    } catch (RuntimeException | LinkageError e) {
+      // An unknown liburing, say, or a JVM that denies native access.
+      Throwable cause = e.getCause() == null ? e : e.getCause();
+      return fallBack(choice, depth, "setting up a ring failed: " + cause, e);
     }
+  }
+
+  private static StorageIo fallBack(
+      StoreSettings.Io choice, int depth, String reason, Throwable cause) throws StoreException {
+    if (choice == StoreSettings.Io.IO_URING) {
+      throw new StoreException(
+          StoreException.Category.IO,
+          "io_uring was demanded but is not available: " + reason,
+          cause);
+    }
+    LOG.atWarn()
+        .addKeyValue("io", FileChannelIo.NAME)
+        .addKeyValue("cause", reason)
+        .log("io_uring is not available, falling back to file channels");
+    return FileChannelIo.create(depth);
   }
 }

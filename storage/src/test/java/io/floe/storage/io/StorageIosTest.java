@@ -53,6 +53,21 @@ final class StorageIosTest {
   }
 
   @Test
+  void fallsBackOnAnUnexpectedFailureOfTheSetup() throws StoreException {
+    StorageIos.UringSource broken =
+        depth -> {
+          throw new IndexOutOfBoundsException("offset -4096");
+        };
+    try (StorageIo io = StorageIos.open(StoreSettings.Io.AUTO, 4, broken)) {
+      assertThat(io.name()).isEqualTo("file_channel");
+    }
+    assertThat(log.list.getFirst().getKeyValuePairs().toString()).contains("offset -4096");
+    assertThatThrownBy(() -> StorageIos.open(StoreSettings.Io.IO_URING, 4, broken))
+        .isInstanceOf(StoreException.class)
+        .hasMessageContaining("offset -4096");
+  }
+
+  @Test
   void takesTheChannelWithoutAWordWhenAskedTo() throws StoreException {
     try (StorageIo io = StorageIos.open(StoreSettings.Io.FILE_CHANNEL, 4)) {
       assertThat(io).isInstanceOf(FileChannelIo.class);

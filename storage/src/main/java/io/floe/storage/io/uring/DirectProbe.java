@@ -25,6 +25,9 @@ public final class DirectProbe {
       return LibC.statx(file, Abi.STATX_DIOALIGN, answer)
           && (answer.get(JAVA_INT, Abi.STX_MASK) & Abi.STATX_DIOALIGN) != 0
           && answer.get(JAVA_INT, Abi.STX_DIO_OFFSET_ALIGN) > 0;
+    } catch (LinkageError e) {
+      // The JVM denies native access. File channels must work without it.
+      return false;
     }
   }
 }

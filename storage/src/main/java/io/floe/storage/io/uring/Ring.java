@@ -22,6 +22,9 @@ import java.lang.invoke.VarHandle;
 /// ring is made disabled and enabled by its user, because with `SINGLE_ISSUER` the enabling thread
 /// is the only one that may enter.
 ///
+/// Entries are used in turn, so the kernel's index array is never touched here. liburing either
+/// fills it with the identity or, from 2.6 on, has the kernel leave it out (`NO_SQARRAY`).
+///
 /// Thread-safety: one thread, apart from [#close()], which may be another that comes after it.
 ///
 /// Ownership: one arena and one ring, both freed by [#close()].
@@ -43,6 +46,12 @@ final class Ring implements AutoCloseable {
   interface Enter {
     int enter(
         int ringDescriptor, int toSubmit, int minComplete, int flags, MemorySegment arg, long size);
+  }
+
+  /// liburing's setup, so that tests can imitate its other versions.
+  @FunctionalInterface
+  interface Setup {
+    int queueInitParams(int entries, MemorySegment ring, MemorySegment params);
   }
 
   private final Arena arena;
@@ -96,11 +105,6 @@ final class Ring implements AutoCloseable {
     cqMask = queues.get(JAVA_INT, pointer(Abi.CQ_KRING_MASK) - base);
     int entryCount = queues.get(JAVA_INT, pointer(Abi.SQ_KRING_ENTRIES) - base);
     entries = mapped(pointer(Abi.SQ_SQES), entryCount * Abi.SQE_BYTES);
-    // The kernel finds entries through this table; we always use them in turn.
-    long arrayAt = pointer(Abi.SQ_ARRAY) - base;
-    for (int i = 0; i < entryCount; i++) {
-      queues.set(JAVA_INT, arrayAt + (long) i * Integer.BYTES, i);
-    }
 
     timespec = arena.allocate(Abi.TIMESPEC_BYTES, Long.BYTES);
     waitArgument = arena.allocate(Abi.GETEVENTS_ARG_BYTES, Long.BYTES);
@@ -116,40 +120,55 @@ final class Ring implements AutoCloseable {
   }
 
   /// With choices that only tests make.
-  @SuppressWarnings("MustBeClosedChecker") // The arena lives as long as the ring.
   static Ring open(
       LibUring library, Enter enter, int submissions, int completions, boolean isModern)
       throws UringUnavailableException {
+    return open(library, library::queueInitParams, enter, submissions, completions, isModern);
+  }
+
+  @SuppressWarnings("MustBeClosedChecker") // The arena lives as long as the ring.
+  static Ring open(
+      LibUring library,
+      Setup setup,
+      Enter enter,
+      int submissions,
+      int completions,
+      boolean isModern)
+      throws UringUnavailableException {
     Arena arena = Arena.ofShared();
+    MemorySegment struct = arena.allocate(Abi.IO_URING_BYTES, Long.BYTES);
+    boolean isSetUp = false;
     try {
-      MemorySegment struct = arena.allocate(Abi.IO_URING_BYTES, Long.BYTES);
       MemorySegment params = arena.allocate(Abi.PARAMS_BYTES, Long.BYTES);
       int flags = isModern ? MODERN_FLAGS : 0;
-      int outcome = init(library, submissions, completions, struct, params, flags);
+      int outcome = init(setup, submissions, completions, struct, params, flags);
       if (outcome == -Errno.EINVAL && flags != 0) {
         // A kernel before 6.1 does not know the flags.
         flags = 0;
-        outcome = init(library, submissions, completions, struct, params, flags);
+        outcome = init(setup, submissions, completions, struct, params, flags);
       }
       if (outcome < 0) {
         throw new UringUnavailableException(reasonFor(outcome));
       }
+      isSetUp = true;
       int features = params.get(JAVA_INT, Abi.PARAMS_FEATURES);
       if ((features & NEEDED_FEATURES) != NEEDED_FEATURES) {
-        library.queueExit(struct);
         throw new UringUnavailableException(
             "this kernel's io_uring is too old (features 0x%x, needed 0x%x): Linux 5.11 has them"
                 .formatted(features, NEEDED_FEATURES));
       }
       return new Ring(arena, library, enter, struct, flags != 0);
     } catch (UringUnavailableException | RuntimeException e) {
+      if (isSetUp) {
+        library.queueExit(struct);
+      }
       arena.close();
       throw e;
     }
   }
 
   private static int init(
-      LibUring library,
+      Setup setup,
       int submissions,
       int completions,
       MemorySegment struct,
@@ -159,7 +178,7 @@ final class Ring implements AutoCloseable {
     params.fill((byte) 0);
     params.set(JAVA_INT, Abi.PARAMS_FLAGS, flags | Abi.IORING_SETUP_CQSIZE);
     params.set(JAVA_INT, Abi.PARAMS_CQ_ENTRIES, completions);
-    return library.queueInitParams(submissions, struct, params);
+    return setup.queueInitParams(submissions, struct, params);
   }
 
   /// Says what stands behind the error number of io_uring_setup(2).

@@ -40,6 +40,9 @@ public final class UringIo implements StorageIo {
 
   private static final long BUSY_PAUSE_NANOS = 100_000;
 
+  private static final int PROBE_ATTEMPTS = 20;
+  private static final long PROBE_WAIT_NANOS = 100_000_000;
+
   private final int depth;
   private final OwnerThread owner = new OwnerThread();
   private final Set<UringFile> files = ConcurrentHashMap.newKeySet();
@@ -79,7 +82,25 @@ public final class UringIo implements StorageIo {
   /// @throws UringUnavailableException if there is no io_uring here
   public static UringIo create(int depth) throws UringUnavailableException {
     LibUring library = LibUring.load();
-    return create(depth, () -> Ring.open(library, ringEntries(depth)));
+    return createProbed(depth, () -> Ring.open(library, ringEntries(depth)));
+  }
+
+  /// Runs one operation on a trial ring first. The real ring is enabled and entered only by its
+  /// owner thread, too late to fall back, and a seccomp profile may forbid just those calls.
+  static UringIo createProbed(int depth, RingSource source) throws UringUnavailableException {
+    try (Ring trial = source.open()) {
+      trial.enable();
+      trial.push(Abi.IORING_OP_NOP, -1, 0, 0, 0, 0, 0);
+      for (int attempt = 0; !trial.next(); attempt++) {
+        if (attempt == PROBE_ATTEMPTS) {
+          throw new UringUnavailableException("a trial operation on io_uring did not complete");
+        }
+        trial.enter(PROBE_WAIT_NANOS, 1);
+      }
+    } catch (IllegalStateException e) {
+      throw new UringUnavailableException(String.valueOf(e.getMessage()), e);
+    }
+    return create(depth, source);
   }
 
   /// How to get a ring, so that tests can use a special one.

@@ -11,6 +11,8 @@ import io.floe.storage.io.StorageIo;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.BitSet;
@@ -32,6 +34,8 @@ final class RingTest {
 
   /// What the next calls answer: an error number, [#TAKE_ONE] or [#PASS].
   private final Queue<Integer> answers = new ArrayDeque<>();
+
+  private int lastRing = -1;
 
   private static LibUring load() {
     try {
@@ -155,6 +159,61 @@ final class RingTest {
       assertThat(Completions.one(io)).isZero();
       io.wake();
       assertThat(io.reap(new Completions(), Long.MAX_VALUE)).isZero();
+    }
+  }
+
+  @Test
+  void worksWhenLiburingLeavesTheIndexArrayNull() throws Exception {
+    Ring.Setup asFrom26 = withNullPointerAt(Abi.SQ_ARRAY);
+    try (StorageIo io =
+        UringIo.createProbed(8, () -> Ring.open(library, asFrom26, library::enter, 9, 18, true))) {
+      StorageFile file = io.open(directory.resolve("file"), StorageIo.Mode.CREATE, false);
+      // More than once around the submission queue.
+      for (int length = 1; length <= 40; length++) {
+        io.write(file, 0, AlignedMemory.allocate(Arena.ofAuto(), length), length);
+        assertThat(Completions.one(io)).isEqualTo(length);
+      }
+    }
+  }
+
+  @Test
+  void closesTheRingWhenLiburingDescribesItInAnUnknownWay() {
+    Ring.Setup unknown = withNullPointerAt(Abi.SQ_KRING_MASK);
+    assertThatThrownBy(() -> Ring.open(library, unknown, library::enter, 9, 18, true))
+        .isInstanceOf(IndexOutOfBoundsException.class);
+    assertThat(isLastRingOpen()).isFalse();
+  }
+
+  @Test
+  void findsOutAtCreationThatEnteringIsForbidden() {
+    Ring.Setup unchanged = withNullPointerAt(Abi.SQ_ARRAY);
+    answers.add(-Errno.EPERM);
+    assertThatThrownBy(
+            () ->
+                UringIo.createProbed(
+                    8, () -> Ring.open(library, unchanged, scripted(), 9, 18, true)))
+        .isInstanceOf(UringUnavailableException.class)
+        .hasMessageContaining("io_uring_enter failed: EPERM");
+    assertThat(isLastRingOpen()).isFalse();
+  }
+
+  private Ring.Setup withNullPointerAt(long field) {
+    return (entries, struct, params) -> {
+      int outcome = library.queueInitParams(entries, struct, params);
+      struct.set(ValueLayout.ADDRESS, field, MemorySegment.NULL);
+      lastRing = struct.get(ValueLayout.JAVA_INT, Abi.RING_FD);
+      assertThat(isLastRingOpen()).isEqualTo(outcome == 0);
+      return outcome;
+    };
+  }
+
+  private boolean isLastRingOpen() {
+    try {
+      return Files.readSymbolicLink(Path.of("/proc/self/fd/" + lastRing))
+          .toString()
+          .contains("io_uring");
+    } catch (IOException closed) {
+      return false;
     }
   }
 
