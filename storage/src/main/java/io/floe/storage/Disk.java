@@ -135,8 +135,7 @@ final class Disk {
         throw failed("read", file.path(), result);
       }
       done += result;
-      // A direct read that ends inside a block met the end of the file.
-      if (result == 0 || result % file.alignmentBytes() != 0) {
+      if (result < sizeBytes) {
         break;
       }
     }
@@ -251,7 +250,7 @@ final class Disk {
     if (result < 0) {
       throw failed(what, file.path(), result);
     }
-    // A file system gives a short write when the disk is nearly full.
+    // Resubmitting did not help, and the file system named no error: it is most likely full.
     if (result != expected) {
       throw new StoreException(
           StoreException.Category.NO_SPACE,

@@ -106,11 +106,7 @@ final class ReadAhead {
     if (result < 0) {
       throw Disk.failed("read", file.path(), result);
     }
-    if (result == 0 || result == pieceBytes || result % file.alignmentBytes() != 0) {
-      return result;
-    }
-    // Short at a block: the end of the file, or a read that was cut.
-    return result + disk.read(file, piece.position + result, piece.memory.asSlice(result));
+    return result;
   }
 
   private MemorySegment take() {

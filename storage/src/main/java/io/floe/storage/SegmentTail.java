@@ -751,21 +751,21 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
     return open;
   }
 
-  /// Adds one write for each chunk that the group touches.
+  /// Adds the group's bytes of each chunk that it touches.
   void addWrites(StoreThread target) {
     long from = AlignedMemory.roundDown(writtenPosition, BLOCK_BYTES);
-    long to = AlignedMemory.roundUp(groupPosition, BLOCK_BYTES);
     if (isInJournalOnly || groupPosition == writtenPosition) {
       return;
     }
-    while (from < to) {
+    while (from < groupPosition) {
       TailChunk chunk = stored.cache.chunkAt(from);
       if (chunk == null) {
         throw new IllegalStateException(
             "segment " + spec.id() + " has no memory for position " + from);
       }
-      long end = Math.min(to, chunk.endPosition());
-      target.addWrite(file(), from, chunk.memory.asSlice(from - chunk.position(), end - from));
+      long end = Math.min(groupPosition, chunk.endPosition());
+      target.addSegmentWrite(
+          file(), from, chunk.memory.asSlice(from - chunk.position(), end - from));
       from = end;
     }
   }

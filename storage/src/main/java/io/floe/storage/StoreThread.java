@@ -1,6 +1,7 @@
 package io.floe.storage;
 
 import io.floe.storage.io.Errno;
+import io.floe.storage.io.ResubmittingTransfers;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
 import java.lang.foreign.MemorySegment;
@@ -25,10 +26,11 @@ import org.slf4j.LoggerFactory;
 /// # Life of a group
 ///
 /// 1. *Drain*: every segment that was appended to since the last group says how far it is staged.
-/// 2. *Write*: in parallel, the touched blocks of each segment, straight from its chunks, and one
-///    frame of the tail journal with a record for each. A segment of which the file lacks nothing
-///    but a part of its last block is not written: its record has that block. Its file gets it when
-///    the block is full, or a moment later, or when somebody needs the file ([#settle]).
+/// 2. *Write*: in parallel, the touched blocks of each segment, from its chunks or, where appends
+///    go on, from a copy ([WriteStaging]), and one frame of the tail journal with a record for
+///    each. A segment of which the file lacks nothing but a part of its last block is not written:
+///    its record has that block. Its file gets it when the block is full, or a moment later, or
+///    when somebody needs the file ([#settle]).
 /// 3. *Sync*: when all writes were reaped, one sync of the journal, and in parallel one of each
 ///    touched file that it does not cover (see [StorageFile#flushDomain()]).
 /// 4. *Durable*: when all syncs were reaped, each segment's listener hears its new end.
@@ -46,8 +48,9 @@ import org.slf4j.LoggerFactory;
 /// wait for two. So a group that follows another one closely waits a moment until as many bytes are
 /// there as that one had.
 ///
-/// Errors: a failed or short write or a failed sync of a group fails the store: nothing is
-/// submitted afterwards, every listener hears it, and only a new opening helps.
+/// Errors: interrupted and short transfers are resubmitted ([ResubmittingTransfers]). A write of a
+/// group that fails all the same, or any failed sync, fails the store: nothing is submitted
+/// afterwards, every listener hears it, and only a new opening helps.
 ///
 /// Thread-safety: methods say whose they are.
 final class StoreThread implements Runnable {
@@ -119,7 +122,8 @@ final class StoreThread implements Runnable {
   private final AtomicLong inflightBytes = new AtomicLong();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final Long2ObjectHashMap<Transfer> running = new Long2ObjectHashMap<>();
-  private final StorageIo.Completion completion = this::onComplete;
+  private final ResubmittingTransfers device;
+  private final WriteStaging staging = new WriteStaging();
 
   private volatile boolean isParked;
   private volatile boolean isParkedIdle;
@@ -173,6 +177,7 @@ final class StoreThread implements Runnable {
 
   StoreThread(StorageIo io, long inflightBytesMax) {
     this.io = io;
+    this.device = new ResubmittingTransfers(io, this::onComplete);
     this.inflightBytesMax = inflightBytesMax;
   }
 
@@ -461,9 +466,9 @@ final class StoreThread implements Runnable {
   private void submit(Transfer transfer, long operation) {
     inFlight++;
     switch (transfer.kind) {
-      case WRITE -> io.write(transfer.file, transfer.position, transfer.memory, operation);
-      case READ -> io.read(transfer.file, transfer.position, transfer.memory, operation);
-      case SYNC -> io.sync(transfer.file, operation);
+      case WRITE -> device.write(transfer.file, transfer.position, transfer.memory, operation);
+      case READ -> device.read(transfer.file, transfer.position, transfer.memory, operation);
+      case SYNC -> device.sync(transfer.file, operation);
     }
   }
 
@@ -610,8 +615,21 @@ final class StoreThread implements Runnable {
     }
   }
 
-  /// Adds one write to the group; called back by [SegmentTail#addWrites].
-  void addWrite(StorageFile file, long position, MemorySegment source) {
+  /// Adds a segment's bytes to the group; called back by [SegmentTail#addWrites].
+  ///
+  /// @param position at a block boundary
+  /// @param bytes may end inside a block, the rest of which the writer goes on filling
+  void addSegmentWrite(StorageFile file, long position, MemorySegment bytes) {
+    long inPlaceBytes = bytes.byteSize() - staging.bytesToCopy(bytes.byteSize());
+    if (inPlaceBytes > 0) {
+      addWrite(file, position, bytes.asSlice(0, inPlaceBytes));
+    }
+    if (inPlaceBytes < bytes.byteSize()) {
+      addWrite(file, position + inPlaceBytes, staging.copyOf(bytes.asSlice(inPlaceBytes)));
+    }
+  }
+
+  private void addWrite(StorageFile file, long position, MemorySegment source) {
     groupWrites.add(new Transfer(Transfer.Kind.WRITE, file, position, source, NOBODY));
   }
 
@@ -630,7 +648,7 @@ final class StoreThread implements Runnable {
     } else if (phase == Phase.SYNCING) {
       while (groupNext < groupFiles.size() && inFlight < io.depth()) {
         inFlight++;
-        io.sync(groupFiles.get(groupNext), GROUP_OPERATION | groupNext);
+        device.sync(groupFiles.get(groupNext), GROUP_OPERATION | groupNext);
         groupNext++;
         groupInFlight++;
       }
@@ -646,7 +664,7 @@ final class StoreThread implements Runnable {
             || (!transfers.isEmpty() && running.isEmpty())
             || (mayStart && hasGroup())
             || isDone();
-    io.reap(completion, hasWork ? 0 : waitNanos(), Math.max(1, groupInFlight));
+    device.reap(hasWork ? 0 : waitNanos(), Math.max(1, groupInFlight));
     isParked = false;
     isParkedIdle = false;
   }
@@ -782,6 +800,7 @@ final class StoreThread implements Runnable {
   private void endGroup() {
     group.clear();
     groupWrites.clear();
+    staging.reset();
     groupFiles.clear();
     phase = Phase.IDLE;
   }
@@ -791,6 +810,7 @@ final class StoreThread implements Runnable {
       return;
     }
     failure = cause;
+    device.abandonWrites();
     LOG.atError().addKeyValue("cause", cause.getMessage()).log("store failed");
     onFailure.run();
     drainFailed();

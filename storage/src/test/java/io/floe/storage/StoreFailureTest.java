@@ -10,7 +10,9 @@ import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.storage.io.faulty.Fault;
 import io.floe.storage.io.faulty.FaultyIo;
 import io.floe.storage.io.faulty.Transfer;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
@@ -88,7 +91,7 @@ class StoreFailureTest {
   }
 
   @Test
-  void failsTheStoreOnAShortWrite() throws Exception {
+  void failsTheStoreOnAWriteThatNeverMakesProgress() throws Exception {
     FaultyIo io = faulty();
     try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, () -> io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
@@ -104,6 +107,40 @@ class StoreFailureTest {
       assertThat(log.awaitFailure()).hasMessageContaining("short");
       assertThat(log.reported()).isEqualTo(durable);
     }
+  }
+
+  @Test
+  void survivesInterruptedAndShortTransfersAndLosesNothing() throws Exception {
+    ByteArrayOutputStream written = new ByteArrayOutputStream();
+    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, this::unsteady)) {
+      TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
+      for (int i = 0; i < 10; i++) {
+        ByteBuffer batch = TestLog.batch(3 * MORE_THAN_A_BLOCK, i, 1);
+        written.write(TestLog.stamped(batch, log.append(batch)).array());
+        log.awaitDurable();
+      }
+    }
+    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, this::unsteady);
+        LogSlice slice = store.reads().read(new SegmentId(1), 0, 10, 1 << 20)) {
+      assertThat(slice.asBuffer()).isEqualTo(ByteBuffer.wrap(written.toByteArray()));
+    }
+  }
+
+  /// Three of four reads and writes are interrupted or short.
+  private FaultyIo unsteady() {
+    FaultyIo io = faulty();
+    io.add(
+        transfer ->
+            transfer.kind() == Transfer.Kind.SYNC
+                ? OptionalInt.empty()
+                : switch ((int) (transfer.ordinal() % 4)) {
+                  case 0 -> OptionalInt.of(-Errno.EAGAIN);
+                  case 1 -> OptionalInt.of(-Errno.EINTR);
+                  case 2 ->
+                      transfer.sizeBytes() > 4096 ? OptionalInt.of(4096) : OptionalInt.empty();
+                  default -> OptionalInt.empty();
+                });
+    return io;
   }
 
   @Test

@@ -19,11 +19,12 @@ import java.nio.file.Path;
 /// name that was never synced.
 ///
 /// Units: positions and lengths in bytes. Results: bytes transferred, 0 for a sync, or a negative
-/// Linux errno (`-5` EIO, `-28` ENOSPC). A short transfer is a result like any other: the caller
-/// goes on from there or fails.
+/// Linux errno (`-5` EIO, `-28` ENOSPC). A short transfer, EAGAIN and EINTR are results like any
+/// other: callers use [ResubmittingTransfers], which goes on from there.
 ///
 /// Ownership: memory given to a transfer must be native, and belongs to the operation until its
-/// completion is reaped.
+/// completion is reaped. Nobody may change it meanwhile, not even bytes that the file does not
+/// need.
 ///
 /// Thread-safety: transfers and [#reap] belong to one thread, the first one that calls any of them.
 /// [#open], [#close(StorageFile)] and the name operations may be called from any thread. [#wake]

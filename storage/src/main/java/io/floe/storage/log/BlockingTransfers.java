@@ -2,6 +2,7 @@ package io.floe.storage.log;
 
 import io.floe.storage.StoreException;
 import io.floe.storage.io.Errno;
+import io.floe.storage.io.ResubmittingTransfers;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
 import java.lang.foreign.MemorySegment;
@@ -19,75 +20,55 @@ import java.util.concurrent.TimeUnit;
 public final class BlockingTransfers {
   private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final StorageIo io;
-  private long nextOperation;
+  private final ResubmittingTransfers transfers;
   private int result;
   private boolean isEnded;
 
   public BlockingTransfers(StorageIo io) {
-    this.io = io;
+    this.transfers = new ResubmittingTransfers(io, this::onComplete);
   }
 
   /// Writes all of `source`.
   public void write(StorageFile file, long position, MemorySegment source) throws StoreException {
-    long done = 0;
-    while (done < source.byteSize()) {
-      long operation = nextOperation++;
-      io.write(file, position + done, source.asSlice(done), operation);
-      int written = await(operation);
-      // Whole blocks only: the rest of a short write starts at a block again.
-      int progress = written - written % FrameFormat.BLOCK_BYTES;
-      if (written < 0 || progress == 0) {
-        throw failure("write", file, position + done, written);
-      }
-      done += progress;
+    transfers.write(file, position, source, 0);
+    int written = await();
+    if (written != source.byteSize()) {
+      throw failure("write", file, position, written);
     }
   }
 
   /// Reads until the target is full or the file ends.
   ///
-  /// @return bytes read
+  /// @return bytes read, in whole blocks
   public int read(StorageFile file, long position, MemorySegment target) throws StoreException {
-    long done = 0;
-    while (done < target.byteSize()) {
-      long operation = nextOperation++;
-      io.read(file, position + done, target.asSlice(done), operation);
-      int read = await(operation);
-      if (read < 0) {
-        throw failure("read", file, position + done, read);
-      }
-      int progress = read - read % FrameFormat.BLOCK_BYTES;
-      if (progress == 0) {
-        break;
-      }
-      done += progress;
+    transfers.read(file, position, target, 0);
+    int read = await();
+    if (read < 0) {
+      throw failure("read", file, position, read);
     }
-    return (int) done;
+    return read - read % FrameFormat.BLOCK_BYTES;
   }
 
   /// Makes what was written durable.
   public void sync(StorageFile file) throws StoreException {
-    long operation = nextOperation++;
-    io.sync(file, operation);
-    int synced = await(operation);
+    transfers.sync(file, 0);
+    int synced = await();
     if (synced < 0) {
       throw failure("sync", file, 0, synced);
     }
   }
 
-  private int await(long operation) {
+  private int await() {
     isEnded = false;
     while (!isEnded) {
-      io.reap(
-          (ended, value) -> {
-            if (ended == operation) {
-              result = value;
-              isEnded = true;
-            }
-          },
-          WAIT_NANOS);
+      transfers.reap(WAIT_NANOS, 1);
     }
     return result;
+  }
+
+  private void onComplete(long operation, int value) {
+    result = value;
+    isEnded = true;
   }
 
   private static StoreException failure(String what, StorageFile file, long position, int result) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.io.Errno;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.StorageIos;
 import io.floe.storage.io.channel.FileChannelIo;
@@ -384,6 +385,26 @@ class FramedLogTest {
     assertThat(failures).isEmpty();
     try (Opened log = open("a")) {
       assertThat(log.recovered).hasSize(30);
+    }
+  }
+
+  @Test
+  void resubmitsInterruptedReadsAndWrites() throws StoreException {
+    Fault everyOther =
+        Fault.failIf(
+            transfer -> transfer.kind() != Transfer.Kind.SYNC && transfer.ordinal() % 2 == 1,
+            Errno.EAGAIN);
+    FaultyIo writing = faulty();
+    writing.add(everyOther);
+    try (Opened log = open("a", writing)) {
+      log.append("one");
+      log.log.commit();
+    }
+    assertThat(failures).isEmpty();
+    FaultyIo reading = faulty();
+    reading.add(everyOther);
+    try (Opened log = open("a", reading)) {
+      assertThat(log.recovered).hasSize(1);
     }
   }
 
