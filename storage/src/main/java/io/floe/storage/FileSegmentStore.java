@@ -95,7 +95,7 @@ final class FileSegmentStore implements SegmentStore {
             layout,
             held::stored,
             this::knownDigest,
-            Math.max(16, settings.openFilesMax() / 2),
+            new OpenFileBudget(settings.openFilesMax()).readMax(),
             settings.indexIntervalBytes());
   }
 
@@ -116,6 +116,7 @@ final class FileSegmentStore implements SegmentStore {
   static FileSegmentStore open(StoreSettings settings, StoreTuning tuning, IoFactory ioFactory)
       throws StoreException {
     StoreLayout layout = new StoreLayout(settings.directory());
+    StoreSettings fitted = OpenFileBudget.fit(settings);
     try {
       Files.createDirectories(layout.directory());
       FileChannel channel =
@@ -129,7 +130,7 @@ final class FileSegmentStore implements SegmentStore {
         channel.close();
         throw e;
       }
-      FileSegmentStore store = new FileSegmentStore(layout, settings, channel, lock, io);
+      FileSegmentStore store = new FileSegmentStore(layout, fitted, channel, lock, io);
       try {
         store.start(tuning);
       } catch (StoreException | IOException | RuntimeException e) {

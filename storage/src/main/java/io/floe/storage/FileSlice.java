@@ -7,13 +7,14 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import org.jspecify.annotations.Nullable;
 
-/// A slice that lies in a segment's file, which it pins.
+/// A slice that lies in a segment's file, which it pins until it is closed or detached.
 final class FileSlice implements LogSlice {
   private final StoredSegment segment;
   private final long position;
   private final int sizeBytes;
   private final long nextOffset;
   private @Nullable ByteBuffer copy;
+  private boolean isDetached;
   private boolean isClosed;
 
   /// Takes over one pin of the segment.
@@ -44,6 +45,9 @@ final class FileSlice implements LogSlice {
     refuseClosed();
     if (from >= sizeBytes) {
       return 0;
+    }
+    if (isDetached) {
+      return target.write(asBuffer().position((int) from));
     }
     // Asked for each time: an interrupted reader closes the channel for all of them.
     FileChannel channel = segment.channel();
@@ -98,6 +102,19 @@ final class FileSlice implements LogSlice {
     return read.slice().asReadOnlyBuffer();
   }
 
+  /// Reads the bytes into memory and unpins the file, so that it can be closed. Closes the slice if
+  /// that fails.
+  void detach() throws IOException {
+    try {
+      var _ = asBuffer();
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
+    isDetached = true;
+    segment.unpin();
+  }
+
   private void refuseClosed() {
     if (isClosed) {
       throw new IllegalStateException("slice is closed");
@@ -111,7 +128,9 @@ final class FileSlice implements LogSlice {
       if (copy != null) {
         CopyBuffers.give(copy);
       }
-      segment.unpin();
+      if (!isDetached) {
+        segment.unpin();
+      }
     }
   }
 }

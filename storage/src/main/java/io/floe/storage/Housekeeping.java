@@ -333,7 +333,7 @@ final class Housekeeping implements Runnable {
     }
     SegmentTail next;
     // Each takes two files for a moment: a batch must not be much against what may be open.
-    int most = Math.clamp(settings.openFilesMax() / 8, 1, BATCH);
+    int most = Math.min(new OpenFileBudget(settings.openFilesMax()).createdMax(), BATCH);
     while (batch.size() < most && (next = toPrepare.poll()) != null) {
       batch.add(next);
     }

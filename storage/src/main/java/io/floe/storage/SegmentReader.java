@@ -88,11 +88,27 @@ final class SegmentReader implements SegmentReads {
       if (segment.hasChannel()) {
         withChannel.put(segment.id, segment);
       }
-      var eldest = withChannel.values().iterator();
-      while (withChannel.size() > channelsMax && eldest.hasNext()) {
-        if (eldest.next().closeIfIdle()) {
-          eldest.remove();
-        }
+      closeIdleAbove(channelsMax);
+    }
+  }
+
+  /// Whether a slice may hold this segment's file open. One fetch can read more partitions than the
+  /// process has descriptors.
+  private boolean mayKeepOpen(StoredSegment segment) {
+    synchronized (withChannel) {
+      if (withChannel.containsKey(segment.id)) {
+        return true;
+      }
+      closeIdleAbove(channelsMax - 1);
+      return withChannel.size() < channelsMax;
+    }
+  }
+
+  private void closeIdleAbove(int channels) {
+    var eldest = withChannel.values().iterator();
+    while (withChannel.size() > channels && eldest.hasNext()) {
+      if (eldest.next().closeIfIdle()) {
+        eldest.remove();
       }
     }
   }
@@ -170,7 +186,11 @@ final class SegmentReader implements SegmentReads {
         id,
         (segment, view, index) -> {
           try {
-            return read(segment, view, index, offset, endOffset, maxBytes);
+            LogSlice slice = read(segment, view, index, offset, endOffset, maxBytes);
+            if (slice instanceof FileSlice ofFile && !mayKeepOpen(segment)) {
+              ofFile.detach();
+            }
+            return slice;
           } catch (StoreException e) {
             throw withWayOn(e, view, index, offset);
           }

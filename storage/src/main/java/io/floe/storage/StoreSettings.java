@@ -9,7 +9,8 @@ import java.util.Locale;
 /// @param inflightBytesMax appended and not yet durable bytes in the whole store before
 ///   [OpenSegment#reserve] answers PREPARING
 /// @param tailCacheBytes memory for recently appended bytes
-/// @param openFilesMax files kept open; idle ones are closed beyond it
+/// @param openFilesMax files kept open for appends; idle ones are closed beyond it. Half as many
+///   again stay open for reads. Lowered when the process may not open so many
 /// @param indexIntervalBytes bytes between two entries of the sparse index; 128 KiB where a segment
 ///   was idle
 /// @param hotFileBytes files of deleted segments are used again by busy ones when they are between
@@ -43,6 +44,18 @@ public record StoreSettings(
       throw new IllegalArgumentException(
           setting + " is \"" + value + "\" and must be auto, io_uring or file_channel");
     }
+  }
+
+  StoreSettings withOpenFilesMax(int files) {
+    return new StoreSettings(
+        directory,
+        io,
+        inflightBytesMax,
+        tailCacheBytes,
+        files,
+        indexIntervalBytes,
+        hotFileBytes,
+        poolFilesMax);
   }
 
   /// The defaults, for a directory.

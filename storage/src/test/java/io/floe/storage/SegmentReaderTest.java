@@ -11,8 +11,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -75,6 +79,47 @@ class SegmentReaderTest {
       }
       assertThat(segment.hasChannel()).as("a file is open for readers").isFalse();
     }
+  }
+
+  @Test
+  void slicesOfManySegmentsHoldNoMoreFilesThanTheBudget() throws Exception {
+    int segments = 50;
+    List<LogSlice> slices = new ArrayList<>();
+    try (FileSegmentStore store = open(1 << 20)) {
+      for (int id = 1; id <= segments; id++) {
+        TestLog log = TestLog.open(store, TestLog.spec(id, 0, false));
+        log.append(TestLog.batch(100, id, 1));
+        log.awaitDurable();
+        store.seal(new SegmentId(id), 1, new byte[0]).toCompletableFuture().get();
+      }
+    }
+    try (FileSegmentStore store = open(1 << 20)) {
+      for (int id = 1; id <= segments; id++) {
+        slices.add(store.reads().read(new SegmentId(id), 0, 1, READ_BYTES));
+      }
+      for (int id = 1; id <= segments; id++) {
+        assertThat(bytes(slices.get(id - 1)))
+            .isEqualTo(TestLog.stamped(TestLog.batch(100, id, 1), 0).array());
+      }
+      assertThat(openSegmentFiles()).isEqualTo(new OpenFileBudget(64).readMax());
+      slices.forEach(LogSlice::close);
+    }
+    assertThat(openSegmentFiles()).isZero();
+  }
+
+  private int openSegmentFiles() throws IOException {
+    int count = 0;
+    Path segments = new StoreLayout(directory.toRealPath()).segments();
+    try (var descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+      for (Path descriptor : descriptors) {
+        try {
+          count += Files.readSymbolicLink(descriptor).startsWith(segments) ? 1 : 0;
+        } catch (NoSuchFileException e) {
+          // Another thread has closed it.
+        }
+      }
+    }
+    return count;
   }
 
   @Test
