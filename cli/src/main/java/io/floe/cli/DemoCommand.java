@@ -13,6 +13,7 @@ import io.floe.gateway.tool.RemoteProducer;
 import io.floe.gateway.tool.RemoteRecord;
 import io.floe.gateway.tool.RemoteRecords;
 import io.floe.gateway.tool.TopicDescription.PartitionDescription;
+import io.floe.model.TemporaryDirectories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
@@ -103,7 +104,7 @@ final class DemoCommand implements Callable<Integer> {
               + DemoRecord.BYTES_MIN
               + " and 500000");
     }
-    Path directory = Files.createTempDirectory("floe-demo-");
+    Path directory = TemporaryDirectories.create("floe-demo-");
     // Ctrl-C runs this too: no node and no gigabyte stays behind.
     DemoCluster cluster = new DemoCluster(Launcher.find(), directory);
     Thread cleanUp = new Thread(() -> cleanUp(cluster, directory), "floe-demo-clean-up");

@@ -57,7 +57,7 @@ final class NativeEdge implements AutoCloseable {
       return new NativeEdge(NativeListener.bind(wanted), settings);
     } catch (IOException e) {
       throw new CommandFailure(
-          e.getMessage() + " (choose another by --native " + wanted.host() + ":PORT)", e);
+          e.getMessage() + " (choose another by --native " + wanted.uriHost() + ":PORT)", e);
     }
   }
 

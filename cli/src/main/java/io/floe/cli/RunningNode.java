@@ -16,8 +16,10 @@ import io.floe.gateway.group.GroupSettings;
 import io.floe.gateway.walrus.WalrusGateway;
 import io.floe.gateway.walrus.WalrusSettings;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,14 +106,14 @@ final class RunningNode implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage(String.valueOf(e.getMessage()));
     }
-    requireFree(cluster);
+    requireFree(cluster, data);
     // Bound before the node registers itself, which needs the real port; served when it is ready.
     ListenSocket socket = bind(settings);
     ServerSocketChannel walrusSocket = null;
     NativeEdge nativeEdge = null;
     FloeNode node = null;
     try {
-      walrusSocket = walrusSettings.isOn() ? WalrusGateway.bind(walrusSettings) : null;
+      walrusSocket = walrusSettings.isOn() ? bind(walrusSettings) : null;
       if (nativeAddress != null) {
         nativeEdge = NativeEdge.bind(nativeAddress, withListener);
         withListener = nativeEdge.advertised(withListener);
@@ -161,31 +163,44 @@ final class RunningNode implements AutoCloseable {
     try {
       return ListenSocket.bind(settings);
     } catch (IOException e) {
+      String host = new HostPort(settings.listenHost(), 0).uriHost();
+      String reason = e instanceof UnknownHostException ? ": the host is unknown" : "";
       throw new CommandFailure(
-          e.getMessage() + " (choose another by --kafka " + settings.listenHost() + ":PORT)", e);
+          e.getMessage() + reason + " (choose another by --kafka " + host + ":PORT)", e);
     }
   }
 
-  /// Says which option to change before anything is made; the actor system would say it later, with
-  /// a stack trace. It still does if someone takes the port in between.
-  private static void requireFree(HostPort cluster) {
-    if (cluster.port() == 0) {
-      return;
+  private static ServerSocketChannel bind(WalrusSettings settings) {
+    try {
+      return WalrusGateway.bind(settings);
+    } catch (IOException e) {
+      String reason = e instanceof UnknownHostException ? ": the host is unknown" : "";
+      throw new CommandFailure(
+          e.getMessage() + reason + " (choose another by --walrus HOST:PORT)", e);
     }
+  }
+
+  /// Says which option to change before anything is made; the actor system and the transport would
+  /// say it later, with a stack trace. They still do if someone takes a port in between.
+  private static void requireFree(HostPort cluster, HostPort data) {
     try (ServerSocket probe = new ServerSocket()) {
       probe.setReuseAddress(true);
       probe.bind(new InetSocketAddress(cluster.host(), cluster.port()));
     } catch (IOException e) {
-      throw new CommandFailure(
-          "cannot listen for other nodes on "
-              + cluster
-              + ": "
-              + e.getMessage()
-              + " (choose another by --cluster "
-              + cluster.host()
-              + ":PORT)",
-          e);
+      throw cannotListen("--cluster", cluster, e);
     }
+    try {
+      new DatagramSocket(new InetSocketAddress(data.host(), data.port())).close();
+    } catch (IOException e) {
+      throw cannotListen("--data", data, e);
+    }
+  }
+
+  private static CommandFailure cannotListen(String option, HostPort address, IOException cause) {
+    return new CommandFailure(
+        "cannot listen for other nodes on %s: %s (choose another by %s %s:PORT)"
+            .formatted(address, cause.getMessage(), option, address.uriHost()),
+        cause);
   }
 
   private static void close(

@@ -104,12 +104,11 @@ final class StartCommand implements Callable<Integer> {
 
   @Option(
       names = "--seeds",
-      paramLabel = "HOST:PORT",
-      split = ",",
+      paramLabel = "HOST:PORT[,HOST:PORT...]",
       description =
           "First nodes of the cluster, as in their --cluster: the same list in the same order on"
               + " every node (default: none, a cluster of one).")
-  List<HostPort> seeds = new ArrayList<>();
+  List<String> seedLists = new ArrayList<>();
 
   @Option(
       names = "--rack",
@@ -145,6 +144,7 @@ final class StartCommand implements Callable<Integer> {
     if (nodeId != null && nodeId < 1) {
       throw CommandFailure.usage("--node-id " + nodeId + ": must be at least 1");
     }
+    List<HostPort> seeds = seeds();
     if (rack != null) {
       overrides.put("floe.node.rack", rack);
     }
@@ -181,6 +181,14 @@ final class StartCommand implements Callable<Integer> {
     }
   }
 
+  List<HostPort> seeds() {
+    try {
+      return seedLists.stream().flatMap(list -> HostPort.parseList(list).stream()).toList();
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage("--seeds: " + e.getMessage());
+    }
+  }
+
   /// A node that the cluster removed, after a long pause say, comes back in the same process, on
   /// the same ports.
   private int awaitEnd(RunningNode first, ProcessEnd end, Config config)
@@ -208,7 +216,7 @@ final class StartCommand implements Callable<Integer> {
                 dataDir.toAbsolutePath().normalize(),
                 before.nodeId(),
                 HostPort.parse(before.cluster()),
-                seeds,
+                seeds(),
                 false,
                 HostPort.parse(before.data()),
                 HostPort.parse(before.kafka()),

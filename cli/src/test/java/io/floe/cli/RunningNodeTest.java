@@ -1,12 +1,16 @@
 package io.floe.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,17 +28,21 @@ final class RunningNodeTest {
 
   @TempDir Path dir;
 
-  private RunningNode start(String... arguments) {
+  private static StartCommand parse(String... arguments) {
     CommandLine floe = Floe.commandLine();
     floe.parseArgs(arguments);
-    StartCommand start = Objects.requireNonNull(floe.getSubcommands().get("start")).getCommand();
+    return Objects.requireNonNull(floe.getSubcommands().get("start")).getCommand();
+  }
+
+  private RunningNode start(String... arguments) {
+    StartCommand start = parse(arguments);
     return RunningNode.start(
         dir,
         start.nodeId,
         ANY_PORT,
-        start.seeds,
+        start.seeds(),
         start.foundCluster,
-        ANY_PORT,
+        start.data == null ? ANY_PORT : start.data,
         start.kafka,
         start.walrus,
         start.nativeClients,
@@ -61,6 +69,38 @@ final class RunningNodeTest {
       }
       // However large a write of the journal may be.
       assertThat(sizeBytes(dir.resolve("metadata"))).isLessThan(2 << 20);
+    }
+  }
+
+  @Test
+  void readsSeedsWithSpacesAndATrailingCommaButNotAnEmptyList() {
+    assertThat(parse("start", "--seeds", "a:1, [::1]:2, ", "--seeds", "c:3").seeds())
+        .map(HostPort::toString)
+        .containsExactly("a:1", "[::1]:2", "c:3");
+    assertThatThrownBy(() -> parse("start", "--seeds", " ").seeds())
+        .hasMessageStartingWith("--seeds: ");
+  }
+
+  @Test
+  void namesTheOptionWhosePortIsTaken() throws IOException {
+    InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
+    try (ServerSocket tcp = new ServerSocket(0, 1, loopback);
+        DatagramSocket udp = new DatagramSocket(0, loopback)) {
+      String takenTcp = "127.0.0.1:" + tcp.getLocalPort();
+      assertThatThrownBy(() -> start("start", "--kafka", "127.0.0.1:0", "--walrus", takenTcp))
+          .hasMessageContaining("--walrus");
+      String takenUdp = "127.0.0.1:" + udp.getLocalPort();
+      assertThatThrownBy(() -> start("start", "--kafka", "127.0.0.1:0", "--data", takenUdp))
+          .hasMessageContaining("--data");
+    }
+  }
+
+  @Test
+  void refusesAnAdvertisedHostWithAPort() {
+    for (String setting : List.of("floe.gateway", "floe.native")) {
+      String override = setting + ".advertised-host=floe1:9092";
+      assertThatThrownBy(() -> start("start", "--kafka", "127.0.0.1:0", "--set", override))
+          .hasMessageContainingAll(setting, "advertised-host", "'floe1:9092' is not a host name");
     }
   }
 

@@ -68,10 +68,7 @@ public record ClientSettings(
   ///
   /// Errors: `IllegalArgumentException` for what is not an address.
   public ClientLog connectTo(String bootstrap) {
-    List<HostPort> addresses = new ArrayList<>();
-    for (String address : bootstrap.split(",", -1)) {
-      addresses.add(HostPort.parse(address.strip()));
-    }
+    List<HostPort> addresses = HostPort.parseList(bootstrap);
     return connectTo(() -> addresses);
   }
 

@@ -100,14 +100,18 @@ final class DriverHome implements AutoCloseable {
       return SHARED_MEMORY;
     }
     Path fallback = Path.of(System.getProperty("java.io.tmpdir", "/tmp"));
-    long fallbackUsable = usableBytes(fallback);
+    long fallbackUsable = Files.isWritable(fallback) ? usableBytes(fallback) : 0;
     String why =
         usable < 0
             ? SHARED_MEMORY + " is missing or not writable"
             : SHARED_MEMORY + shortage(usable, needed, settings.peersExpected());
     if (fallbackUsable < needed) {
       throw new TransportException(
-          why + "; and " + fallback + shortage(fallbackUsable, needed, settings.peersExpected()),
+          why
+              + "; and "
+              + fallback
+              + shortage(fallbackUsable, needed, settings.peersExpected())
+              + "; or name a writable directory in floe.replication.directory",
           null);
     }
     LOG.atWarn()

@@ -11,6 +11,8 @@ import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.RaftSettings;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.model.NodeId;
+import io.floe.model.TemporaryDirectories;
+import io.floe.model.batch.NativeCodecs;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
@@ -108,16 +110,9 @@ public final class FloeNode implements AutoCloseable {
   }
 
   /// As [#start(NodeSettings)], with a store of the caller's choice: for tests that make it fail.
-  static FloeNode start(NodeSettings settings, StoreOpener opener) throws NodeStartException {
+  static FloeNode start(NodeSettings given, StoreOpener opener) throws NodeStartException {
     JvmFlags.check();
-    for (HostPort told : List.of(settings.cluster(), settings.data())) {
-      if (told.isAnyAddress()) {
-        throw new NodeStartException(
-            "other nodes are told to connect to "
-                + told
-                + ", which is no address of one machine: use one that they reach it at");
-      }
-    }
+    NodeSettings settings = NodeAddresses.check(given);
     Config floe;
     StoreSettings storeSettings;
     try {
@@ -134,6 +129,7 @@ public final class FloeNode implements AutoCloseable {
       lock = DirectoryLock.acquire(settings.dataDir());
       NodeIdentity.requireNumber(settings);
       NodeIdentity found = NodeIdentity.loadOrMake(settings.dataDir(), settings.nodeId());
+      prepareCodecs(settings.dataDir());
       store = opener.open(storeSettings);
       IdentityFile identity = new IdentityFile(settings.dataDir(), found, store.incarnation());
       started = startActors(settings, identity, floe, lock, store);
@@ -151,6 +147,16 @@ public final class FloeNode implements AutoCloseable {
           lock.close();
         }
       }
+    }
+  }
+
+  private static void prepareCodecs(Path dataDir) {
+    if (!NativeCodecs.prepare(dataDir)) {
+      log.warn(
+          "snappy and zstd may be unavailable: their native libraries can be run neither from"
+              + " java.io.tmpdir ({}) nor from the data directory; set java.io.tmpdir to a writable"
+              + " directory that is not mounted noexec",
+          TemporaryDirectories.standard());
     }
   }
 
@@ -281,7 +287,7 @@ public final class FloeNode implements AutoCloseable {
     Address self = cluster.selfMember().address();
     List<Address> addresses =
         seeds.stream()
-            .map(seed -> Address.apply(self.protocol(), self.system(), seed.host(), seed.port()))
+            .map(seed -> Address.apply(self.protocol(), self.system(), seed.uriHost(), seed.port()))
             .toList();
     if (addresses.stream().allMatch(self::equals)) {
       cluster.manager().tell(Join.create(self));
@@ -330,7 +336,7 @@ public final class FloeNode implements AutoCloseable {
             // A first seed would take the others' silence for their absence after so long: that is
             // the matter of FoundingTurn. Any other node asks them again.
             "pekko.cluster.seed-node-timeout", isFirstSeed ? "1000 d" : "2 s",
-            "pekko.remote.artery.canonical.hostname", settings.cluster().host(),
+            "pekko.remote.artery.canonical.hostname", settings.cluster().uriHost(),
             "pekko.remote.artery.canonical.port", settings.cluster().port(),
             "floe.journal.dir", settings.dataDir().resolve("metadata").toString(),
             "floe.snapshot-store.dir", settings.dataDir().resolve("metadata-snapshots").toString());

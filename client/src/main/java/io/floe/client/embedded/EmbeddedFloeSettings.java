@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.HostPort;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,12 +45,7 @@ public record EmbeddedFloeSettings(
   /// @param seeds `host:port,host:port`: the first nodes, the same on every node
   public EmbeddedFloeSettings withCluster(int nodeId, String address, String seeds) {
     return new EmbeddedFloeSettings(
-        dataDir,
-        nodeId,
-        HostPort.parse(address),
-        Arrays.stream(seeds.split(",")).map(HostPort::parse).toList(),
-        kafka,
-        config);
+        dataDir, nodeId, HostPort.parse(address), HostPort.parseList(seeds), kafka, config);
   }
 
   /// With a listener for Kafka clients. `floe-gateway` must be on the class path.

@@ -29,7 +29,8 @@ public final class NativeListener implements AutoCloseable {
   public static NativeListener bind(HostPort wanted) throws IOException {
     InetSocketAddress resolved = new InetSocketAddress(wanted.host(), wanted.port());
     if (resolved.isUnresolved()) {
-      throw new UnknownHostException(wanted.host());
+      throw new UnknownHostException(
+          "cannot listen for native clients on " + wanted + ": the host is unknown");
     }
     ServerSocketChannel channel = ServerSocketChannel.open();
     try {

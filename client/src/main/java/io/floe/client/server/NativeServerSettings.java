@@ -2,6 +2,7 @@ package io.floe.client.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import io.floe.actors.node.HostPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,13 @@ public record NativeServerSettings(
               + " and "
               + PRODUCE_OVERHEAD_BYTES
               + ")");
+    }
+    if (!advertisedHost.isEmpty()) {
+      try {
+        HostPort.requireHost(new HostPort(advertisedHost, 0).host());
+      } catch (IllegalArgumentException e) {
+        mistakes.add("advertised-host " + e.getMessage());
+      }
     }
     if (advertisedPort < 0 || advertisedPort > 65_535) {
       mistakes.add("advertised-port is " + advertisedPort + ", must be 0 to 65535");

@@ -15,6 +15,7 @@ import io.floe.client.Serializer;
 import io.floe.client.Subscriptions;
 import io.floe.client.embedded.EmbeddedFloe;
 import io.floe.client.embedded.EmbeddedFloeSettings;
+import io.floe.model.TemporaryDirectories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
@@ -104,7 +105,7 @@ public final class FloeTestKit implements AutoCloseable {
     Path directory = null;
     EmbeddedFloe started = null;
     try {
-      directory = Files.createTempDirectory("floe-testkit-");
+      directory = TemporaryDirectories.create("floe-testkit-");
       started =
           EmbeddedFloe.start(
               listeners.apply(

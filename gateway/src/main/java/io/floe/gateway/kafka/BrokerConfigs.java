@@ -1,6 +1,7 @@
 package io.floe.gateway.kafka;
 
 import io.floe.actors.log.LogService;
+import io.floe.actors.node.HostPort;
 import io.floe.consensus.metadata.core.NodeRecord;
 import io.floe.consensus.metadata.core.TopicConfig;
 import io.floe.consensus.metadata.core.TopicConfigs;
@@ -130,7 +131,7 @@ final class BrokerConfigs {
                 new Entry("node.id", id, ConfigType.INT, "Number of the node (--node-id).")));
     NodeRecord node = log.metadata().node(log.nodeId());
     if (node != null) {
-      String listener = "PLAINTEXT://" + node.kafkaHost() + ":" + node.kafkaPort();
+      String listener = "PLAINTEXT://" + new HostPort(node.kafkaHost(), node.kafkaPort());
       entries.add(
           new Entry(
               "advertised.listeners",

@@ -83,7 +83,7 @@ final class MetricsReply {
       NodeRecord record = metadata.node(member.node());
       json.key(member.node().toString()).object();
       json.key("addr")
-          .string(record == null ? "" : record.dataHost() + ":" + record.dataPort())
+          .string(record == null ? "" : dataAddress(record))
           .endObject();
     }
     json.endObject().endObject().endObject();
@@ -121,5 +121,10 @@ final class MetricsReply {
       }
     }
     json.endObject();
+  }
+
+  private static String dataAddress(NodeRecord record) {
+    String host = record.dataHost();
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + record.dataPort();
   }
 }

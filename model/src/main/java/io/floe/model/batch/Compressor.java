@@ -13,6 +13,10 @@ import org.xerial.snappy.Snappy;
 ///
 /// Thread-safety: stateless.
 final class Compressor {
+  static {
+    var _ = NativeCodecs.prepare();
+  }
+
   private Compressor() {}
 
   /// Appends the compressed bytes to `target`.

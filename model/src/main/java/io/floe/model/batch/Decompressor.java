@@ -40,6 +40,10 @@ final class Decompressor {
 
   private static final int STEP_BYTES = 64 * 1024;
 
+  static {
+    var _ = NativeCodecs.prepare();
+  }
+
   private final int limitBytes;
   private final GrowingBytes out;
   private byte[] heapInput = new byte[0];

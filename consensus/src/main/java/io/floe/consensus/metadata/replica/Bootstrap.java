@@ -29,6 +29,11 @@ public final class Bootstrap {
   /// How often the seeds are asked before their silence is believed, when one may found alone.
   static final int ROUNDS_ALONE = 6;
 
+  /// Never `--found-cluster`: a misspelt seed is as silent as a stopped one, and may have a
+  /// cluster.
+  private static final String SEED_ADVICE =
+      " (start the seeds, and check that --seeds spells each exactly as its own --cluster does)";
+
   private final Setup setup;
   private final @Nullable String ownClusterId;
   private final String drawnClusterId;
@@ -119,7 +124,10 @@ public final class Bootstrap {
     }
     if (!setup.wouldFound()) {
       return new Decision.Wait(
-          "waiting for a cluster: the first seed " + setup.seeds().getFirst() + " founds it");
+          "waiting for a cluster: the first seed "
+              + setup.seeds().getFirst()
+              + " founds it"
+              + SEED_ADVICE);
     }
     List<String> silent =
         setup.seeds().stream()
@@ -130,7 +138,8 @@ public final class Bootstrap {
           "waiting for seeds "
               + silent
               + " before a new cluster is founded: one that cannot be reached may have a cluster"
-              + " already (start them, or use --found-cluster if they hold none)");
+              + " already"
+              + SEED_ADVICE);
     }
     return new Decision.Begin(
         ownClusterId == null ? drawnClusterId : ownClusterId, DurableState.founding(founders()));

@@ -56,6 +56,17 @@ class BootstrapTest {
   }
 
   @Test
+  void aSilentSeedMayBeMisspeltSoFoundingAloneIsNeverAdvised() {
+    for (Bootstrap waiting : List.of(node(1, "a:1", false), node(2, "b:1", false))) {
+      assertThat(waiting.decide())
+          .isInstanceOfSatisfying(
+              Decision.Wait.class,
+              wait ->
+                  assertThat(wait.reason()).contains("--seeds").doesNotContain("--found-cluster"));
+    }
+  }
+
+  @Test
   void silenceIsNeverBelievedWithoutTheOperator() {
     Bootstrap first = node(1, "a:1", false);
     for (int round = 0; round < 10 * Bootstrap.ROUNDS_ALONE; round++) {
