@@ -82,9 +82,7 @@ final class MetricsReply {
     for (Member member : members) {
       NodeRecord record = metadata.node(member.node());
       json.key(member.node().toString()).object();
-      json.key("addr")
-          .string(record == null ? "" : dataAddress(record))
-          .endObject();
+      json.key("addr").string(record == null ? "" : dataAddress(record)).endObject();
     }
     json.endObject().endObject().endObject();
   }
