@@ -25,7 +25,6 @@ import org.apache.kafka.clients.admin.ConfigEntry.ConfigSynonym;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.ConfigResource.Type;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -46,7 +45,7 @@ final class ConfigRoundTripTest {
   private static final String SESSION = "consumer.session.timeout.ms";
   private static final String HEARTBEAT = "consumer.heartbeat.interval.ms";
   private static final String ASSIGNMENT = "consumer.assignment.interval.ms";
-  private static final ConfigResource NODE = new ConfigResource(Type.BROKER, "7");
+  private static final ConfigResource NODE = new ConfigResource(ConfigResource.Type.BROKER, "7");
 
   private static GatewayFixture fixture;
   private static Admin admin;
@@ -74,11 +73,11 @@ final class ConfigRoundTripTest {
   }
 
   private static ConfigResource topic(String name) {
-    return new ConfigResource(Type.TOPIC, name);
+    return new ConfigResource(ConfigResource.Type.TOPIC, name);
   }
 
   private static ConfigResource group(String name) {
-    return new ConfigResource(Type.GROUP, name);
+    return new ConfigResource(ConfigResource.Type.GROUP, name);
   }
 
   private static Config describe(ConfigResource resource) throws Exception {
@@ -130,7 +129,7 @@ final class ConfigRoundTripTest {
         topic("damaged"),
         group("g"),
         NODE,
-        new ConfigResource(Type.BROKER, ""));
+        new ConfigResource(ConfigResource.Type.BROKER, ""));
   }
 
   @ParameterizedTest
