@@ -2,6 +2,7 @@ package io.floe.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.log.LogRead;
 import io.floe.actors.log.LogService;
 import io.floe.client.server.NativeServer;
 import io.floe.client.wire.Frame;
@@ -13,6 +14,7 @@ import io.floe.client.wire.RequestCodec;
 import io.floe.client.wire.Wire;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchBuilder;
+import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.Compression;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -362,6 +364,22 @@ final class NativeServerTest {
   }
 
   @Test
+  void correctsTheLargestTimestampOfABatch() throws Exception {
+    log.createTopic(TOPIC, 1);
+    try (Raw raw = new Raw(serve("")).greeted()) {
+      ByteBuffer batch = new BatchBuilder(Compression.GZIP, 1).append(7, null, NOTHING).build();
+      BatchHeader.setMaxTimestamp(batch, 0, -1);
+      raw.send(1, new Request.Produce(partition(), batch));
+      assertThat(raw.receive().reply()).isEqualTo(new Reply.Appended(0, 0, false));
+      LogRead read = Objects.requireNonNull(log.partition(partition())).read(0, 1 << 10);
+      try (var slice = ((LogRead.Batches) read).slice()) {
+        ByteBuffer stored = slice.asBuffer();
+        assertThat(BatchHeader.maxTimestamp(stored, stored.position())).isEqualTo(7);
+      }
+    }
+  }
+
+  @Test
   void refusesBatchesThatMustNotBeAppended() throws Exception {
     log.createTopic(TOPIC, 1);
     try (Raw raw = new Raw(serve("")).greeted()) {
@@ -374,7 +392,10 @@ final class NativeServerTest {
       byte[] twice = new byte[2 * bytes.length];
       System.arraycopy(bytes, 0, twice, 0, bytes.length);
       System.arraycopy(bytes, 0, twice, bytes.length, bytes.length);
-      for (byte[] bad : new byte[][] {flipped, twice, new byte[0], new byte[10]}) {
+      byte[] undecodable = bytes.clone();
+      ByteBuffer.wrap(undecodable).putShort(BatchHeader.ATTRIBUTES, (short) Compression.ZSTD.id());
+      BatchHeader.setMaxTimestamp(ByteBuffer.wrap(undecodable), 0, 1);
+      for (byte[] bad : new byte[][] {flipped, twice, undecodable, new byte[0], new byte[10]}) {
         raw.send(1, new Request.Produce(partition(), ByteBuffer.wrap(bad)));
         assertThat(((Reply.AppendRefused) raw.receive().reply()).reason())
             .isEqualTo(Reply.Refusal.INVALID);

@@ -46,6 +46,7 @@ public final class MemoryPartition implements PartitionLog {
   private AppendResult.@Nullable Reason refusal;
   private @Nullable LogRead nextRead;
   private @Nullable Error readError;
+  private @Nullable Error appendError;
   private long damagedBelow;
   private int epoch;
   private long start;
@@ -109,6 +110,11 @@ public final class MemoryPartition implements PartitionLog {
   /// The next reads end with this.
   public synchronized void failReads(@Nullable Error error) {
     readError = error;
+  }
+
+  /// The next appends throw this.
+  public synchronized void failAppends(Error error) {
+    appendError = error;
   }
 
   /// What lies before an offset is damaged on all copies.
@@ -216,6 +222,9 @@ public final class MemoryPartition implements PartitionLog {
   @Override
   public synchronized void append(
       ByteBuffer batch, BatchInfo info, Consumer<AppendResult> onResult) {
+    if (appendError != null) {
+      throw appendError;
+    }
     if (refusal != null) {
       AppendResult.Reason reason = refusal;
       committer.execute(

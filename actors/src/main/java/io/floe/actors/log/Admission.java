@@ -5,26 +5,24 @@ import io.floe.consensus.metadata.core.TopicNames;
 import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
-import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.BatchValidation;
-import io.floe.model.batch.InvalidBatchException;
-import io.floe.model.batch.RecordCursor;
+import io.floe.model.batch.CodecUnavailableException;
+import io.floe.model.batch.RecordValidation;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// What topics let in. Every edge asks it before it appends what clients wrote, so that the way
-/// that a batch takes makes no difference, and tells a refusal in the words of its clients.
+/// Validates a client's batch, header and records, against the rules of its topic. Every listener
+/// calls it before it appends, so the protocol that carried a batch makes no difference.
 ///
-/// Thread-safety: any thread.
+/// Thread-safety: any thread. A thread that serves several connections must not check a batch that
+/// [#needsDecompression].
 public final class Admission {
-  /// What the records of one batch of a compacted topic may decompress to, as a factor of the batch
-  /// limit: the keys have to be looked at, a decompression bomb must not be.
-  private static final int DECOMPRESSED_FACTOR = 32;
+  private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
-  /// For topics of tiny batches: some records compress well.
-  private static final int DECOMPRESSED_BYTES_MIN = 1 << 20;
-
+  private final AtomicBoolean isCodecFailureLogged = new AtomicBoolean();
   private final int batchBytesMax;
 
   /// With the limits of the topics alone.
@@ -56,14 +54,22 @@ public final class Admission {
 
   /// A record without a key could never be compacted.
   ///
-  /// @param records places in the batch of those without one
+  /// @param records indexes in the batch of the first records without one
   public record Keyless(List<Integer> records, String message) implements Refused {
     public Keyless {
       records = List.copyOf(records);
     }
   }
 
-  /// Says whether a batch may be appended to the topic.
+  /// Whether [#check] may decompress these bytes, which can take long and wait for other threads.
+  public static boolean needsDecompression(ByteBuffer batch) {
+    return batch.remaining() >= BatchHeader.SIZE_BYTES
+        && BatchHeader.isCompressed(batch, batch.position());
+  }
+
+  /// Says whether a batch may be appended to the topic. If the header's largest timestamp differs
+  /// from that of the records, corrects it and the CRC in place: retention and lookups by time rely
+  /// on the header, and some clients write -1 or the last record's timestamp there.
   ///
   /// @param batch one whole batch between position and limit, of which nothing is known yet
   public Result check(TopicRecord topic, ByteBuffer batch) {
@@ -77,11 +83,11 @@ public final class Admission {
     return switch (BatchValidation.check(
         batch, batch.position(), limit, BatchValidation.Origin.CLIENT)) {
       case BatchValidation.Refused refused -> new Invalid(refused.reason(), refused.message());
-      case BatchValidation.Valid valid -> check(topic, batch, valid.info(), limit);
+      case BatchValidation.Valid valid -> check(topic, batch, valid.info());
     };
   }
 
-  private static Result check(TopicRecord topic, ByteBuffer batch, BatchInfo info, int limit) {
+  private Result check(TopicRecord topic, ByteBuffer batch, BatchInfo info) {
     if (info.sizeBytes() != batch.remaining()) {
       return invalid(
           "there must be exactly one batch, behind it are "
@@ -91,34 +97,31 @@ public final class Admission {
     if (BatchHeader.isTransactional(batch, batch.position())) {
       return new Transactional("transactions are not supported");
     }
-    if (topic.config(TopicConfigs.CLEANUP_POLICY).contains("compact")) {
-      try {
-        List<Integer> keyless = keyless(batch, limit);
-        if (!keyless.isEmpty()) {
-          return new Keyless(keyless, "records of a compacted topic need keys");
-        }
-      } catch (InvalidBatchException e) {
-        return invalid(String.valueOf(e.getMessage()));
+    boolean isKeyRequired = topic.config(TopicConfigs.CLEANUP_POLICY).contains("compact");
+    try {
+      return switch (RecordValidation.check(batch, batch.position(), isKeyRequired)) {
+        case RecordValidation.Invalid invalid -> invalid(invalid.message());
+        case RecordValidation.Keyless keyless ->
+            new Keyless(keyless.records(), "records of a compacted topic need keys");
+        case RecordValidation.Valid valid -> admitted(batch, info, valid.maxTimestamp());
+      };
+    } catch (CodecUnavailableException e) {
+      if (isCodecFailureLogged.compareAndSet(false, true)) {
+        LOG.atError()
+            .setCause(e)
+            .log("refusing batches whose compression library cannot be loaded");
       }
+      return new Invalid(
+          BatchValidation.Reason.UNSUPPORTED_COMPRESSION, String.valueOf(e.getMessage()));
     }
-    return new Admitted(info);
   }
 
-  private static List<Integer> keyless(ByteBuffer batch, int limit) {
-    int decompressedMax =
-        Math.clamp(
-            (long) DECOMPRESSED_FACTOR * limit,
-            DECOMPRESSED_BYTES_MIN,
-            BatchReader.DECOMPRESSED_BYTES_MAX);
-    List<Integer> keyless = new ArrayList<>();
-    // Not kept: what a thread has decompressed once it would hold for ever.
-    RecordCursor cursor = new BatchReader(decompressedMax).open(batch, batch.position());
-    while (cursor.next()) {
-      if (cursor.key() == null) {
-        keyless.add(cursor.offsetDelta());
-      }
+  private static Admitted admitted(ByteBuffer batch, BatchInfo info, long maxTimestamp) {
+    if (info.maxTimestamp() == maxTimestamp) {
+      return new Admitted(info);
     }
-    return keyless;
+    BatchHeader.setMaxTimestamp(batch, batch.position(), maxTimestamp);
+    return new Admitted(BatchInfo.of(batch, batch.position()));
   }
 
   private static Invalid invalid(String message) {

@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 
 /// Checks what clients append and gives it to the log.
 ///
-/// Thread-safety: any thread.
+/// Thread-safety: any thread. Each connection calls it on its own reading thread, so decompression
+/// delays no other connection's requests and the connection's batches keep their order.
 final class AppendEdge {
   private final LogService log;
   private final Admission admission;

@@ -7,7 +7,10 @@ import io.floe.gateway.network.Answer;
 import io.floe.gateway.network.Exchange;
 import io.floe.gateway.network.RequestHandler;
 import io.floe.gateway.network.ResponseMemory;
+import io.floe.model.batch.SharedReaders;
 import java.nio.BufferUnderflowException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
@@ -82,6 +85,8 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
 
   private final int otherRequestBytesMax;
   private final ThreadPoolExecutor readers;
+  private final ExecutorService validators =
+      Executors.newFixedThreadPool(SharedReaders.CONCURRENCY, daemons("floe-kafka-validate-"));
   private final ScheduledThreadPoolExecutor timer;
   private final ProduceRequests produce;
   private final ProducerIdRequests producerIds;
@@ -124,7 +129,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     timer = new ScheduledThreadPoolExecutor(1, daemons("floe-kafka-timer-"));
     // Nearly every fetch cancels its timeout: kept until they expire they would pile up.
     timer.setRemoveOnCancelPolicy(true);
-    produce = new ProduceRequests(log, settings);
+    produce = new ProduceRequests(log, settings, validators);
     producerIds = new ProducerIdRequests(log);
     fetch = new FetchRequests(log, settings, responseMemory, readers, timer);
     offsets = new OffsetRequests(log, readers);
@@ -163,6 +168,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
   public void close() {
     timer.shutdownNow();
     readers.shutdown();
+    validators.shutdown();
   }
 
   @Override

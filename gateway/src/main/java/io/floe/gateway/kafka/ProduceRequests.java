@@ -8,6 +8,7 @@ import io.floe.consensus.metadata.core.NodeRecord;
 import io.floe.gateway.GatewaySettings;
 import io.floe.gateway.kafka.Partitions.Lookup;
 import io.floe.gateway.network.Answer;
+import io.floe.gateway.network.Exchange;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -38,16 +40,23 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Produce: checks each batch and hands it, where it lies in the request's buffer, to its
 /// partition's log.
 ///
-/// All appends of a request begin on the connection's network thread, in the order of the requests,
-/// so that the batches of one producer keep their order while several requests wait for the quorum.
+/// A connection's appends begin in the order of its requests, so that the batches of one producer
+/// keep their order while several requests wait for the quorum. Uncompressed batches are validated
+/// and appended on the network thread. A request with a compressed batch goes to the validation
+/// threads, and so does every request that follows it before the connection's queue is empty.
+///
 /// `acks=1` waits for the quorum as well: a safe superset.
 ///
 /// Thread-safety: [#produce] on network threads.
 final class ProduceRequests {
+  private static final Logger LOG = LoggerFactory.getLogger(ProduceRequests.class);
+
   /// First version with topic ids instead of names.
   private static final short TOPIC_ID_SINCE = 13;
 
@@ -63,8 +72,11 @@ final class ProduceRequests {
   private final LogService log;
   private final Partitions partitions;
   private final Admission admission;
+  private final ConnectionQueues queues;
 
-  ProduceRequests(LogService log, GatewaySettings settings) {
+  /// @param validators threads that decompress
+  ProduceRequests(LogService log, GatewaySettings settings, Executor validators) {
+    this.queues = new ConnectionQueues(validators);
     this.log = log;
     this.partitions = new Partitions(log);
     this.admission = new Admission(settings.batchBytesMax());
@@ -80,6 +92,11 @@ final class ProduceRequests {
       // Nothing begins a transaction here (InitProducerId refuses), so this client is lost.
       refusal = Errors.INVALID_TXN_STATE;
     }
+    if (refusal == Errors.NONE
+        && (pending.needsDecompression() || !queues.isIdle(call.exchange().connectionNumber()))) {
+      appendOnValidationThreads(pending);
+      return;
+    }
     for (int i = 0; i < pending.size(); i++) {
       if (refusal == Errors.NONE) {
         append(pending, i);
@@ -88,6 +105,43 @@ final class ProduceRequests {
       }
     }
     pending.begun();
+  }
+
+  /// As in Kafka, the request's timeout starts after validation. The request therefore counts
+  /// against its connection's limits for as long as it is queued.
+  private void appendOnValidationThreads(Pending pending) {
+    Exchange exchange = pending.call.exchange();
+    exchange.hold();
+    for (int i = 0; i < pending.size(); i++) {
+      int index = i;
+      enqueue(exchange, () -> append(pending, index));
+    }
+    enqueue(
+        exchange,
+        () -> {
+          try {
+            pending.begun();
+          } finally {
+            exchange.letGo();
+          }
+        });
+  }
+
+  /// A failure closes the connection: the outcome is unknown, and the client must not wait for it.
+  private void enqueue(Exchange exchange, Runnable step) {
+    queues.add(
+        exchange.connectionNumber(),
+        () -> {
+          try {
+            step.run();
+          } catch (RuntimeException | Error e) {
+            exchange.answer(new Answer.Hangup("a produce request failed: " + e));
+            LOG.atWarn()
+                .addKeyValue("peer", exchange.connectionId())
+                .setCause(e)
+                .log("a produce request failed");
+          }
+        });
   }
 
   private void append(Pending pending, int i) {
@@ -107,14 +161,15 @@ final class ProduceRequests {
         BatchInfo info = checked(pending, i, served);
         if (info != null) {
           ByteBuffer batch = bytes(item.records());
-          pending.call.exchange().hold();
+          Exchange exchange = pending.call.exchange();
+          exchange.hold();
           served
               .log()
               .append(
                   batch,
                   info,
-                  pending.call.exchange().connectionNumber(),
-                  pending.call.exchange()::letGo,
+                  exchange.connectionNumber(),
+                  exchange::letGo,
                   result -> pending.finish(i, new Outcome.Answered(id, result)));
         }
       }
@@ -241,6 +296,15 @@ final class ProduceRequests {
 
     int size() {
       return items.size();
+    }
+
+    boolean needsDecompression() {
+      for (Item item : items) {
+        if (Admission.needsDecompression(bytes(item.records()))) {
+          return true;
+        }
+      }
+      return false;
     }
 
     boolean isFirstOf(PartitionId id) {

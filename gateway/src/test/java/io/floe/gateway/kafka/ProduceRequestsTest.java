@@ -229,18 +229,15 @@ final class ProduceRequestsTest {
     assertThat(answer.recordErrors().get(0).batchIndex()).isEqualTo(1);
   }
 
-  /// Its keys are looked at on a network thread.
   @Test
-  void refusesWhatDecompressesTooFarOnCompactedTopic() throws Exception {
-    Uuid compacted =
-        Topology.uuid(fixture.log.create("c", 1, Map.of("cleanup.policy", "compact")).id());
-    for (int mebibytes : new int[] {20, 40}) {
+  void refusesRecordsThatDecompressToMoreThan64MiB() throws Exception {
+    Uuid large = Topology.uuid(fixture.log.create("large", 1, Map.of()).id());
+    for (int mebibytes : new int[] {20, 64}) {
       MemoryRecords records =
           MemoryRecords.withRecords(
-              Compression.zstd().build(),
-              new SimpleRecord(1, "k".getBytes(UTF_8), new byte[mebibytes << 20]));
+              Compression.zstd().build(), new SimpleRecord(1, null, new byte[mebibytes << 20]));
       PartitionProduceResponse answer =
-          only(client.call(ApiKeys.PRODUCE, 9, Requests.produce("c", compacted, -1, records)));
+          only(client.call(ApiKeys.PRODUCE, 9, Requests.produce("large", large, -1, records)));
       assertThat(Errors.forCode(answer.errorCode()))
           .isEqualTo(mebibytes == 20 ? Errors.NONE : Errors.INVALID_RECORD);
     }

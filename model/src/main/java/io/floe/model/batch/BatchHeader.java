@@ -114,6 +114,10 @@ public final class BatchHeader {
     return buffer.getInt(position + RECORD_COUNT);
   }
 
+  public static boolean isCompressed(ByteBuffer buffer, int position) {
+    return (attributes(buffer, position) & Compression.ATTRIBUTE_MASK) != 0;
+  }
+
   public static boolean isTransactional(ByteBuffer buffer, int position) {
     return (attributes(buffer, position) & 0x10) != 0;
   }
@@ -130,6 +134,12 @@ public final class BatchHeader {
   public static void stamp(ByteBuffer buffer, int position, long baseOffset, int epoch) {
     buffer.putLong(position + BASE_OFFSET, baseOffset);
     buffer.putInt(position + EPOCH, epoch);
+  }
+
+  /// Replaces the largest timestamp of a whole batch, and the CRC that covers it.
+  public static void setMaxTimestamp(ByteBuffer buffer, int position, long maxTimestamp) {
+    buffer.putLong(position + MAX_TIMESTAMP, maxTimestamp);
+    buffer.putInt(position + CRC, computeCrc(buffer, position, sizeBytes(buffer, position)));
   }
 
   /// The CRC that the bytes of a batch of `sizeBytes` bytes should carry.

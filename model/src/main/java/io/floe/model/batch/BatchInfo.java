@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 ///
 /// @param sizeBytes bytes of the whole batch
 /// @param recordCount offsets that it takes, 1 or more
-/// @param maxTimestamp milliseconds since the epoch, as the producer said
+/// @param maxTimestamp milliseconds since the epoch, from the header
 /// @param producerId [BatchHeader#NO_PRODUCER_ID] when the producer is not idempotent
 /// @param baseSequence sequence of the first record, -1 without producer id
 public record BatchInfo(

@@ -1,6 +1,7 @@
 package io.floe.model.batch;
 
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the records of batches, one batch at a time, decompressing into memory that it keeps.
 ///
@@ -19,8 +20,9 @@ public final class BatchReader {
   /// few kilobytes can hold gigabytes of zeros.
   public static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
 
-  private final Decompressor decompressor;
+  private final int decompressedBytesMax;
   private final RecordCursor cursor = new RecordCursor();
+  private @Nullable Decompressor decompressor;
 
   /// @param decompressedBytesMax the most bytes that the records of one batch may decompress to
   public BatchReader(int decompressedBytesMax) {
@@ -29,13 +31,13 @@ public final class BatchReader {
       throw new IllegalArgumentException(
           "decompressedBytesMax is " + decompressedBytesMax + ", must be 1 to " + (1 << 30));
     }
-    this.decompressor = new Decompressor(decompressedBytesMax);
+    this.decompressedBytesMax = decompressedBytesMax;
   }
 
   /// Opens the batch at `position` (absolute; the buffer's own position is not used).
   ///
   /// Errors: [InvalidBatchException], here for the header and the decompression, from the cursor
-  /// for the records.
+  /// for the records; [CodecUnavailableException].
   public RecordCursor open(ByteBuffer buffer, int position) {
     int available = buffer.limit() - position;
     if (available < BatchHeader.SIZE_BYTES) {
@@ -64,6 +66,9 @@ public final class BatchReader {
     int end = recordsStart + recordsBytes;
     // A batch that compaction emptied has no records, and no compressed stream either.
     if (compression != Compression.NONE && !(count == 0 && recordsBytes == 0)) {
+      if (decompressor == null) {
+        decompressor = new Decompressor(decompressedBytesMax);
+      }
       decompressor.decompress(compression, buffer, recordsStart, recordsBytes);
       records = decompressor.view();
       start = 0;

@@ -4,16 +4,14 @@ import java.nio.ByteBuffer;
 
 /// Checks a batch that came from outside, before anything relies on it.
 ///
-/// Two levels. [#check] reads only the header and the CRC: the CRC covers everything from the
-/// attributes on, so it finds every flipped bit there; of the fields before it, the length and the
-/// magic are checked and the base offset, the epoch and the CRC itself are the writer's to stamp or
-/// caught by the comparison. [#checkRecords] also decompresses and walks every record, as a broker
-/// must that does not trust its producers' encoders.
+/// [#check] reads only the header and the CRC: the CRC covers everything from the attributes on, so
+/// it finds every flipped bit there; of the fields before it, the length and the magic are checked
+/// and the base offset, the epoch and the CRC itself are the writer's to stamp or caught by the
+/// comparison. [RecordValidation] checks the records.
 ///
 /// A base offset other than 0 is accepted, since the writer overwrites it.
 ///
-/// Thread-safety: stateless; the reader given to [#checkRecords] is not. Errors: none thrown, a
-/// refusal is a result.
+/// Thread-safety: stateless. Errors: none thrown, a refusal is a result.
 public final class BatchValidation {
   /// Compression, timestamp type, transactional, control: what a batch may set. Bit 6 (delete
   /// horizon) is for compaction, the rest is undefined.
@@ -34,11 +32,11 @@ public final class BatchValidation {
   public enum Reason {
     /// The bytes end before the batch does, or the length cannot be one.
     TRUNCATED,
-    /// Larger than the limit, as it is or decompressed.
+    /// Larger than the limit.
     TOO_LARGE,
     /// Another format than v2.
     UNSUPPORTED_MAGIC,
-    /// A compression that nobody defined.
+    /// A compression that nobody defined, or whose library cannot be loaded.
     UNSUPPORTED_COMPRESSION,
     /// The CRC does not match.
     CORRUPT,
@@ -93,31 +91,6 @@ public final class BatchValidation {
           "crc is " + Integer.toHexString(stored) + ", must be " + Integer.toHexString(computed));
     }
     return checkFields(buffer, position, (int) size, origin);
-  }
-
-  /// Checks the batch at `position` by its header, CRC and every record: offset deltas must count
-  /// from 0 without gaps.
-  public static Result checkRecords(
-      ByteBuffer buffer, int position, int batchBytesMax, Origin origin, BatchReader reader) {
-    Result header = check(buffer, position, batchBytesMax, origin);
-    if (header instanceof Refused) {
-      return header;
-    }
-    try {
-      RecordCursor cursor = reader.open(buffer, position);
-      for (int expected = 0; cursor.next(); expected++) {
-        if (cursor.offsetDelta() != expected) {
-          return refused(
-              Reason.INVALID_RECORD,
-              "offset delta is " + cursor.offsetDelta() + ", must be " + expected);
-        }
-      }
-    } catch (InvalidBatchException e) {
-      Reason reason =
-          e.field().equals(Decompressor.SIZE_FIELD) ? Reason.TOO_LARGE : Reason.INVALID_RECORD;
-      return refused(reason, String.valueOf(e.getMessage()));
-    }
-    return header;
   }
 
   private static Result checkFields(ByteBuffer buffer, int position, int size, Origin origin) {

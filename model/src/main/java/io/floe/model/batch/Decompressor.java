@@ -33,7 +33,7 @@ import org.xerial.snappy.SnappyError;
 ///
 /// Ownership: the result is this object's memory, overwritten by the next call.
 ///
-/// Thread-safety: none. Errors: [InvalidBatchException].
+/// Thread-safety: none. Errors: [InvalidBatchException], [CodecUnavailableException].
 final class Decompressor {
   /// The field that an [InvalidBatchException] names when the output passes the limit.
   static final String SIZE_FIELD = "decompressed size";
@@ -83,9 +83,12 @@ final class Decompressor {
           }
         }
       }
-    } catch (IOException | DataFormatException | LZ4Exception | SnappyError e) {
+    } catch (IOException | DataFormatException | LZ4Exception e) {
       throw new InvalidBatchException(
           "records", "cannot be decompressed as " + compression + ": " + e.getMessage(), e);
+    } catch (LinkageError | SnappyError e) {
+      // Snappy reports bad input as an IOException, and a missing library as a SnappyError.
+      throw new CodecUnavailableException(compression, e);
     }
   }
 

@@ -72,6 +72,10 @@ public final class RecordCursor {
       }
       return false;
     }
+    if (at == end) {
+      throw new InvalidBatchException(
+          "record count", recordCount, "but the batch holds " + (recordCount - remaining));
+    }
     int length = varint("record length", end);
     if (length < 0 || length > end - at) {
       throw new InvalidBatchException(

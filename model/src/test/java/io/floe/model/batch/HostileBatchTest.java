@@ -54,7 +54,7 @@ class HostileBatchTest {
       ByteBuffer cut = copy(batch).limit(size);
       cut.putInt(BatchHeader.LENGTH, size - BatchHeader.LENGTH_PREFIX_BYTES);
       cut.putInt(BatchHeader.CRC, BatchHeader.computeCrc(cut, 0, size));
-      if (BatchValidation.checkRecords(cut, 0, BATCH_MAX, Origin.CLIENT, reader) instanceof Valid) {
+      if (isValid(cut)) {
         tolerated++;
       }
     }
@@ -99,8 +99,7 @@ class HostileBatchTest {
       }
       try {
         damaged.putInt(BatchHeader.CRC, BatchHeader.computeCrc(damaged, 0, damaged.limit()));
-        if (BatchValidation.checkRecords(damaged, 0, BATCH_MAX, Origin.CLIENT, reader)
-            instanceof Refused) {
+        if (!isValid(damaged)) {
           refused++;
         }
         drain(damaged);
@@ -123,9 +122,6 @@ class HostileBatchTest {
         .isInstanceOf(InvalidBatchException.class)
         .hasMessageContaining("decompressed size")
         .hasMessageContaining("100000");
-    assertThat(BatchValidation.checkRecords(bomb, 0, 64 << 20, Origin.CLIENT, small))
-        .isInstanceOfSatisfying(
-            Refused.class, it -> assertThat(it.reason()).isEqualTo(Reason.TOO_LARGE));
   }
 
   @ParameterizedTest
@@ -174,8 +170,7 @@ class HostileBatchTest {
     batch.position(0).limit(size);
     batch.putInt(BatchHeader.LENGTH, size - BatchHeader.LENGTH_PREFIX_BYTES);
     batch.putInt(BatchHeader.CRC, BatchHeader.computeCrc(batch, 0, size));
-    assertThat(BatchValidation.checkRecords(batch, 0, BATCH_MAX, Origin.CLIENT, reader))
-        .isInstanceOf(Refused.class);
+    assertThat(isValid(batch)).isFalse();
   }
 
   @Test
@@ -310,6 +305,11 @@ class HostileBatchTest {
     assertThat(cursor.next()).isFalse();
     gap.putInt(BatchHeader.LAST_OFFSET_DELTA, 1);
     assertThatThrownBy(() -> drain(gap)).hasMessageContaining("offset delta");
+  }
+
+  private static boolean isValid(ByteBuffer batch) {
+    return BatchValidation.check(batch, 0, BATCH_MAX, Origin.CLIENT) instanceof Valid
+        && RecordValidation.check(batch, 0, false) instanceof RecordValidation.Valid;
   }
 
   private void refuses(String field, Consumer<ByteBuffer> lie) {

@@ -61,11 +61,12 @@ class KafkaCompatibilityTest {
       ByteBuffer placed = placeAt(built, position, random.nextBoolean());
 
       BatchValidation.Result result =
-          BatchValidation.checkRecords(
-              placed, position, LIMIT, BatchValidation.Origin.INTERNAL, reader);
+          BatchValidation.check(placed, position, LIMIT, BatchValidation.Origin.INTERNAL);
       assertThat(result)
           .as("seed %s", seed)
           .isEqualTo(new BatchValidation.Valid(BatchInfo.of(placed, position)));
+      assertThat(RecordValidation.check(placed, position, false))
+          .isEqualTo(new RecordValidation.Valid(BatchHeader.maxTimestamp(placed, position)));
       List<SampleRecord> expected = new ArrayList<>();
       MemoryRecords.readableRecords(built)
           .records()
