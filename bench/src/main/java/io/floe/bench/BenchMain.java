@@ -3,6 +3,7 @@ package io.floe.bench;
 import io.floe.bench.disk.ScratchDirectory;
 import io.floe.bench.engine.EmbeddedBenchmark;
 import io.floe.bench.engine.EngineBenchmark;
+import io.floe.bench.engine.ValidationBenchmark;
 import io.floe.bench.node.CommitBenchmark;
 import io.floe.bench.node.FailoverBenchmark;
 import io.floe.bench.node.GroupBenchmark;
@@ -82,6 +83,7 @@ public final class BenchMain implements Runnable {
             .addSubcommand(new Commits())
             .addSubcommand(new Failover())
             .addSubcommand(new Streams())
+            .addSubcommand(new Validation())
             .setUsageHelpAutoWidth(true)
             .setExecutionExceptionHandler(BenchMain::reportFailure);
     line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
@@ -204,6 +206,16 @@ public final class BenchMain implements Runnable {
   static final class Streams extends Subcommand {
     Streams() {
       super("streams", StreamBenchmark::run);
+    }
+  }
+
+  @Command(
+      name = "validation",
+      mixinStandardHelpOptions = true,
+      description = "Time to validate a produced batch, for each codec. Floe and Kafka 4.3.")
+  static final class Validation extends Subcommand {
+    Validation() {
+      super("validation", ValidationBenchmark::run);
     }
   }
 
