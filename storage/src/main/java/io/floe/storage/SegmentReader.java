@@ -1,12 +1,8 @@
 package io.floe.storage;
 
 import io.floe.model.SegmentId;
-import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.ChainDigest;
-import io.floe.model.batch.InvalidBatchException;
-import io.floe.model.batch.RecordCursor;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.util.LinkedHashMap;
@@ -198,7 +194,7 @@ final class SegmentReader implements SegmentReads {
   }
 
   /// Damage that was met on the way, not marked: the index knows the next place that is a batch.
-  private static StoreException withWayOn(
+  static StoreException withWayOn(
       StoreException e, StoredSegment.View view, SparseIndex index, long offset) {
     if (e.category() != StoreException.Category.DAMAGED || e.readableFrom().isPresent()) {
       return e;
@@ -206,7 +202,7 @@ final class SegmentReader implements SegmentReads {
     return e.readableFrom(Math.min(index.nextOffset(offset), view.endOffset()));
   }
 
-  private LogSlice read(
+  static LogSlice read(
       StoredSegment segment,
       StoredSegment.View view,
       SparseIndex index,
@@ -323,7 +319,7 @@ final class SegmentReader implements SegmentReads {
     }
   }
 
-  private static StoreException damaged(StoredSegment segment, OffsetRange range) {
+  static StoreException damaged(StoredSegment segment, OffsetRange range) {
     return new StoreException(
             StoreException.Category.DAMAGED,
             "offsets ["
@@ -338,8 +334,7 @@ final class SegmentReader implements SegmentReads {
 
   /// Whole batches, from memory or from the file; fewer than wanted when the file has not got all
   /// of them yet, or when one of them is not what was written.
-  private static LogSlice slice(
-      StoredSegment segment, long from, long offset, long to, long nextOffset)
+  static LogSlice slice(StoredSegment segment, long from, long offset, long to, long nextOffset)
       throws IOException, StoreException {
     List<TailChunk> pinned = segment.cache.pin(from, to);
     if (pinned != null) {
@@ -414,12 +409,23 @@ final class SegmentReader implements SegmentReads {
                 StoreException.Category.IO, "segment " + id + " is not sealed here");
           }
           SegmentFooter footer = footer(segment);
-          long maxTimestamp =
-              footer.maxTimestamp() >= 0
-                  ? footer.maxTimestamp()
-                  : Files.getLastModifiedTime(segment.path).toMillis();
-          return new Summary(footer.sizeBytes(), maxTimestamp);
+          boolean areHeadersRight = segment.headerAudit.passes(view, index, view.endOffset());
+          return new Summary(
+              footer.sizeBytes(),
+              areHeadersRight ? footer.maxTimestamp() : SparseIndex.NO_TIMESTAMP,
+              sealedMillis(segment));
         });
+  }
+
+  /// The data file's own time is not enough: a sync of its data does not store it, so after a crash
+  /// it can lie before the last append. The footer is written after that append.
+  private long sealedMillis(StoredSegment segment) throws IOException {
+    long dataMillis = Files.getLastModifiedTime(segment.path).toMillis();
+    try {
+      return Math.max(dataMillis, Files.getLastModifiedTime(layout.footer(segment.id)).toMillis());
+    } catch (NoSuchFileException e) {
+      return dataMillis;
+    }
   }
 
   @Override
@@ -427,85 +433,9 @@ final class SegmentReader implements SegmentReads {
       SegmentId id, long timestamp, long fromOffset, long endOffset) throws StoreException {
     return this.<@Nullable Found>use(
         id,
-        (segment, view, index) -> {
-          if (index.size() == 0) {
-            return null;
-          }
-          return search(segment, view, index, timestamp, fromOffset, endOffset);
-        });
-  }
-
-  private static @Nullable Found search(
-      StoredSegment segment,
-      StoredSegment.View view,
-      SparseIndex index,
-      long timestamp,
-      long fromOffset,
-      long endOffset)
-      throws IOException, StoreException {
-    long end = Math.min(endOffset, view.endOffset());
-    SparseIndex.Entry byTime = index.floorByTimestamp(timestamp);
-    SparseIndex.Entry byOffset = index.floorByOffset(fromOffset);
-    SparseIndex.Entry begin = byTime.offset() > byOffset.offset() ? byTime : byOffset;
-    HeaderWalk walk = new HeaderWalk(segment, begin, view.endPosition());
-    try {
-      return search(segment, view, walk, timestamp, fromOffset, end);
-    } catch (StoreException e) {
-      throw withWayOn(e, view, index, walk.offset());
-    }
-  }
-
-  private static @Nullable Found search(
-      StoredSegment segment,
-      StoredSegment.View view,
-      HeaderWalk walk,
-      long timestamp,
-      long fromOffset,
-      long end)
-      throws IOException, StoreException {
-    while (walk.offset() < end) {
-      refuseDamaged(segment, view, walk.offset());
-      if (!walk.look()) {
-        return null;
-      }
-      if (walk.nextOffset() > fromOffset && walk.batchMaxTimestamp() >= timestamp) {
-        Found found = firstRecord(segment, walk, timestamp, fromOffset);
-        if (found != null) {
-          return found.offset() < end ? found : null;
-        }
-      }
-      walk.step();
-    }
-    return null;
-  }
-
-  private static void refuseDamaged(StoredSegment segment, StoredSegment.View view, long offset)
-      throws StoreException {
-    for (OffsetRange range : view.damaged()) {
-      if (range.contains(offset)) {
-        throw damaged(segment, range);
-      }
-    }
-  }
-
-  private static @Nullable Found firstRecord(
-      StoredSegment segment, HeaderWalk walk, long timestamp, long fromOffset)
-      throws IOException, StoreException {
-    long to = walk.position() + walk.sizeBytes();
-    try (LogSlice slice = slice(segment, walk.position(), walk.offset(), to, walk.nextOffset())) {
-      ByteBuffer batch = slice.asBuffer();
-      RecordCursor cursor =
-          new BatchReader(BatchReader.DECOMPRESSED_BYTES_MAX).open(batch, batch.position());
-      while (cursor.next()) {
-        if (cursor.timestamp() >= timestamp && cursor.offset() >= fromOffset) {
-          return new Found(cursor.offset(), cursor.timestamp());
-        }
-      }
-      return null;
-    } catch (InvalidBatchException e) {
-      // No damage: its checksum is right, so this is what its producer wrote.
-      return new Found(Math.max(walk.offset(), fromOffset), walk.batchMaxTimestamp());
-    }
+        (segment, view, index) ->
+            new TimestampLookup(segment, view, index, fromOffset, endOffset)
+                .firstAtOrAfter(timestamp));
   }
 
   @Override
@@ -513,55 +443,8 @@ final class SegmentReader implements SegmentReads {
       throws StoreException {
     return this.<@Nullable Found>use(
         id,
-        (segment, view, index) -> {
-          long end = Math.min(endOffset, view.endOffset());
-          if (index.size() == 0 || end <= Math.max(fromOffset, view.baseOffset())) {
-            return null;
-          }
-          if (fromOffset > view.baseOffset()) {
-            return maxTimestampFrom(segment, view, index, fromOffset, end);
-          }
-          HeaderWalk walk =
-              new HeaderWalk(segment, index.floorByOffset(end - 1), view.endPosition());
-          while (walk.offset() < end) {
-            refuseDamaged(segment, view, walk.offset());
-            if (!walk.look()) {
-              break;
-            }
-            walk.step();
-          }
-          long largest = walk.maxTimestamp();
-          if (largest == SparseIndex.NO_TIMESTAMP) {
-            return null;
-          }
-          return search(segment, view, index, largest, fromOffset, end);
-        });
-  }
-
-  /// The index knows the largest timestamps of what lies before its entries, not behind them: so
-  /// every header from there on is looked at, and the batches that may hold the largest.
-  private static @Nullable Found maxTimestampFrom(
-      StoredSegment segment, StoredSegment.View view, SparseIndex index, long fromOffset, long end)
-      throws IOException, StoreException {
-    Found best = null;
-    HeaderWalk walk = new HeaderWalk(segment, index.floorByOffset(fromOffset), view.endPosition());
-    while (walk.offset() < end) {
-      refuseDamaged(segment, view, walk.offset());
-      if (!walk.look()) {
-        break;
-      }
-      long wanted = best == null ? 0 : best.timestamp() + 1;
-      while (walk.nextOffset() > fromOffset && walk.batchMaxTimestamp() >= wanted) {
-        Found found = firstRecord(segment, walk, wanted, fromOffset);
-        if (found == null || found.offset() >= end) {
-          break;
-        }
-        best = found;
-        wanted = found.timestamp() + 1;
-      }
-      walk.step();
-    }
-    return best;
+        (segment, view, index) ->
+            new TimestampLookup(segment, view, index, fromOffset, endOffset).largest());
   }
 
   @Override

@@ -73,9 +73,11 @@ public interface SegmentReads {
   /// A sealed segment as a whole.
   ///
   /// @param sizeBytes of its batches
-  /// @param maxTimestamp largest timestamp of its records; when none has one, the time at which
-  ///   this copy became immutable. Milliseconds since 1970
-  record Summary(long sizeBytes, long maxTimestamp) {}
+  /// @param maxTimestamp largest timestamp that its batch headers state; -1 when they state none or
+  ///   one of them is known to be wrong
+  /// @param writtenMillis when this replica was sealed, in milliseconds since 1970; none of its
+  ///   records was written later. [Long#MAX_VALUE] when unknown
+  record Summary(long sizeBytes, long maxTimestamp, long writtenMillis) {}
 
   /// A record's place and time.
   record Found(long offset, long timestamp) {}

@@ -23,6 +23,7 @@ final class StoredSegment {
   final SegmentId id;
   final Path path;
   final TailCache cache;
+  final HeaderAudit headerAudit = new HeaderAudit(this);
 
   /// Null for a sealed segment whose footer was not loaded, and for one whose description is lost.
   private @Nullable SparseIndex index;

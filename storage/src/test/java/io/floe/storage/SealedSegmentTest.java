@@ -10,6 +10,7 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -273,8 +274,12 @@ class SealedSegmentTest {
   void saysHowLargeAndHowOldASegmentIs() throws Exception {
     byte[] data = makeSealed(20);
     try (FileSegmentStore store = open()) {
+      StoreLayout layout = new StoreLayout(directory);
+      // As after a crash: the data file's time lies before its last append.
+      Files.setLastModifiedTime(layout.log(SEGMENT), FileTime.fromMillis(4_000));
+      Files.setLastModifiedTime(layout.footer(SEGMENT), FileTime.fromMillis(5_000));
       assertThat(store.reads().summary(SEGMENT))
-          .isEqualTo(new SegmentReads.Summary(data.length, 1_019));
+          .isEqualTo(new SegmentReads.Summary(data.length, 1_019, 5_000));
       assertThatThrownBy(() -> store.reads().summary(new SegmentId(2)))
           .isInstanceOf(StoreException.class);
       TestLog open = TestLog.open(store, TestLog.spec(3));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchBuilder;
+import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.Compression;
 import io.floe.storage.SegmentReads.Found;
@@ -16,6 +17,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Look-ups by time against a list that is searched from its start. Rerun with
 /// `-Dfloe.test.seed=<seed>`.
@@ -81,7 +84,7 @@ class TimestampLookupTest {
 
   private void check(SegmentStore store, String when) throws StoreException {
     long last = ends.getLast();
-    for (int i = 0; i < 400; i++) {
+    for (int i = 0; i < ends.size(); i++) {
       long end = i % 3 == 0 ? ends.get(random.nextInt(ends.size())) : last;
       // Any offset, not only where a batch begins: a log may begin inside one.
       long from = i % 2 == 0 ? 100 : 100 + random.nextLong(last - 100);
@@ -100,12 +103,78 @@ class TimestampLookupTest {
     assertThat(store.reads().firstAtOrAfter(SEGMENT, Long.MAX_VALUE, last)).as(when).isNull();
   }
 
+  /// What producers write as a batch's largest timestamp, and earlier versions stored unchanged.
+  enum Headers {
+    RIGHT,
+    UNSET,
+    LAST_RECORD,
+    TOO_LARGE,
+    MIXED
+  }
+
+  private ByteBuffer batch(Headers headers) {
+    ByteBuffer batch = batch();
+    switch (headers == Headers.MIXED ? Headers.values()[random.nextInt(4)] : headers) {
+      case UNSET -> BatchHeader.setMaxTimestamp(batch, 0, -1);
+      case LAST_RECORD -> BatchHeader.setMaxTimestamp(batch, 0, timestamps.getLast());
+      case TOO_LARGE -> BatchHeader.setMaxTimestamp(batch, 0, timestamps.getLast() + 1_000);
+      case RIGHT, MIXED -> {}
+    }
+    return batch;
+  }
+
+  /// Batches of 100 KB with the timestamps 1,000, 1,001 and so on; some have another header.
+  private static void appendLarge(SegmentStore store, int wrongFrom, int wrongTo, long header)
+      throws Exception {
+    TestLog log = TestLog.open(store, TestLog.spec(1));
+    for (int i = 0; i < 24; i++) {
+      ByteBuffer batch = TestLog.batch(100_000, i, 1_000 + i);
+      if (i >= wrongFrom && i < wrongTo) {
+        BatchHeader.setMaxTimestamp(batch, 0, header);
+      }
+      log.append(batch);
+      log.awaitDurable();
+    }
+    store.seal(SEGMENT, 124, new byte[0]).toCompletableFuture().join();
+  }
+
   @Test
-  void findsExactlyWhatASearchFromTheStartFinds() throws Exception {
+  void findsRecordsUnderWrongHeadersInTheMiddleOfALargeSegment() throws Exception {
+    try (FileSegmentStore store = open()) {
+      appendLarge(store, 4, 16, -1);
+      SegmentReads reads = store.reads();
+      assertThat(reads.summary(SEGMENT).maxTimestamp()).as("its end is right").isEqualTo(1_023);
+      for (int i : new int[] {5, 0, 15, 23}) {
+        assertThat(reads.firstAtOrAfter(SEGMENT, 1_000 + i, 124))
+            .isEqualTo(new Found(100 + i, 1_000 + i));
+      }
+      assertThat(reads.firstAtOrAfter(SEGMENT, 1_024, 124)).isNull();
+    }
+  }
+
+  @Test
+  void findsTheLargestTimestampWhenAnEarlyHeaderOverstatesIt() throws Exception {
+    try (FileSegmentStore store = open()) {
+      appendLarge(store, 2, 3, 9_999);
+      assertThat(store.reads().maxTimestamp(SEGMENT, 124)).isEqualTo(new Found(123, 1_023));
+    }
+  }
+
+  @Test
+  void summaryStatesNoTimestampWhenTheLastHeadersAreWrong() throws Exception {
+    try (FileSegmentStore store = open()) {
+      appendLarge(store, 4, 24, -1);
+      assertThat(store.reads().summary(SEGMENT).maxTimestamp()).isEqualTo(-1);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void findsExactlyWhatASearchFromTheStartFinds(Headers headers) throws Exception {
     try (FileSegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
-      for (int i = 0; i < 400; i++) {
-        log.append(batch());
+      for (int i = 0; i < (headers == Headers.RIGHT ? 400 : 60); i++) {
+        log.append(batch(headers));
         ends.add(log.segment().endOffset());
       }
       log.awaitDurable();

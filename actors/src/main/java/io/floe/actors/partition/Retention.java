@@ -60,9 +60,6 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
 
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(30);
 
-  /// A time of day before every record.
-  private static final long NOTHING_IS_OLD = Long.MIN_VALUE;
-
   private final PartitionShared shared;
   private final Rolls rolls;
   private final LongSupplier clockMillis;
@@ -88,7 +85,7 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
     this.rolls = rolls;
     this.clockMillis = clockMillis;
     this.clockSteps = new ClockSteps(clockMillis.getAsLong(), System.nanoTime());
-    this.look = new RetentionLook(shared, directory);
+    this.look = new RetentionLook(shared, directory, clockMillis);
     timers.startTimerWithFixedDelay(Tick.TICK, interval);
   }
 
@@ -140,7 +137,7 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
     }
     isBusy = true;
     MetadataState seen = state.get();
-    long ageMillis = clockSteps.isDoubted() ? NOTHING_IS_OLD : nowMillis;
+    long ageMillis = clockSteps.isDoubted() ? RetentionLook.CLOCK_IN_DOUBT : nowMillis;
     getContext()
         .pipeToSelf(
             CompletableFuture.supplyAsync(() -> look.at(seen, ageMillis), shared.mayBlock()),

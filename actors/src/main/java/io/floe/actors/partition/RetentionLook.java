@@ -18,43 +18,30 @@ import io.floe.consensus.retention.RetentionPolicy;
 import io.floe.consensus.retention.SegmentFacts;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
-import io.floe.storage.SegmentReads;
 import io.floe.storage.StoreException;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One look at the partitions that this node writes: what of them is to go. Facts about segments
-/// never change and are remembered.
+/// One retention check of the partitions that this node writes. A failure in one partition is
+/// logged and does not affect the others.
 ///
-/// Thread-safety: one look at a time, on a thread that may block.
+/// Thread-safety: one check at a time, on a thread that may block.
 final class RetentionLook {
   private static final Logger LOG = LoggerFactory.getLogger(RetentionLook.class);
 
-  private static final int UNANSWERED_MAX = 3;
-
-  private static final long WAIT_NANOS = 500_000_000L;
+  /// A time before every record: nothing expires by age in a check at this time.
+  static final long CLOCK_IN_DOUBT = Long.MIN_VALUE;
 
   private final PartitionShared shared;
   private final PartitionDirectory directory;
-  private final @Nullable RemoteReads remote;
-  private final Map<SegmentId, SegmentFacts> facts = new HashMap<>();
-  private final Map<SegmentId, Newest> newest = new HashMap<>();
-  private final Set<SegmentId> seen = new HashSet<>();
-
-  /// In this look: one that waits for every answer that does not come would take for ever.
-  private int unanswered;
-
-  /// Largest timestamp of an open segment below a high watermark.
-  private record Newest(long highWatermark, long timestamp) {}
+  private final SegmentAges ages;
 
   /// What is to be done about a partition.
   ///
@@ -73,41 +60,69 @@ final class RetentionLook {
     }
   }
 
-  RetentionLook(PartitionShared shared, PartitionDirectory directory) {
+  /// @param clockMillis time of day, since 1970
+  RetentionLook(PartitionShared shared, PartitionDirectory directory, LongSupplier clockMillis) {
     this.shared = shared;
     this.directory = directory;
     DataPlane plane = shared.plane();
-    this.remote = plane == null ? null : new RemoteReads(plane, shared.replica());
+    RemoteReads remote = plane == null ? null : new RemoteReads(plane, shared.replica());
+    this.ages = new SegmentAges(shared.store().reads(), remote, clockMillis, System::nanoTime);
   }
 
   List<Step> at(MetadataState state, long nowMillis) {
-    seen.clear();
-    unanswered = 0;
+    ages.beginCheck();
+    List<TopicRecord> topics = new ArrayList<>(state.topics());
+    // A check has limits on waiting and reading. In a fixed order, one topic could use them up
+    // before another has its turn, every time.
+    Collections.shuffle(topics);
     List<Step> steps = new ArrayList<>();
-    for (TopicRecord topic : state.topics()) {
-      RetentionPolicy policy = RetentionPolicy.of(topic);
-      for (PartitionRecord partition : topic.partitions()) {
-        PartitionId id = new PartitionId(topic.id(), partition.index());
-        ServedPartition served =
-            partition.last().writer().equals(shared.self()) ? directory.served(id) : null;
-        if (served != null) {
-          RetentionPlan plan =
-              RetentionPlan.of(
-                  partition,
-                  policy,
-                  nowMillis,
-                  new Open(partition.last(), served.highWatermark(), policy, nowMillis),
-                  this::factsOf);
-          Step step = step(state, topic, id, partition, plan);
-          if (step.trim() != null || step.roll() != null) {
-            steps.add(step);
-          }
+    for (TopicRecord topic : topics) {
+      checkTopic(state, topic, nowMillis, steps);
+    }
+    if (nowMillis == CLOCK_IN_DOUBT) {
+      ages.forgetClockReadings();
+    }
+    return steps;
+  }
+
+  private void checkTopic(
+      MetadataState state, TopicRecord topic, long nowMillis, List<Step> steps) {
+    boolean hasFailed = false;
+    for (PartitionRecord partition : topic.partitions()) {
+      try {
+        Step step = checkPartition(state, topic, partition, nowMillis);
+        if (step != null) {
+          steps.add(step);
         }
+      } catch (RuntimeException | Error e) {
+        // Errors too: a missing native library must not fill the disk with other topics' records.
+        if (!hasFailed) {
+          LOG.atWarn()
+              .addKeyValue("topic", topic.name())
+              .addKeyValue("partition", partition.index())
+              .setCause(e)
+              .log("retention check failed; the partition keeps its records until the next check");
+        }
+        hasFailed = true;
       }
     }
-    facts.keySet().retainAll(seen);
-    newest.keySet().retainAll(seen);
-    return steps;
+  }
+
+  /// Null when there is nothing to do.
+  private @Nullable Step checkPartition(
+      MetadataState state, TopicRecord topic, PartitionRecord partition, long nowMillis) {
+    PartitionId id = new PartitionId(topic.id(), partition.index());
+    ServedPartition served =
+        partition.last().writer().equals(shared.self()) ? directory.served(id) : null;
+    if (served == null) {
+      return null;
+    }
+    RetentionPolicy policy = RetentionPolicy.of(topic);
+    Open open = new Open(partition.last(), served.highWatermark(), policy, nowMillis);
+    RetentionPlan plan =
+        RetentionPlan.of(partition, policy, nowMillis, open, new Sealed(partition.chain()));
+    Step step = step(state, topic, id, partition, plan);
+    return step.trim() != null || step.roll() != null ? step : null;
   }
 
   private Step step(
@@ -154,33 +169,23 @@ final class RetentionLook {
     }
   }
 
-  private @Nullable SegmentFacts factsOf(SegmentRecord segment) {
-    seen.add(segment.id());
-    return facts.computeIfAbsent(segment.id(), id -> find(segment));
-  }
+  /// The sealed segments of one chain.
+  private final class Sealed implements RetentionPlan.SealedSegments {
+    private final List<SegmentRecord> chain;
 
-  private @Nullable SegmentFacts find(SegmentRecord segment) {
-    SegmentReads.Summary summary;
-    try {
-      summary = shared.store().reads().summary(segment.id());
-    } catch (StoreException e) {
-      // Not here, or without a footer yet.
-      summary = askOthers(segment);
+    Sealed(List<SegmentRecord> chain) {
+      this.chain = chain;
     }
-    return summary == null ? null : new SegmentFacts(summary.sizeBytes(), summary.maxTimestamp());
-  }
 
-  private SegmentReads.@Nullable Summary askOthers(SegmentRecord segment) {
-    if (remote == null || unanswered >= UNANSWERED_MAX) {
-      return null;
+    @Override
+    public @Nullable SegmentFacts facts(SegmentRecord segment) {
+      return ages.facts(chain, segment);
     }
-    long began = System.nanoTime();
-    SegmentReads.Summary summary = remote.summary(segment);
-    // Only what was waited for: segments that no live node has must not keep the others from
-    // theirs.
-    boolean hasWaited = System.nanoTime() - began > WAIT_NANOS;
-    unanswered += summary == null && hasWaited ? 1 : 0;
-    return summary;
+
+    @Override
+    public OptionalLong newestRecord(SegmentRecord segment) {
+      return ages.newestRecord(segment);
+    }
   }
 
   /// The open segment as the store here sees it.
@@ -189,12 +194,14 @@ final class RetentionLook {
     private final long highWatermark;
     private final RetentionPolicy policy;
     private final long nowMillis;
+    private final long writtenMillis;
 
     Open(SegmentRecord segment, long highWatermark, RetentionPolicy policy, long nowMillis) {
       this.segment = segment;
       this.highWatermark = highWatermark;
       this.policy = policy;
       this.nowMillis = nowMillis;
+      this.writtenMillis = ages.seen(segment, highWatermark);
     }
 
     @Override
@@ -217,25 +224,17 @@ final class RetentionLook {
     }
 
     @Override
-    public OptionalLong maxTimestamp() {
-      seen.add(segment.id());
-      Newest known = newest.get(segment.id());
-      // It only grows: one that is young enough needs no second look.
-      if (known != null
-          && (known.highWatermark == highWatermark
-              || !policy.isTooOld(known.timestamp, nowMillis))) {
-        return OptionalLong.of(known.timestamp);
-      }
-      try {
-        SegmentReads.Found found = shared.store().reads().maxTimestamp(segment.id(), highWatermark);
-        if (found == null) {
-          return OptionalLong.empty();
-        }
-        newest.put(segment.id(), new Newest(highWatermark, found.timestamp()));
-        return OptionalLong.of(found.timestamp());
-      } catch (StoreException e) {
-        return OptionalLong.empty();
-      }
+    public long maxTimestamp() {
+      // It only grows, so one that has not expired needs no second read.
+      long last = ages.lastOpenMaxTimestamp(segment);
+      return last >= 0 && !policy.isTooOld(last, nowMillis)
+          ? last
+          : ages.openMaxTimestamp(segment, highWatermark);
+    }
+
+    @Override
+    public long writtenMillis() {
+      return writtenMillis;
     }
   }
 }

@@ -199,10 +199,13 @@ final class BulkServer {
   private void summary(NodeId from, ReplicationMessage.AskSummary ask) {
     try {
       SegmentReads.Summary summary = store.reads().summary(ask.segment());
+      // The message has one time, which the other node takes as an upper bound of the timestamps.
+      long maxTimestamp =
+          summary.maxTimestamp() < 0 ? summary.writtenMillis() : summary.maxTimestamp();
       plane.send(
           from,
           new ReplicationMessage.Summary(
-              ask.requestId(), ask.segment(), summary.sizeBytes(), summary.maxTimestamp()));
+              ask.requestId(), ask.segment(), summary.sizeBytes(), maxTimestamp));
     } catch (StoreException e) {
       refuse(from, ask, FetchRefused.Reason.NO_COPY, 0);
     }

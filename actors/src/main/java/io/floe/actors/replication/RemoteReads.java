@@ -6,9 +6,8 @@ import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
 import io.floe.model.batch.BatchHeader;
-import io.floe.model.batch.BatchReader;
-import io.floe.model.batch.InvalidBatchException;
-import io.floe.model.batch.RecordCursor;
+import io.floe.model.batch.CodecUnavailableException;
+import io.floe.model.batch.TimestampSearch;
 import io.floe.storage.LogSlice;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.SegmentReads.Found;
@@ -139,7 +138,11 @@ public final class RemoteReads {
       SegmentRecord segment, long timestamp, long fromOffset, long endOffset)
       throws StoreException {
     return mayHave(segment, timestamp)
-        ? scan(segment, fromOffset, endOffset, new First(timestamp))
+        ? scan(
+            segment,
+            fromOffset,
+            endOffset,
+            TimestampSearch.firstAtOrAfter(timestamp, fromOffset, endOffset))
         : null;
   }
 
@@ -147,7 +150,9 @@ public final class RemoteReads {
   /// null. Null, too, and without reading the segment, when that is below `least`.
   public @Nullable Found maxTimestamp(
       SegmentRecord segment, long fromOffset, long endOffset, long least) throws StoreException {
-    return mayHave(segment, least) ? scan(segment, fromOffset, endOffset, new Latest()) : null;
+    return mayHave(segment, least)
+        ? scan(segment, fromOffset, endOffset, TimestampSearch.largest(fromOffset, endOffset))
+        : null;
   }
 
   /// Whether a segment may hold a record at or after a time. There may be thousands of segments,
@@ -184,7 +189,7 @@ public final class RemoteReads {
           }
           answer.complete(
               message instanceof ReplicationMessage.Summary told
-                  ? new SegmentReads.Summary(told.sizeBytes(), told.maxTimestamp())
+                  ? new SegmentReads.Summary(told.sizeBytes(), told.maxTimestamp(), Long.MAX_VALUE)
                   : null);
         });
     try {
@@ -194,109 +199,28 @@ public final class RemoteReads {
     }
   }
 
-  /// What is looked for.
-  private sealed interface Search {
-    /// Whether a batch with this largest timestamp may hold it.
-    boolean mayBeIn(long batchMaxTimestamp);
-
-    /// @return whether the search is over
-    boolean see(long offset, long timestamp);
-
-    @Nullable Found found();
-  }
-
-  private static final class First implements Search {
-    private final long timestamp;
-    private @Nullable Found found;
-
-    First(long timestamp) {
-      this.timestamp = timestamp;
-    }
-
-    @Override
-    public boolean mayBeIn(long batchMaxTimestamp) {
-      return batchMaxTimestamp >= timestamp;
-    }
-
-    @Override
-    public boolean see(long offset, long recordTimestamp) {
-      if (recordTimestamp >= timestamp) {
-        found = new Found(offset, recordTimestamp);
-      }
-      return found != null;
-    }
-
-    @Override
-    public @Nullable Found found() {
-      return found;
-    }
-  }
-
-  private static final class Latest implements Search {
-    private @Nullable Found best;
-
-    @Override
-    public boolean mayBeIn(long batchMaxTimestamp) {
-      return best == null || batchMaxTimestamp > best.timestamp();
-    }
-
-    @Override
-    public boolean see(long offset, long timestamp) {
-      if (best == null || timestamp > best.timestamp()) {
-        best = new Found(offset, timestamp);
-      }
-      return false;
-    }
-
-    @Override
-    public @Nullable Found found() {
-      return best;
-    }
-  }
-
+  /// Decodes every batch, because earlier versions stored headers with wrong timestamps.
   private @Nullable Found scan(
-      SegmentRecord segment, long fromOffset, long endOffset, Search search) throws StoreException {
+      SegmentRecord segment, long fromOffset, long endOffset, TimestampSearch search)
+      throws StoreException {
     long offset = Math.max(segment.baseOffset(), fromOffset);
-    while (offset < endOffset) {
+    while (offset < endOffset && !search.isOver()) {
       try (LogSlice slice = read(segment, offset, endOffset, READ_BYTES)) {
-        if (isOver(slice.asBuffer(), fromOffset, search)) {
-          return search.found();
+        ByteBuffer batches = slice.asBuffer();
+        for (int at = batches.position();
+            at < batches.limit();
+            at += BatchHeader.sizeBytes(batches, at)) {
+          search.search(batches, at);
         }
         offset = slice.nextOffset();
-      } catch (IOException e) {
+      } catch (IOException | CodecUnavailableException e) {
         throw new StoreException(
             StoreException.Category.IO,
             "segment " + segment.id() + " from another node: " + e.getMessage(),
             e);
       }
     }
-    return search.found();
-  }
-
-  private static boolean isOver(ByteBuffer batches, long fromOffset, Search search) {
-    BatchReader reader = new BatchReader(BatchReader.DECOMPRESSED_BYTES_MAX);
-    int at = batches.position();
-    while (at < batches.limit()) {
-      long maxTimestamp = BatchHeader.maxTimestamp(batches, at);
-      if (search.mayBeIn(maxTimestamp)) {
-        try {
-          RecordCursor cursor = reader.open(batches, at);
-          while (cursor.next()) {
-            if (cursor.offset() >= fromOffset && search.see(cursor.offset(), cursor.timestamp())) {
-              return true;
-            }
-          }
-        } catch (InvalidBatchException e) {
-          // As in the store: it is what its producer wrote, and the header says enough.
-          long first = Math.max(BatchHeader.baseOffset(batches, at), fromOffset);
-          if (search.see(first, maxTimestamp)) {
-            return true;
-          }
-        }
-      }
-      at += BatchHeader.sizeBytes(batches, at);
-    }
-    return false;
+    return search.isFound() ? new Found(search.offset(), search.timestamp()) : null;
   }
 
   /// Batches that came from another node, in memory of their own.

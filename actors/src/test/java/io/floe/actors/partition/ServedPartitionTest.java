@@ -445,7 +445,7 @@ class ServedPartitionTest {
 
     @Override
     public Summary summary(SegmentId segment) {
-      return new Summary(1, 1);
+      return new Summary(1, 1, 1);
     }
 
     @Override

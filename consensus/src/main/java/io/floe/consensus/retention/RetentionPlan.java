@@ -4,7 +4,6 @@ import io.floe.consensus.metadata.core.PartitionRecord;
 import io.floe.consensus.metadata.core.SegmentRecord;
 import io.floe.consensus.metadata.core.SegmentState;
 import java.util.OptionalLong;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// What is to be done about one partition so that its settings hold.
@@ -15,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// before it went: it is rolled for that, so that the last records of a topic that nobody writes to
 /// any more do not stay for ever.
 ///
+/// A segment's age comes from its largest timestamp. Where that is missing or lies in the future,
+/// the age comes from the time at which the segment was written. Batch headers alone never expire a
+/// segment that was written within the retention period: its records must confirm them (ADR 0017).
+///
 /// @param logStartOffset where the log is to begin; the present start when nothing changes
 /// @param isTrim whether the metadata has to be told: a new start, or segments below the present
 ///   one
@@ -24,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// @param why for people
 public record RetentionPlan(
     long logStartOffset, boolean isTrim, boolean isTableNeeded, boolean isRoll, Why why) {
+
+  /// How far a producer's clock may be ahead before its timestamps count as lying in the future.
+  static final long CLOCK_SKEW_MILLIS = 60_000;
 
   /// Why records go; the last reason that took a segment.
   public enum Why {
@@ -43,22 +49,35 @@ public record RetentionPlan(
     /// Bytes of what is committed.
     long sizeBytes();
 
-    /// Largest timestamp of what is committed; empty when no record has one or nobody can say. May
-    /// read the disk: asked for only when everything before the segment goes.
-    OptionalLong maxTimestamp();
+    /// Largest timestamp of what is committed; negative when no record has one or it is unknown.
+    /// May read the disk: asked for only when everything before the segment goes.
+    long maxTimestamp();
+
+    /// A time by which everything that is committed had been written.
+    long writtenMillis();
+  }
+
+  /// The sealed segments, as the writer's node sees them.
+  public interface SealedSegments {
+
+    /// Null while no replica can tell: then the segment stays.
+    @Nullable SegmentFacts facts(SegmentRecord segment);
+
+    /// Largest timestamp of the records themselves; empty when one has none or they cannot be read
+    /// now. Reads the whole segment: asked for only when the answer decides.
+    OptionalLong newestRecord(SegmentRecord segment);
   }
 
   /// Plans. Decides only from its arguments.
   ///
   /// @param nowMillis since 1970
-  /// @param facts of a sealed segment, or null while nobody can tell: then it stays
   public static RetentionPlan of(
       PartitionRecord partition,
       RetentionPolicy policy,
       long nowMillis,
       OpenSegment open,
-      Function<SegmentRecord, @Nullable SegmentFacts> facts) {
-    return new Walk(partition, policy, nowMillis, open, facts).plan();
+      SealedSegments segments) {
+    return new Walk(partition, policy, nowMillis, open, segments).plan();
   }
 
   private static final class Walk {
@@ -66,7 +85,7 @@ public record RetentionPlan(
     private final RetentionPolicy policy;
     private final long nowMillis;
     private final OpenSegment open;
-    private final Function<SegmentRecord, @Nullable SegmentFacts> facts;
+    private final SealedSegments segments;
 
     /// Bytes of the segments behind the one that is looked at; those that nobody knows count as
     /// none, so that more is kept, not less.
@@ -77,12 +96,12 @@ public record RetentionPlan(
         RetentionPolicy policy,
         long nowMillis,
         OpenSegment open,
-        Function<SegmentRecord, @Nullable SegmentFacts> facts) {
+        SealedSegments segments) {
       this.partition = partition;
       this.policy = policy;
       this.nowMillis = nowMillis;
       this.open = open;
-      this.facts = facts;
+      this.segments = segments;
     }
 
     RetentionPlan plan() {
@@ -130,13 +149,27 @@ public record RetentionPlan(
       if (policy.isBySize() && bytesBehind >= policy.keptBytes()) {
         return Why.SIZE;
       }
-      if (policy.isByTime()) {
-        SegmentFacts known = facts.apply(segment);
-        if (known != null && policy.isTooOld(known.maxTimestamp(), nowMillis)) {
-          return Why.AGE;
-        }
+      return policy.isByTime() && isExpired(segment) ? Why.AGE : Why.NOTHING;
+    }
+
+    private boolean isExpired(SegmentRecord segment) {
+      SegmentFacts known = segments.facts(segment);
+      if (known == null || !looksExpired(known.maxTimestamp(), known.writtenMillis())) {
+        return false;
       }
-      return Why.NOTHING;
+      if (policy.isTooOld(known.writtenMillis(), nowMillis)) {
+        return true;
+      }
+      // Old headers in a recent segment: they may hide newer records, or some without a timestamp.
+      OptionalLong newest = segments.newestRecord(segment);
+      return newest.isPresent() && policy.isTooOld(newest.getAsLong(), nowMillis);
+    }
+
+    /// A plausible timestamp wins over the write time, so a node whose clock was behind when it
+    /// wrote the segment does not delete it early.
+    private boolean looksExpired(long maxTimestamp, long writtenMillis) {
+      boolean isPlausible = maxTimestamp >= 0 && maxTimestamp - CLOCK_SKEW_MILLIS <= nowMillis;
+      return policy.isTooOld(isPlausible ? maxTimestamp : writtenMillis, nowMillis);
     }
 
     private Why rollReason() {
@@ -146,17 +179,14 @@ public record RetentionPlan(
       if (policy.isBySize() && policy.keptBytes() == 0) {
         return Why.SIZE;
       }
-      if (policy.isByTime()) {
-        OptionalLong newest = open.maxTimestamp();
-        if (newest.isPresent() && policy.isTooOld(newest.getAsLong(), nowMillis)) {
-          return Why.AGE;
-        }
-      }
-      return Why.NOTHING;
+      // A roll deletes nothing, so the records need not confirm the headers yet.
+      return policy.isByTime() && looksExpired(open.maxTimestamp(), open.writtenMillis())
+          ? Why.AGE
+          : Why.NOTHING;
     }
 
     private long sizeBytes(SegmentRecord segment) {
-      SegmentFacts known = facts.apply(segment);
+      SegmentFacts known = segments.facts(segment);
       return known == null ? 0 : known.sizeBytes();
     }
   }

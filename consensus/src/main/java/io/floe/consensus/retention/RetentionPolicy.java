@@ -8,7 +8,7 @@ import java.util.List;
 ///
 /// @param isDeleting whether `cleanup.policy` has `delete`; without it nothing goes by time or
 ///   size, only by what somebody asks for
-/// @param keptMillis age after which a segment goes, by its largest timestamp; -1 for never
+/// @param keptMillis age at which a segment expires; -1 for never
 /// @param keptBytes bytes that a partition keeps; -1 for no bound
 public record RetentionPolicy(boolean isDeleting, long keptMillis, long keptBytes) {
   static final long FOR_EVER = -1;
@@ -31,8 +31,7 @@ public record RetentionPolicy(boolean isDeleting, long keptMillis, long keptByte
     return isDeleting && keptMillis != FOR_EVER;
   }
 
-  /// Whether a record of this time is older than what is kept. One from the future is young,
-  /// however far off.
+  /// Whether a time lies further back than the retention period. One in the future does not.
   public boolean isTooOld(long timestamp, long nowMillis) {
     return isByTime() && timestamp < nowMillis && nowMillis - timestamp > keptMillis;
   }

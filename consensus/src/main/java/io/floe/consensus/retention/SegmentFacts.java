@@ -1,8 +1,10 @@
 package io.floe.consensus.retention;
 
-/// What a copy of a sealed segment says of itself. Never changes.
+/// What retention knows of a sealed segment without reading its records.
+///
+/// Units: times in milliseconds since 1970.
 ///
 /// @param sizeBytes of its batches
-/// @param maxTimestamp largest timestamp of its records, milliseconds since 1970; when they have
-///   none, the time at which it was sealed
-public record SegmentFacts(long sizeBytes, long maxTimestamp) {}
+/// @param maxTimestamp largest timestamp that its batch headers state; negative when there is none
+/// @param writtenMillis a time by which all of its records had been written
+public record SegmentFacts(long sizeBytes, long maxTimestamp, long writtenMillis) {}

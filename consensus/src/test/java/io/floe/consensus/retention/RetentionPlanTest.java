@@ -30,6 +30,11 @@ class RetentionPlanTest {
   private final Map<Long, SegmentFacts> facts = new TreeMap<>();
   private long logStart;
 
+  /// What the records of any segment say when they are read, and how often they were.
+  private OptionalLong newestRecord = OptionalLong.empty();
+
+  private int segmentsRead;
+
   private static RetentionPolicy byTime(long millis) {
     return new RetentionPolicy(true, millis, -1);
   }
@@ -62,18 +67,34 @@ class RetentionPlanTest {
   }
 
   private static SegmentFacts segment(long sizeBytes, long maxTimestamp) {
-    return new SegmentFacts(sizeBytes, maxTimestamp);
+    return new SegmentFacts(sizeBytes, maxTimestamp, maxTimestamp);
   }
 
-  private record Open(long highWatermark, long sizeBytes, OptionalLong maxTimestamp)
+  private record Open(long highWatermark, long sizeBytes, long maxTimestamp, long writtenMillis)
       implements RetentionPlan.OpenSegment {}
 
   private static Open open(long highWatermark, long sizeBytes, long maxTimestamp) {
-    return new Open(highWatermark, sizeBytes, OptionalLong.of(maxTimestamp));
+    return new Open(highWatermark, sizeBytes, maxTimestamp, maxTimestamp);
   }
 
   private RetentionPlan plan(PartitionRecord chain, RetentionPolicy policy, long now, Open open) {
-    return RetentionPlan.of(chain, policy, now, open, segment -> facts.get(segment.id().value()));
+    return RetentionPlan.of(
+        chain,
+        policy,
+        now,
+        open,
+        new RetentionPlan.SealedSegments() {
+          @Override
+          public @Nullable SegmentFacts facts(SegmentRecord segment) {
+            return facts.get(segment.id().value());
+          }
+
+          @Override
+          public OptionalLong newestRecord(SegmentRecord segment) {
+            segmentsRead++;
+            return newestRecord;
+          }
+        });
   }
 
   private static void assertNothing(RetentionPlan plan, long logStart) {
@@ -102,10 +123,52 @@ class RetentionPlanTest {
     assertNothing(plan(chain, byTime(50), 510, open(20, 0, 0)), 0);
   }
 
+  /// Whether one sealed segment expires under a retention period of 50 ms.
+  private boolean expires(long maxTimestamp, long writtenMillis, long now) {
+    PartitionRecord chain = chain(new SegmentFacts(1, maxTimestamp, writtenMillis));
+    return plan(chain, byTime(50), now, open(10, 0, -1)).isTrim();
+  }
+
   @Test
-  void recordsFromTheFutureAreYoung() {
-    assertNothing(
-        plan(chain(segment(1, Long.MAX_VALUE)), byTime(0), 100, open(15, 1, Long.MAX_VALUE)), 0);
+  void usesTheWriteTimeWithoutAPlausibleTimestamp() {
+    for (long timestamp : new long[] {-1, Long.MIN_VALUE, 1_000_000, Long.MAX_VALUE}) {
+      assertThat(expires(timestamp, 100, 150)).as("%s", timestamp).isFalse();
+      assertThat(expires(timestamp, 100, 151)).as("%s", timestamp).isTrue();
+      Open open = new Open(5, 9, timestamp, 100);
+      assertThat(plan(chain(), byTime(50), 150, open).isRoll()).as("%s", timestamp).isFalse();
+      assertThat(plan(chain(), byTime(50), 151, open).isRoll()).as("%s", timestamp).isTrue();
+    }
+    assertThat(segmentsRead).isZero();
+  }
+
+  @Test
+  void keepsFreshRecordsThatWereWrittenWhileTheClockWasBehind() {
+    assertThat(expires(990, 0, 1_000)).isFalse();
+    assertThat(expires(1_000 + RetentionPlan.CLOCK_SKEW_MILLIS, 0, 1_000)).isFalse();
+    assertThat(expires(1_001 + RetentionPlan.CLOCK_SKEW_MILLIS, 0, 1_000)).isTrue();
+  }
+
+  @Test
+  void expiresARecentSegmentOnlyWhenItsRecordsConfirmItsHeaders() {
+    assertThat(expires(100, 990, 1_000)).as("a record without a timestamp").isFalse();
+    newestRecord = OptionalLong.of(980);
+    assertThat(expires(100, 990, 1_000)).as("a newer record").isFalse();
+    newestRecord = OptionalLong.of(100);
+    assertThat(expires(100, 990, 1_000)).isTrue();
+  }
+
+  @Test
+  void readsNoRecordsWhenTheHeadersAndTheWriteTimeAgree() {
+    assertThat(expires(100, 110, 1_000)).isTrue();
+    assertThat(expires(980, 990, 1_000)).isFalse();
+    assertThat(segmentsRead).isZero();
+  }
+
+  @Test
+  void expiresNothingByAgeAtATimeBeforeAllRecords() {
+    for (long timestamp : new long[] {-1, 0, 100, Long.MAX_VALUE}) {
+      assertThat(expires(timestamp, 100, Long.MIN_VALUE)).isFalse();
+    }
   }
 
   @Test
