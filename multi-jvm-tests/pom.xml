@@ -46,8 +46,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>@${floe.jvm.options} -Xmx1g -XX:+UseSerialGC</argLine>
-          <forkCount>2</forkCount>
+          <argLine>@${floe.jvm.options} -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+          <forkCount>3</forkCount>
+          <excludedGroups>${floe.test.excluded}</excludedGroups>
           <includes>
             <include>**/*MultiJvmTest.java</include>
           </includes>
@@ -66,24 +67,8 @@
           </systemPropertyVariables>
         </configuration>
         <executions>
-          <!-- Tests of what programs say and of what is there in the end keep the machine busy. Those of how long a fail-over takes
-               mostly wait, and share it only with each other. -->
           <execution>
-            <id>busy</id>
-            <goals><goal>integration-test</goal></goals>
-            <configuration>
-              <groups>busy &amp; !${floe.test.excluded}</groups>
-            </configuration>
-          </execution>
-          <execution>
-            <id>waiting</id>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-            <configuration>
-              <groups>!busy &amp; !${floe.test.excluded}</groups>
-            </configuration>
+            <goals><goal>integration-test</goal><goal>verify</goal></goals>
           </execution>
         </executions>
       </plugin>

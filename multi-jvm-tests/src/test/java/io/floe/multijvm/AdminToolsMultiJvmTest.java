@@ -43,7 +43,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Three nodes in three racks: the tools of administrators, readers near their copy, and a planned
 /// hand-over under load. One cluster for all, since its start takes longest.
-@Tag("busy")
+@Tag("full")
 final class AdminToolsMultiJvmTest {
   private static final String TOOLS = "org.apache.kafka.tools.";
   private static final int PARTITIONS = 3;

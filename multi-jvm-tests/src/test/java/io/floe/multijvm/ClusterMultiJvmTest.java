@@ -15,12 +15,14 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three real nodes keep their metadata together: whichever is killed or stopped, the others go on,
 /// and nothing that was confirmed is missing anywhere afterwards.
+@Tag("full")
 final class ClusterMultiJvmTest {
   @RegisterExtension final Nodes nodes = new Nodes();
   @TempDir Path temporary;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes that prove to each other who they are on the data plane, by a key from a file.
-@Tag("busy")
+@Tag("full")
 final class DataKeyMultiJvmTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String KEY_FILE = "floe.replication.key-file=";

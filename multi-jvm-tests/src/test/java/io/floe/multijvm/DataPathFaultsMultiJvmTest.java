@@ -28,6 +28,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.LongSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -72,6 +73,7 @@ final class DataPathFaultsMultiJvmTest {
 
   /// Record data never goes through the metadata group.
   @Test
+  @Tag("full")
   void acknowledgementsGoOnWithoutAMetadataQuorum() throws Exception {
     TestCluster cluster = fixture.withPartitions(ClusterOptions.of(3));
     cluster.form(3);
@@ -100,6 +102,7 @@ final class DataPathFaultsMultiJvmTest {
 
   /// Two of three disks are enough: whoever stops holds nobody up.
   @Test
+  @Tag("full")
   void aStoppedFollowerStallsNoAcknowledgementForASecond() throws Exception {
     TestCluster cluster = fixture.onLoopback(ClusterOptions.of(3));
     cluster.form(3);

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.cli.process.Launcher;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The first command of the README.
-@Tag("busy")
 final class DemoMultiJvmTest {
   @Test
   void killsANodeAndFindsEveryRecord() throws Exception {

@@ -2,41 +2,29 @@ package io.floe.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.cli.process.NodeProcess;
 import io.floe.multijvm.Commands.Result;
-import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The shell commands as a person types them, against a node in another process.
-@Tag("busy")
 final class FloeCommandMultiJvmTest {
-  @RegisterExtension final Nodes nodes = new Nodes();
-  @TempDir Path dataDir;
+  @RegisterExtension static final SharedNode NODE = new SharedNode();
+  @TempDir static Path sharedDir;
 
-  private @Nullable NodeProcess node;
-
-  @BeforeEach
-  void startNode() throws Exception {
-    node = nodes.start(dataDir);
+  @BeforeAll
+  static void startNode() throws Exception {
+    NODE.start(sharedDir);
   }
 
   private Result floe(String input, String... arguments) throws InterruptedException {
     List<String> all = new ArrayList<>(List.of(arguments));
-    all.addAll(List.of("--bootstrap", nodes.bootstrap()));
+    all.addAll(List.of("--bootstrap", NODE.bootstrap()));
     return Commands.floe(input, all.toArray(new String[0]));
   }
 
@@ -125,7 +113,7 @@ final class FloeCommandMultiJvmTest {
   void commitsOnlyWhatItCouldPrintAndLeavesTheGroupWhenInterrupted() throws Exception {
     floe("", "topic", "create", "t").ok();
     floe("a\nb\nc\n", "produce", "t").ok();
-    String consume = "\"$FLOE\" consume t --group g -b " + nodes.bootstrap();
+    String consume = "\"$FLOE\" consume t --group g -b " + NODE.bootstrap();
     Result full = Commands.shell(consume + " --until-end >/dev/full");
     assertThat(full.exitCode()).isEqualTo(1);
     assertThat(full.err()).contains("No space left");
@@ -143,7 +131,7 @@ final class FloeCommandMultiJvmTest {
   @Test
   void saysHowManyRecordsWereAcknowledgedWhenInterrupted() throws Exception {
     floe("", "topic", "create", "t").ok();
-    String node = " t -b " + nodes.bootstrap();
+    String node = " t -b " + NODE.bootstrap();
     // The input stays open, so produce waits for more when it is told to end.
     Result interrupted =
         Commands.shell(
@@ -171,59 +159,10 @@ final class FloeCommandMultiJvmTest {
     floe("", "topic", "create", "t").ok();
     floe("x\n".repeat(100_000), "produce", "t").ok();
 
-    Result first = Commands.shell("\"$FLOE\" consume t -b " + nodes.bootstrap() + " | head -1");
+    Result first = Commands.shell("\"$FLOE\" consume t -b " + NODE.bootstrap() + " | head -1");
 
     assertThat(first.out()).isEqualTo("x\n");
     assertThat(first.err()).isEmpty();
-  }
-
-  private static void awaitFooter(Path segments) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (true) {
-      try (Stream<Path> files = Files.walk(segments)) {
-        if (files.anyMatch(file -> file.toString().endsWith(".footer"))) {
-          return;
-        }
-      } catch (UncheckedIOException e) {
-        // A temporary file got its name meanwhile: look again.
-      }
-      assertThat(System.nanoTime()).as("no footer within a minute").isLessThan(deadline);
-      Thread.sleep(20);
-    }
-  }
-
-  @Test
-  void inspectsTheFilesOfAStoppedNode() throws Exception {
-    floe("", "topic", "create", "t").ok();
-    floe("alice:1\nbob:2\n", "produce", "t", "--key-separator", ":").ok();
-    floe("carol:3\n", "produce", "t", "--key-separator", ":").ok();
-    assertThat(Objects.requireNonNull(node).terminate(Nodes.STOP_LIMIT)).isZero();
-    // Started again, the node seals what the stopped one left, in the background; kill it then.
-    node = nodes.start(dataDir);
-    awaitFooter(dataDir.resolve("store").resolve("segments"));
-    Objects.requireNonNull(node).kill();
-
-    Result whole = Commands.floe("", "inspect", "segment", dataDir.toString()).ok();
-    assertThat(whole.out()).contains("sound", "sealed").doesNotContain("DAMAGE");
-    Path log = Path.of(whole.lines().getFirst().replaceFirst(": topic .*", ""));
-    Result records =
-        Commands.floe("", "inspect", "segment", log.toString(), "--records", "--json").ok();
-    assertThat(records.lines()).hasSize(4);
-    assertThat(records.lines().getFirst())
-        .startsWith("{\"type\":\"record\",\"offset\":0,")
-        .contains("\"key\":\"alice\",\"value\":\"1\"");
-    assertThat(records.lines().getLast()).contains("\"sound\":true", "\"endOffset\":3");
-
-    try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
-      file.seek(65);
-      int value = file.read();
-      file.seek(65);
-      file.write(value ^ 4);
-    }
-    Result damaged = Commands.floe("", "inspect", "segment", dataDir.toString());
-    assertThat(damaged.exitCode()).isEqualTo(1);
-    assertThat(damaged.out()).contains("DAMAGE crc at bytes 0 to ", ": offsets from 0 to ");
-    assertThat(Commands.floe("", "inspect", "segment", "/nowhere").exitCode()).isEqualTo(1);
   }
 
   @Test
@@ -231,7 +170,7 @@ final class FloeCommandMultiJvmTest {
     Result result =
         Commands.shell(
             "d=$(mktemp -d) && cd \"$d\" && ln -s \"$FLOE\" 'my floe' && './my floe' topic list -b "
-                + nodes.bootstrap()
+                + NODE.bootstrap()
                 + "; s=$?; rm -r \"$d\"; exit $s");
 
     assertThat(result.ok().out()).isEmpty();

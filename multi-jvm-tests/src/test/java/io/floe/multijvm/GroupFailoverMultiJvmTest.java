@@ -41,11 +41,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes, groups that commit all the time, and a SIGKILL for the node that coordinates them:
 /// what was committed is never forgotten, and what is committed never goes back.
-@Tag("busy")
 @Timeout(300)
 final class GroupFailoverMultiJvmTest {
   private static final String TOPIC = "t";
   private static final int GROUPS = 12;
+  private static final int KILLS = Suite.scale(1, 2);
   private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
 
   @RegisterExtension final Nodes nodes = new Nodes();
@@ -192,7 +192,7 @@ final class GroupFailoverMultiJvmTest {
     Committer committer = new Committer();
     committer.start();
     committer.awaitRounds(2);
-    for (int kill = 1; kill <= 2; kill++) {
+    for (int kill = 1; kill <= KILLS; kill++) {
       int killed;
       try (Admin admin = admin()) {
         killed = coordinator(admin, group(0));
@@ -218,8 +218,8 @@ final class GroupFailoverMultiJvmTest {
       }
     }
     System.out.printf(
-        "RESULT coordinators of groups killed twice: %d commits, longest gap %d ms%n",
-        committer.commits, Duration.ofNanos(committer.longestGapNanos).toMillis());
+        "RESULT coordinators of groups killed %d times: %d commits, longest gap %d ms%n",
+        KILLS, committer.commits, Duration.ofNanos(committer.longestGapNanos).toMillis());
   }
 
   private KafkaConsumer<byte[], byte[]> member(String protocol) {
@@ -233,6 +233,7 @@ final class GroupFailoverMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void aGroupReadsEverythingAlthoughItsCoordinatorIsKilled() throws Exception {
     try (KafkaProducer<byte[], byte[]> producer =
         new KafkaProducer<>(

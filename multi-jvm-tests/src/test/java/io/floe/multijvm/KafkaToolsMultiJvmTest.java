@@ -7,27 +7,26 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's own command line tools, each in a process of its own, as its users run them.
-@Tag("busy")
 final class KafkaToolsMultiJvmTest {
   private static final String TOOLS = "org.apache.kafka.tools.";
 
-  @RegisterExtension final Nodes nodes = new Nodes();
-  @TempDir Path dataDir;
+  @RegisterExtension static final SharedNode NODE = new SharedNode();
+  @TempDir static Path sharedDir;
 
-  @BeforeEach
-  void startNode() throws Exception {
-    nodes.start(dataDir);
+  @BeforeAll
+  static void startNode() throws Exception {
+    NODE.start(sharedDir);
   }
 
   private Result tool(String input, String name, String... arguments) throws InterruptedException {
-    List<String> all = new ArrayList<>(List.of("--bootstrap-server", nodes.bootstrap()));
+    List<String> all = new ArrayList<>(List.of("--bootstrap-server", NODE.bootstrap()));
     all.addAll(List.of(arguments));
     return Commands.kafkaTool(input, name, all.toArray(new String[0]));
   }
@@ -49,6 +48,7 @@ final class KafkaToolsMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void configCommandSetsAndShowsATopicsConfig() throws Exception {
     tool("", TOOLS + "TopicCommand", "--create", "--topic", "t").ok();
     String configs = "kafka.admin.ConfigCommand";
@@ -130,6 +130,7 @@ final class KafkaToolsMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void consumerGroupCommandListsDescribesResetsAndDeletes() throws Exception {
     tool("", TOOLS + "TopicCommand", "--create", "--topic", "t").ok();
     tool("a\nb\nc\n", TOOLS + "ConsoleProducer", "--topic", "t").ok();
@@ -171,6 +172,7 @@ final class KafkaToolsMultiJvmTest {
 
   /// They check each other: every record once, every commit taken.
   @Test
+  @Tag("full")
   void verifiableConsumerReadsWhatTheVerifiableProducerWrote() throws Exception {
     tool("", TOOLS + "TopicCommand", "--create", "--topic", "t").ok();
     Result written =
@@ -198,6 +200,7 @@ final class KafkaToolsMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void producerPerformanceRunsToItsEnd() throws Exception {
     tool("", TOOLS + "TopicCommand", "--create", "--topic", "t", "--partitions", "6").ok();
 
@@ -214,7 +217,7 @@ final class KafkaToolsMultiJvmTest {
                 "--throughput",
                 "-1",
                 "--producer-props",
-                "bootstrap.servers=" + nodes.bootstrap(),
+                "bootstrap.servers=" + NODE.bootstrap(),
                 "acks=all")
             .ok();
 

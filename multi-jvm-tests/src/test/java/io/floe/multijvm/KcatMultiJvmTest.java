@@ -10,34 +10,32 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// kcat, and with it librdkafka: a client that shares no code with Kafka's own.
-@Tag("busy")
 final class KcatMultiJvmTest {
-  @RegisterExtension final Nodes nodes = new Nodes();
-  @TempDir Path dataDir;
+  @RegisterExtension static final SharedNode NODE = new SharedNode();
+  @TempDir static Path sharedDir;
 
   @BeforeAll
-  static void requireKcat() throws Exception {
+  static void requireKcatAndStartNode() throws Exception {
     String reason = Commands.missingKcat();
     if (reason != null) {
       System.out.println("SKIPPED KcatMultiJvmTest: " + reason);
       Assumptions.abort(reason);
     }
+    NODE.start(sharedDir);
   }
 
   @BeforeEach
-  void startNode() throws Exception {
-    nodes.start(dataDir);
-    Commands.floe("", "topic", "create", "t", "-p", "3", "-b", nodes.bootstrap()).ok();
+  void createTopic() throws Exception {
+    Commands.floe("", "topic", "create", "t", "-p", "3", "-b", NODE.bootstrap()).ok();
   }
 
   private Result kcat(String input, String... arguments) throws InterruptedException {
-    List<String> command = new ArrayList<>(List.of("kcat", "-b", nodes.bootstrap()));
+    List<String> command = new ArrayList<>(List.of("kcat", "-b", NODE.bootstrap()));
     command.addAll(List.of(arguments));
     return Commands.run(input, command);
   }
@@ -45,7 +43,7 @@ final class KcatMultiJvmTest {
   @Test
   void listsMetadata() throws Exception {
     assertThat(kcat("", "-L").ok().out())
-        .contains("1 brokers", "broker 1 at " + nodes.bootstrap(), "topic \"t\" with 3 partitions");
+        .contains("1 brokers", "broker 1 at " + NODE.bootstrap(), "topic \"t\" with 3 partitions");
     assertThat(kcat("", "-L", "-J", "-t", "t").ok().out()).contains("\"topic\":\"t\"");
   }
 
@@ -114,11 +112,10 @@ final class KcatMultiJvmTest {
     kcat("a\nb\nc\n", "-P", "-t", "t").ok();
     assertThat(group(3)).containsExactlyInAnyOrder("a", "b", "c");
 
-    nodes.killAll();
-    nodes.start(dataDir);
+    NODE.killAndRestart();
     kcat("d\n", "-P", "-t", "t").ok();
     assertThat(group(1)).containsExactly("d");
-    assertThat(Commands.floe("", "group", "list", "-b", nodes.bootstrap()).ok().out())
+    assertThat(Commands.floe("", "group", "list", "-b", NODE.bootstrap()).ok().out())
         .contains("readers");
   }
 
@@ -140,14 +137,14 @@ final class KcatMultiJvmTest {
 
   @Test
   void readsWhatTheFloeCommandWroteAndTheOtherWayRound() throws Exception {
-    Commands.floe("from floe\n", "produce", "t", "--partition", "2", "-b", nodes.bootstrap()).ok();
+    Commands.floe("from floe\n", "produce", "t", "--partition", "2", "-b", NODE.bootstrap()).ok();
     kcat("from kcat\n", "-P", "-t", "t", "-p", "2").ok();
 
     List<String> both = List.of("from floe", "from kcat");
     assertThat(kcat("", "-C", "-t", "t", "-p", "2", "-o", "beginning", "-e", "-q").ok().lines())
         .isEqualTo(both);
     assertThat(
-            Commands.floe("", "consume", "t", "--until-end", "-b", nodes.bootstrap()).ok().lines())
+            Commands.floe("", "consume", "t", "--until-end", "-b", NODE.bootstrap()).ok().lines())
         .isEqualTo(both);
   }
 }

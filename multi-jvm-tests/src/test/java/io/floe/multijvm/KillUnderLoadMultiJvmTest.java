@@ -8,14 +8,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("busy")
 final class KillUnderLoadMultiJvmTest {
-  private static final int KILLS = Integer.getInteger("floe.kills", 20);
+  private static final int KILLS = Integer.getInteger("floe.kills", Suite.scale(3, 20));
 
   @RegisterExtension final Nodes nodes = new Nodes();
   @TempDir Path dataDir;

@@ -28,13 +28,16 @@ final class Nodes implements BeforeEachCallback, AfterEachCallback {
 
   @Override
   public void beforeEach(ExtensionContext context) throws IOException {
+    open(
+        context.getRequiredTestClass().getSimpleName()
+            + "."
+            + context.getRequiredTestMethod().getName());
+  }
+
+  /// Prepares an empty directory of this name for the nodes' logs.
+  void open(String name) throws IOException {
     StartupCache.await();
-    logs =
-        Path.of(System.getProperty("floe.test.logs", "target/node-logs"))
-            .resolve(
-                context.getRequiredTestClass().getSimpleName()
-                    + "."
-                    + context.getRequiredTestMethod().getName());
+    logs = Path.of(System.getProperty("floe.test.logs", "target/node-logs")).resolve(name);
     Files.createDirectories(logs);
     try (var old = Files.list(logs)) {
       for (Path file : old.toList()) {
@@ -45,8 +48,13 @@ final class Nodes implements BeforeEachCallback, AfterEachCallback {
 
   @Override
   public void afterEach(ExtensionContext context) throws IOException {
+    close(context.getExecutionException().isPresent());
+  }
+
+  /// Kills the nodes and deletes their logs, unless those are to be kept.
+  void close(boolean keepsLogs) throws IOException {
     killAll();
-    if (context.getExecutionException().isPresent()) {
+    if (keepsLogs) {
       System.out.println("NOTE logs of the nodes: " + logs.toAbsolutePath());
       return;
     }

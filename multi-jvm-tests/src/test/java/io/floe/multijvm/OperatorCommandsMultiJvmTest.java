@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// `floe segment verify`, `floe doctor` and `floe cluster` with `rebalance`, `force-seal`, `drain`
 /// and `remove-node`, as operators use them.
-@Tag("busy")
+@Tag("full")
 final class OperatorCommandsMultiJvmTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 

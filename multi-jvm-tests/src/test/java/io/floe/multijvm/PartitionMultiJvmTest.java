@@ -21,6 +21,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -84,6 +85,7 @@ final class PartitionMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void goesOnWhenTheLeaderIsOnlyHeardOrOnlyHears() throws Exception {
     TestCluster cluster = fixture.withPartitions(ClusterOptions.of(3));
     cluster.form(3);
@@ -115,6 +117,7 @@ final class PartitionMultiJvmTest {
 
   /// Whom the first seed cannot ask may have a cluster without it: it must not begin its own.
   @Test
+  @Tag("full")
   void theFirstSeedIsAFullMemberAgainAfterItWasCutOffForLong() throws Exception {
     TestCluster cluster = fixture.withPartitions(ClusterOptions.of(3));
     cluster.form(3);
@@ -152,6 +155,7 @@ final class PartitionMultiJvmTest {
 
   /// Two nodes that lost each other and reach the third: neither of them is to blame.
   @Test
+  @Tag("full")
   void aBrokenLinkBetweenTwoNodesEndsNeither() throws Exception {
     TestCluster cluster = fixture.withPartitions(ClusterOptions.of(3));
     cluster.form(3);
@@ -191,6 +195,7 @@ final class PartitionMultiJvmTest {
   /// Each side is sure of itself and removes the other. Pekko comes to that by itself when links
   /// are cut one way in the wrong moment; here the first node is told to count on its age.
   @Test
+  @Tag("full")
   void twoPekkoClustersBecomeOneAgain() throws Exception {
     TestCluster cluster =
         fixture.withPartitions(

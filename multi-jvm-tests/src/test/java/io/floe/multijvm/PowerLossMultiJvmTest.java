@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,8 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// forgets each write that no sync covered: there the same mistake fails within a few histories. A
 /// disk that forgets would need the device mapper, NBD or ublk, which kernels without modules do
 /// not have; a file system in user space would be a model of a disk as `FaultyIo` is one.
-@Tag("busy")
 final class PowerLossMultiJvmTest {
+  private static final int CUTS = Suite.scale(1, 3);
+
   @RegisterExtension final Nodes nodes = new Nodes();
   @TempDir Path temporary;
 
@@ -41,7 +41,7 @@ final class PowerLossMultiJvmTest {
       // any sync of the node commits the file system's whole journal.
       Path unsynced = disk.directory().resolve("unsynced");
       try (Load load = Load.start(nodes.bootstrap(), "t", 4, 15_000, 1)) {
-        for (int round = 1; round <= 3; round++) {
+        for (int round = 1; round <= CUTS; round++) {
           load.awaitAcknowledged(2_000, Duration.ofSeconds(60));
           disk.cutPower(unsynced);
 
@@ -59,11 +59,12 @@ final class PowerLossMultiJvmTest {
         Verdict verdict = load.history.verdict();
         System.out.printf(
             Locale.ROOT,
-            "RESULT 3 power cuts: %,d acknowledged, %s%n",
+            "RESULT %d power cuts: %,d acknowledged, %s%n",
+            CUTS,
             verdict.acknowledged(),
             verdict.summary());
         assertThat(verdict).matches(Verdict::isClean);
-        assertThat(verdict.acknowledged()).isGreaterThan(6_000);
+        assertThat(verdict.acknowledged()).isGreaterThan(CUTS * 2_000L);
         assertThat(node.terminate(Nodes.STOP_LIMIT)).isZero();
       } finally {
         node.close();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Walrus could not start a third time, and not at all after 6,000 commands. The long form is
 /// `./floe dev matrix --minutes 0 --restarts 20`.
-@Tag("busy")
+@Tag("full")
 final class RestartsMultiJvmTest {
   private static final int COMMANDS = 6_500;
   private static final Duration CALL = Duration.ofSeconds(10);

@@ -46,8 +46,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What goes is free space within a minute: on every node, by Kafka's own tools.
-@Tag("busy")
 @Timeout(400)
+@Tag("full")
 final class RetentionMultiJvmTest {
   private static final TopicPartition T = new TopicPartition("t", 0);
   private static final long MEBIBYTE = 1 << 20;

@@ -44,7 +44,6 @@ import org.apache.pekko.kafka.Subscriptions;
 import org.apache.pekko.kafka.javadsl.Consumer;
 import org.apache.pekko.kafka.javadsl.Producer;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -53,7 +52,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Libraries that people build on Kafka's clients, unchanged, against a node in its own process.
-@Tag("busy")
 @Timeout(240)
 final class StreamLibrariesMultiJvmTest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);

@@ -1,47 +1,31 @@
 package io.floe.multijvm;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.multijvm.cluster.ClusterOptions;
-import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.fault.FaultKind;
-import io.floe.multijvm.fault.Schedule;
-import io.floe.multijvm.matrix.MatrixRun;
 import io.floe.multijvm.workload.LogWorkload;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The short form of `./floe dev matrix --workload log --faults wipe,members,restart,disk,loss`:
-/// what operators do and what machines do to them, under records.
-@Tag("busy")
+/// One round of `./floe dev matrix --workload log --faults wipe,members,restart,disk,loss`: what
+/// operators do and what machines do to them, under records.
+@Tag("full")
 final class UpkeepNemesisMultiJvmTest {
-  private static final List<FaultKind> KINDS =
-      List.of(
-          FaultKind.DISK_WIPED,
-          FaultKind.NODE_COMES_AND_GOES,
-          FaultKind.ROLLING_RESTART,
-          FaultKind.FAILED_SYNC,
-          FaultKind.LOSS);
-
-  /// The same schedule each time, and a short one; `./floe dev matrix` draws others.
-  private static final long SEED = 43;
-
   @RegisterExtension final ClusterFixture fixture = new ClusterFixture();
 
   @Test
   void acknowledgedRecordsStayWhileNodesComeGoAndLoseTheirDisks() throws Exception {
-    long seed = Long.getLong("floe.seed", SEED);
-    Schedule schedule = Schedule.round(seed, KINDS);
-    schedule.steps().forEach(System.out::println);
-    TestCluster cluster =
+    NemesisRun.requireClean(
         fixture.withPartitions(
-            ClusterOptions.of(3).withFaultyDisks().with("floe.metadata.replace-wiped-after", "5s"));
-    MatrixRun.Result result =
-        new MatrixRun(cluster, new LogWorkload(100), schedule, System.out::println).run(3);
-    System.out.println("RESULT nemesis of upkeep: " + result);
-    assertThat(result.findings()).isEmpty();
-    assertThat(result.faults().keySet()).containsExactlyInAnyOrderElementsOf(KINDS);
+            ClusterOptions.of(3).withFaultyDisks().with("floe.metadata.replace-wiped-after", "5s")),
+        new LogWorkload(100),
+        NemesisRun.round(
+            43,
+            FaultKind.DISK_WIPED,
+            FaultKind.NODE_COMES_AND_GOES,
+            FaultKind.ROLLING_RESTART,
+            FaultKind.FAILED_SYNC,
+            FaultKind.LOSS));
   }
 }

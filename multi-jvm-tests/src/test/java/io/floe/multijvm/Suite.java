@@ -1,0 +1,11 @@
+package io.floe.multijvm;
+
+/// Which suite runs: `./floe test` or `./floe test --full`.
+final class Suite {
+  private Suite() {}
+
+  /// The number of rounds, kills or records for the suite that runs.
+  static int scale(int inDefault, int inFull) {
+    return Boolean.getBoolean("floe.test.full") ? inFull : inDefault;
+  }
+}
