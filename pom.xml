@@ -35,6 +35,9 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- JVMs that run the test classes of a module at the same time. -->
     <floe.test.forks>1</floe.test.forks>
+    <!-- Test classes that run at the same time in each of those JVMs: for modules whose tests mostly wait. -->
+    <floe.test.threads>1</floe.test.threads>
+    <floe.test.concurrent>false</floe.test.concurrent>
     <!-- The default suite leaves out tests with this tag; the profile `full` runs them too. -->
     <floe.test.excluded>full</floe.test.excluded>
     <!-- Tests that scale (seeds, rounds, sizes) read this as a system property. -->
@@ -236,6 +239,11 @@
           <systemPropertyVariables>
             <floe.root>${maven.multiModuleProjectDirectory}</floe.root>
             <floe.test.full>${floe.test.full}</floe.test.full>
+            <junit.jupiter.execution.parallel.enabled>${floe.test.concurrent}</junit.jupiter.execution.parallel.enabled>
+            <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
+            <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
+            <junit.jupiter.execution.parallel.config.fixed.parallelism>${floe.test.threads}</junit.jupiter.execution.parallel.config.fixed.parallelism>
+            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${floe.test.threads}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
             <!-- Whole nodes start and stop in many tests, and each join and leave takes Pekko several rounds of gossip: one a second otherwise. -->
             <pekko.cluster.gossip-interval>100ms</pekko.cluster.gossip-interval>
             <pekko.cluster.leader-actions-interval>100ms</pekko.cluster.leader-actions-interval>

@@ -12,7 +12,8 @@
   <description>Pekko shells around the cores: node, metadata, segment writers, readers.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>
-    <floe.test.forks>3</floe.test.forks>
+    <floe.test.concurrent>true</floe.test.concurrent>
+    <floe.test.threads>6</floe.test.threads>
   </properties>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-consensus</artifactId></dependency>

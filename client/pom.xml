@@ -12,6 +12,8 @@
   <description>Pekko Streams sources, flows and sinks over a Floe node.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>
+    <floe.test.concurrent>true</floe.test.concurrent>
+    <floe.test.threads>3</floe.test.threads>
   </properties>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-actors</artifactId></dependency>

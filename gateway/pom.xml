@@ -12,6 +12,8 @@
   <description>The client edge: the Kafka protocol.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>
+    <floe.test.concurrent>true</floe.test.concurrent>
+    <floe.test.threads>4</floe.test.threads>
   </properties>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-actors</artifactId></dependency>

@@ -21,9 +21,11 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /// The way to a group's coordinator.
+@Isolated("reads a shared logger")
 final class RemoteGroupsTest {
   private static final GroupPartition PARTITION = new GroupPartition("orders", 0);
 

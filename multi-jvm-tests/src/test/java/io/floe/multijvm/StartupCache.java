@@ -1,6 +1,7 @@
 package io.floe.multijvm;
 
 import io.floe.cli.process.Launcher;
+import java.time.Duration;
 import java.util.List;
 
 /// The JVM's startup cache of the packaged program. A user's build makes it; the build that runs
@@ -9,7 +10,10 @@ final class StartupCache {
   static {
     try {
       Commands.Result made =
-          Commands.run("", List.of(Launcher.find().toString(), "dev", "startup-cache"));
+          Commands.run(
+              "",
+              List.of(Launcher.find().toString(), "dev", "startup-cache"),
+              Duration.ofMinutes(5));
       if (made.exitCode() != 0) {
         System.out.println("NOTE no startup cache: " + made.err().strip());
       }

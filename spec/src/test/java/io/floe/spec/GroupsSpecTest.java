@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,9 +34,17 @@ class GroupsSpecTest {
     tlc.close();
   }
 
+  /// The short form of the two tests below.
+  @Test
+  void holdsInOneConfigurationAndRejectsOneBug() {
+    holdsInEverySmallConfiguration("LiveCommits", 2000);
+    rejectsEachPlantedBug("StaleEpochAccepted", "GroupMonotone");
+  }
+
   /// The second number keeps a configuration from becoming empty unnoticed.
   @ParameterizedTest
   @CsvSource({"Commits, 40000", "LiveCommits, 2000"})
+  @Tag("full")
   void holdsInEverySmallConfiguration(String configuration, long statesAtLeast) {
     TlcResult result = tlc.checkGroups("groups/small/" + configuration + ".cfg");
     System.out.println("RESULT spec groups " + configuration + ": " + result.summary());
@@ -51,6 +60,7 @@ class GroupsSpecTest {
     "UncommittedAnswered, GroupMonotone",
     "AnsweredBeforeLoaded, NothingSkipped",
   })
+  @Tag("full")
   void rejectsEachPlantedBug(String mutation, String invariant) {
     TlcResult result = tlc.checkGroups("groups/mutations/" + mutation + ".cfg");
     assertThat(result.violated()).as(result.output()).isEqualTo(invariant);

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,13 @@ class MetadataRaftSpecTest {
     tlc.close();
   }
 
+  /// The short form of the two tests below.
+  @Test
+  void holdsInOneConfigurationAndRejectsOneBug() {
+    holdsInEverySmallConfiguration("Snapshots", 1000);
+    rejectsEachPlantedBug("AckBeforeSync", "CommittedNeverLost");
+  }
+
   /// The second number keeps a configuration from becoming empty unnoticed.
   @ParameterizedTest
   @CsvSource({
@@ -44,6 +52,7 @@ class MetadataRaftSpecTest {
     "Snapshots, 1000",
     "Read, 1000",
   })
+  @Tag("full")
   void holdsInEverySmallConfiguration(String configuration, long statesAtLeast) {
     TlcResult result = tlc.checkMetadata("small/" + configuration + ".cfg");
     System.out.println("RESULT spec " + configuration + ": " + result.summary());
@@ -74,6 +83,7 @@ class MetadataRaftSpecTest {
     "SnapshotForgetsConfig, StateMachineSafety",
     "SnapshotRewinds, CommittedNeverLost",
   })
+  @Tag("full")
   void rejectsEachPlantedBug(String mutation, String invariant) {
     TlcResult result = tlc.checkMetadata("mutations/" + mutation + ".cfg");
     assertThat(result.violated()).as(result.output()).isEqualTo(invariant);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -78,6 +79,7 @@ class RaftTraceCheckTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("doctored")
+  @Tag("full")
   void refusesWhatIsNoBehaviourAndNamesTheLine(
       String name, UnaryOperator<List<String>> change, String refused) throws IOException {
     List<String> lines = change.apply(validTrace());
@@ -93,6 +95,7 @@ class RaftTraceCheckTest {
   /// A write that nobody reported, and that a restart found on the disk, may be acked.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("full")
   void takesTheAckOfWhatARestartFound(boolean isFound) throws IOException {
     List<String> trace = validTrace();
     List<String> lines = new ArrayList<>(trace.subList(0, 11));

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -73,6 +74,7 @@ class SegmentTraceCheckTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("doctored")
+  @Tag("full")
   void refusesWhatIsNoBehaviourAndNamesTheLine(
       String name, UnaryOperator<List<String>> change, String refused) throws IOException {
     List<String> lines = change.apply(validTrace());

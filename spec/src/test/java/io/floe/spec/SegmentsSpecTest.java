@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,13 @@ class SegmentsSpecTest {
     tlc.close();
   }
 
+  /// The short form of the two tests below.
+  @Test
+  void holdsInOneConfigurationAndRejectsOneBug() {
+    holdsInEverySmallConfiguration("Crash", 5000);
+    rejectsEachPlantedBug("FenceNotPersisted", "NoAckPastSeal");
+  }
+
   /// The second number keeps a configuration from becoming empty unnoticed.
   @ParameterizedTest
   @CsvSource({
@@ -51,6 +59,7 @@ class SegmentsSpecTest {
     "LiveRepair, 200",
     "WipedAndInDoubt, 1000",
   })
+  @Tag("full")
   void holdsInEverySmallConfiguration(String configuration, long statesAtLeast) {
     TlcResult result = tlc.checkSegments("segments/small/" + configuration + ".cfg");
     System.out.println("RESULT spec segments " + configuration + ": " + result.summary());
@@ -87,6 +96,7 @@ class SegmentsSpecTest {
     "AlwaysPreempted, TemporalProperty",
     "LostStoreAwaited, TemporalProperty",
   })
+  @Tag("full")
   void rejectsEachPlantedBug(String mutation, String invariant) {
     TlcResult result = tlc.checkSegments("segments/mutations/" + mutation + ".cfg");
     assertThat(result.violated()).as(result.output()).isEqualTo(invariant);

@@ -31,9 +31,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Several metadata nodes in one process, each with its actor system, network and journal.
 @Timeout(240)
+@Execution(ExecutionMode.CONCURRENT)
 class MetadataGroupTest {
   @TempDir Path dir;
   private final TreeMap<Integer, MetadataRig> running = new TreeMap<>();

@@ -265,6 +265,7 @@ final class FakeStore implements SegmentStore {
       throw new IllegalArgumentException("opened twice: " + spec.id());
     }
     calls.add("open " + spec.id());
+    notifyAll();
     return segment;
   }
 

@@ -14,10 +14,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every failure names its seed; `./floe dev sim --cluster --seed N` tells its story.
 class ClusterSimulationTest {
-  private static final int SEEDS = Integer.getInteger("floe.cluster.seeds", 1_000);
-  private static final int SEEDS_WITH_TRIMS = 300;
-  private static final int SEEDS_WITH_WRITTEN = 300;
-  private static final int SPECIAL_SEEDS = 200;
+  private static final boolean IS_FULL = Boolean.getBoolean("floe.test.full");
+  private static final int SEEDS = Integer.getInteger("floe.cluster.seeds", IS_FULL ? 1_000 : 200);
+  private static final int SEEDS_WITH_TRIMS = IS_FULL ? 300 : 60;
+  private static final int SEEDS_WITH_WRITTEN = IS_FULL ? 300 : 60;
+  private static final int SPECIAL_SEEDS = IS_FULL ? 200 : 30;
   private static final int STEPS = 3_000;
 
   private static ClusterSimulation.Report run(long seed) {

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -133,6 +134,12 @@ class SegmentTraceSimulationTest {
     }
   }
 
+  /// The short form of [#refusesWhatIsDoneWithAPlantedBug].
+  @Test
+  void refusesAnAcknowledgementBeforeTheSync() {
+    refusesWhatIsDoneWithAPlantedBug(ClusterBug.ACK_BEFORE_THE_LOCAL_SYNC, "ADVANCE_HW");
+  }
+
   static Stream<Arguments> bugs() {
     return Stream.of(
         arguments(ClusterBug.ACK_BEFORE_THE_LOCAL_SYNC, "ADVANCE_HW"),
@@ -148,6 +155,7 @@ class SegmentTraceSimulationTest {
   /// the line that the specification refuses is among the last.
   @ParameterizedTest
   @MethodSource("bugs")
+  @Tag("full")
   void refusesWhatIsDoneWithAPlantedBug(ClusterBug bug, String refusedAction) {
     int steps =
         bug == ClusterBug.ORPHANS_CLEANED_BY_OLDER_METADATA

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -149,6 +150,7 @@ class RaftTraceSimulationTest {
   /// state machine, is not in a trace.
   @ParameterizedTest
   @MethodSource("bugs")
+  @Tag("full")
   void refusesWhatACoreWithAPlantedBugDoes(RaftBug bug, String invariant, String refusedAction) {
     Run run =
         runs(SEEDS_OF_A_BUG, bug)
@@ -245,6 +247,7 @@ class RaftTraceSimulationTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("doctored")
+  @Tag("full")
   void refusesARealTraceThatWasDoctored(
       String name, UnaryOperator<List<String>> change, String refusedAction) {
     List<String> real =
