@@ -121,7 +121,8 @@ public final class Floe implements Runnable {
 
   private static HostPort hostPort(String text) {
     try {
-      return HostPort.parse(text);
+      // The form of Kafka's `listeners` setting.
+      return HostPort.parse(text.replaceFirst("(?i)^\\s*PLAINTEXT://", ""));
     } catch (IllegalArgumentException e) {
       throw new CommandLine.TypeConversionException(String.valueOf(e.getMessage()));
     }

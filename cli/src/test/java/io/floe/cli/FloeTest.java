@@ -3,6 +3,7 @@ package io.floe.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.node.FreePorts;
+import io.floe.actors.node.HostPort;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -64,6 +65,22 @@ final class FloeTest {
           .asString()
           .endsWith(".");
     }
+  }
+
+  @Test
+  void readsAListenerAsKafkaWritesIt() {
+    CommandLine.ParseResult parsed =
+        Floe.commandLine().parseArgs("start", "--kafka", "PLAINTEXT://[::1]:9092");
+
+    assertThat(parsed.subcommand().matchedOptionValue("--kafka", new HostPort("default", 0)))
+        .isEqualTo(new HostPort("::1", 9092));
+  }
+
+  @Test
+  void refusesTwoStartsThatContradict() {
+    assertThat(run("consume", "t", "--from-beginning", "--from", "latest", "-b", "no-port"))
+        .isEqualTo(ExitCodes.USAGE);
+    assertThat(err.toString()).contains("--from-beginning contradicts --from latest");
   }
 
   @Test

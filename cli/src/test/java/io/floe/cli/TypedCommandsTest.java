@@ -1,6 +1,7 @@
 package io.floe.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.floe.actors.node.HostPort;
@@ -120,6 +121,17 @@ final class TypedCommandsTest {
 
     assertThat(shell("floe topic delete --if-exists absent sized -b $NODE"))
         .isEqualTo(new Result(0, "absent does not exist\ndeleted sized\n", ""));
+  }
+
+  @Test
+  void suggestsANameToAnyKafkaClient() {
+    Map<String, String> misspelt = Map.of("retenton.ms", "1");
+    log.createTopic("spelling", 1, 1, Map.of());
+
+    assertThatThrownBy(() -> log.createTopic("other", 1, 1, misspelt))
+        .hasMessageEndingWith("did you mean retention.ms?");
+    assertThatThrownBy(() -> log.alterTopic("spelling", -1, misspelt, List.of()))
+        .hasMessageEndingWith("did you mean retention.ms?");
   }
 
   @Test
