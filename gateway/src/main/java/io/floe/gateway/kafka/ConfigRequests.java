@@ -427,7 +427,8 @@ final class ConfigRequests {
     TopicConfig config = TopicConfigs.named(change.name());
     if (config == null) {
       return new ApiError(
-          Errors.INVALID_CONFIG, String.valueOf(TopicConfigs.problem(change.name(), "")));
+          Errors.INVALID_CONFIG,
+          TopicConfigNames.withSuggestion(String.valueOf(TopicConfigs.problem(change.name(), ""))));
     }
     OpType operation = OpType.forId(change.configOperation());
     if (operation == null) {
