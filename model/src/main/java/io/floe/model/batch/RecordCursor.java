@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 /// Source: Kafka protocol guide, "Record".
 public final class RecordCursor {
   private static final int NULL_LENGTH = -1;
+
+  /// The bit of each byte that says that a varint continues.
+  private static final long CONTINUATION_BITS = 0x8080808080808080L;
+
   private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
   private ByteBuffer buffer = EMPTY;
@@ -72,6 +76,85 @@ public final class RecordCursor {
       }
       return false;
     }
+    int start = at;
+    if (!readShortPrefix()) {
+      readPrefix();
+    }
+    keyStart = at;
+    at += Math.max(0, keySize);
+    valueSize = nullableLength("value length");
+    valueStart = at;
+    at += Math.max(0, valueSize);
+    headerCount = varint("header count", recordEnd);
+    headersStart = at;
+    if (headerCount != 0 || at != recordEnd) {
+      skipHeaders(start);
+    }
+    remaining--;
+    return true;
+  }
+
+  /// Reads the fields from the length to the key length with one load, if they are valid and fit in
+  /// eight bytes, as they do in most records. Otherwise changes nothing and returns false. Every
+  /// produced record passes here, and each access to a direct buffer costs several checks.
+  private boolean readShortPrefix() {
+    int start = at;
+    if (end - start < Long.BYTES) {
+      return false;
+    }
+    long word = Long.reverseBytes(buffer.getLong(start));
+    long lastBytes = ~word & CONTINUATION_BITS;
+    if (Long.bitCount(lastBytes) < 5) {
+      return false;
+    }
+    // Each of these is the bit position after a field.
+    int afterLength = Long.numberOfTrailingZeros(lastBytes) + 1;
+    lastBytes &= lastBytes - 1;
+    int afterAttributes = Long.numberOfTrailingZeros(lastBytes) + 1;
+    lastBytes &= lastBytes - 1;
+    int afterTimestamp = Long.numberOfTrailingZeros(lastBytes) + 1;
+    lastBytes &= lastBytes - 1;
+    int afterOffset = Long.numberOfTrailingZeros(lastBytes) + 1;
+    lastBytes &= lastBytes - 1;
+    int afterKeyLength = Long.numberOfTrailingZeros(lastBytes) + 1;
+
+    int length = varintIn(word, 0, afterLength);
+    int offset = varintIn(word, afterTimestamp, afterOffset);
+    int keyLength = varintIn(word, afterOffset, afterKeyLength);
+    int fieldsStart = start + afterLength / Byte.SIZE;
+    int keyAt = start + afterKeyLength / Byte.SIZE;
+    if (afterAttributes != afterLength + Byte.SIZE
+        || length > end - fieldsStart
+        || offset <= offsetDelta
+        || offset > lastOffsetDelta
+        || keyLength < NULL_LENGTH
+        || Math.max(0, keyLength) > length - (keyAt - fieldsStart)) {
+      return false;
+    }
+    recordEnd = fieldsStart + length;
+    timestampDelta = varintIn(word, afterAttributes, afterTimestamp);
+    offsetDelta = offset;
+    keySize = keyLength;
+    at = keyAt;
+    return true;
+  }
+
+  /// The varint of at most four bytes between two bit positions of a little-endian word.
+  private static int varintIn(long word, int from, int to) {
+    int bytes = (int) ((word >>> from) & ((1L << (to - from)) - 1));
+    return zigzag(
+        (bytes & 0x7F)
+            | ((bytes >>> 1) & (0x7F << 7))
+            | ((bytes >>> 2) & (0x7F << 14))
+            | ((bytes >>> 3) & (0x7F << 21)));
+  }
+
+  private static int zigzag(int encoded) {
+    return (encoded >>> 1) ^ -(encoded & 1);
+  }
+
+  /// Reads the fields from the length to the key length, whatever their sizes.
+  private void readPrefix() {
     if (at == end) {
       throw new InvalidBatchException(
           "record count", recordCount, "but the batch holds " + (recordCount - remaining));
@@ -94,27 +177,24 @@ public final class RecordCursor {
           "must be above " + previousDelta + " and at most " + lastOffsetDelta);
     }
     keySize = nullableLength("key length");
-    keyStart = at;
-    at += Math.max(0, keySize);
-    valueSize = nullableLength("value length");
-    valueStart = at;
-    at += Math.max(0, valueSize);
-    headerCount = varint("header count", recordEnd);
+  }
+
+  /// Checks the headers, and that the record that began at `start` ends with them.
+  private void skipHeaders(int start) {
     // A header has at least two bytes.
     if (headerCount < 0 || headerCount > (recordEnd - at) / 2) {
       throw new InvalidBatchException(
           "header count", headerCount, "does not fit in " + (recordEnd - at) + " bytes");
     }
-    headersStart = at;
     for (int i = 0; i < headerCount; i++) {
       skipHeader();
     }
-    if (at != recordEnd) {
+    int unused = recordEnd - at;
+    if (unused != 0) {
+      at = start;
       throw new InvalidBatchException(
-          "record length", length, "is " + (recordEnd - at) + " more than its fields need");
+          "record length", varint("record length", end), "is " + unused + " more than its fields need");
     }
-    remaining--;
-    return true;
   }
 
   /// Records of the batch, as its header counts them.
@@ -228,13 +308,31 @@ public final class RecordCursor {
     at += count;
   }
 
+  /// Small, so that it is inlined: most varints have one or two bytes.
   private int varint(String field, int bound) {
+    int start = at;
+    if (start < bound) {
+      int first = buffer.get(start);
+      if (first >= 0) {
+        at = start + 1;
+        return zigzag(first);
+      }
+      int second = start + 1 < bound ? buffer.get(start + 1) : -1;
+      if (second >= 0) {
+        at = start + 2;
+        return zigzag((first & 0x7F) | (second << 7));
+      }
+    }
+    return longVarint(field, bound);
+  }
+
+  private int longVarint(String field, int bound) {
     int value = 0;
     for (int shift = 0; shift < 35; shift += 7) {
       int next = nextByte(field, bound);
       value |= (next & 0x7F) << shift;
       if (next >= 0) {
-        return (value >>> 1) ^ -(value & 1);
+        return zigzag(value);
       }
     }
     throw new InvalidBatchException(field, "is a varint of more than 5 bytes");

@@ -10,10 +10,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -104,6 +106,38 @@ class RecordValidationTest {
   void refusesRecordsThatAreCompressedTwiceOrNotAtAll(Compression compression) {
     assertInvalid(compressed(compression, compressed(compression, threeRecords())), "record");
     assertInvalid(threeRecords().putShort(BatchHeader.ATTRIBUTES, (short) compression.id()), "");
+  }
+
+  /// The cursor has a fast path for short record prefixes. Kafka's decoder is the reference for it.
+  @Test
+  void acceptsOnlyWhatKafkaDecodesToTheSameRecords() {
+    int accepted = 0;
+    for (int seed = 0; seed < 20_000; seed++) {
+      Random random = new Random(seed);
+      BatchBuilder builder = new BatchBuilder(Compression.NONE, 1 << 8);
+      for (int i = 0; i < 3; i++) {
+        builder.append(
+            random.nextLong(1L << random.nextInt(30)),
+            random.nextBoolean() ? null : ByteBuffer.allocate(random.nextInt(3)),
+            ByteBuffer.allocate(random.nextInt(1 << random.nextInt(8))));
+      }
+      ByteBuffer batch = builder.build();
+      int at = BatchHeader.SIZE_BYTES + random.nextInt(21);
+      batch.put(at, (byte) (random.nextBoolean() ? random.nextInt(8) : random.nextInt(256)));
+      if (RecordValidation.check(batch, 0, false) instanceof RecordValidation.Valid) {
+        accepted++;
+        RecordCursor cursor = new BatchReader(1).open(batch, 0);
+        for (var expected : MemoryRecords.readableRecords(batch).records()) {
+          assertThat(cursor.next()).isTrue();
+          assertThat(Arrays.asList(cursor.offset(), cursor.timestamp(), cursor.key(), cursor.value()))
+              .as("seed %s", seed)
+              .isEqualTo(
+                  Arrays.asList(
+                      expected.offset(), expected.timestamp(), expected.key(), expected.value()));
+        }
+      }
+    }
+    assertThat(accepted).isBetween(2_000, 18_000);
   }
 
   @Test
