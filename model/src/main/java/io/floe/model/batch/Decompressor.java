@@ -281,12 +281,7 @@ final class Decompressor {
         checkLimit((long) out.size() + length);
         out.write(input, at, length);
       } else {
-        // The block's output size is not announced, so the room is that of the largest block.
-        out.ensureRoom(blockBytesMax);
-        int written =
-            decompressor.decompress(input, at, length, out.array(), out.size(), blockBytesMax);
-        checkLimit((long) out.size() + written);
-        out.resize(out.size() + written);
+        lz4Block(decompressor, input, at, length, blockBytesMax);
       }
       if ((flags & Framing.LZ4_FLG_BLOCK_CHECKSUM) != 0) {
         requireBytes(Integer.BYTES, end - at - length);
@@ -298,6 +293,26 @@ final class Decompressor {
         at += Integer.BYTES;
       }
       at += length;
+    }
+  }
+
+  private void lz4Block(
+      LZ4SafeDecompressor decompressor, byte[] input, int at, int length, int blockBytesMax) {
+    // The block's output size is not announced, so the room is that of the largest block.
+    int room = Math.min(blockBytesMax, limitBytes - out.size());
+    out.ensureRoom(room);
+    try {
+      out.resize(
+          out.size() + decompressor.decompress(input, at, length, out.array(), out.size(), room));
+    } catch (LZ4Exception e) {
+      // The library does not say whether the block is malformed or the room too small.
+      if (room < blockBytesMax) {
+        throw new InvalidBatchException(
+            SIZE_FIELD,
+            "is above the limit of " + limitBytes + " bytes, or a block is malformed",
+            e);
+      }
+      throw e;
     }
   }
 

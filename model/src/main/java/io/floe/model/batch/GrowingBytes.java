@@ -46,8 +46,10 @@ final class GrowingBytes extends OutputStream {
   void ensureRoom(int more) {
     if (bytes.length - size < more) {
       int needed = Math.addExact(size, more);
-      int doubled = (int) Math.min(doubledBytesMax, bytes.length * 2L);
-      bytes = Arrays.copyOf(bytes, Math.max(needed, doubled));
+      long wanted = Math.max(needed, bytes.length * 2L);
+      // An array just short of the bound would be copied once more, with both in memory.
+      long capacity = wanted > doubledBytesMax / 2 ? Math.max(needed, doubledBytesMax) : wanted;
+      bytes = Arrays.copyOf(bytes, (int) capacity);
       view = ByteBuffer.wrap(bytes);
     }
   }

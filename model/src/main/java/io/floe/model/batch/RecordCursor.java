@@ -193,7 +193,9 @@ public final class RecordCursor {
     if (unused != 0) {
       at = start;
       throw new InvalidBatchException(
-          "record length", varint("record length", end), "is " + unused + " more than its fields need");
+          "record length",
+          varint("record length", end),
+          "is " + unused + " more than its fields need");
     }
   }
 

@@ -135,6 +135,19 @@ class HostileBatchTest {
         .hasMessageContaining("decompressed size");
   }
 
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  void allocatesNoMoreThanTheLimitForABomb(Compression compression) {
+    ByteBuffer bomb =
+        new BatchBuilder(compression, 1).append(0, null, ByteBuffer.allocate(2 << 20)).build();
+    int length = bomb.limit() - BatchHeader.SIZE_BYTES;
+    Decompressor decompressor = new Decompressor(DECOMPRESSED_MAX);
+    assertThatThrownBy(
+            () -> decompressor.decompress(compression, bomb, BatchHeader.SIZE_BYTES, length))
+        .hasMessageContaining("decompressed size");
+    assertThat(decompressor.view().capacity()).isEqualTo(DECOMPRESSED_MAX + 1);
+  }
+
   /// A megabyte of frames without content: each takes work, none makes progress.
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")

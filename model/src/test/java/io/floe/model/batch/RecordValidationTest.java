@@ -129,7 +129,8 @@ class RecordValidationTest {
         RecordCursor cursor = new BatchReader(1).open(batch, 0);
         for (var expected : MemoryRecords.readableRecords(batch).records()) {
           assertThat(cursor.next()).isTrue();
-          assertThat(Arrays.asList(cursor.offset(), cursor.timestamp(), cursor.key(), cursor.value()))
+          assertThat(
+                  Arrays.asList(cursor.offset(), cursor.timestamp(), cursor.key(), cursor.value()))
               .as("seed %s", seed)
               .isEqualTo(
                   Arrays.asList(
