@@ -5,6 +5,7 @@ import io.floe.gateway.kafka.ClusterFacts;
 import io.floe.gateway.kafka.NodeOrders;
 import io.floe.gateway.kafka.TopicFacts;
 import io.floe.gateway.tool.RemoteException.Kind;
+import io.floe.model.batch.NativeCodecs;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -73,6 +74,8 @@ public final class RemoteLog implements AutoCloseable {
   public static RemoteLog connect(String addresses) {
     BootstrapServers servers = BootstrapServers.parse(addresses);
     requireSomeoneListens(servers);
+    // Kafka's producer and consumer load the same libraries.
+    var _ = NativeCodecs.prepare();
     String bootstrap = servers.toString();
     Map<String, Object> settings = new HashMap<>();
     settings.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);

@@ -11,6 +11,8 @@ import io.floe.gateway.MemoryLog;
 import io.floe.gateway.tool.ConsumeOptions.Start;
 import io.floe.gateway.tool.RemoteException.Kind;
 import io.floe.model.NodeId;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 final class RemoteLogTest {
@@ -129,6 +132,45 @@ final class RemoteLogTest {
     remote.alterTopic("t", -1, Map.of(), two.keySet());
     assertThat(remote.describeTopic("t").quorumShortfall()).isNull();
     assertThat(remote.diagnose().isHealthy()).isTrue();
+  }
+
+  @Test
+  void compressesWithoutAUsableTemporaryDirectory(@TempDir Path directory) throws Exception {
+    remote.createTopic("t", 1, 1, Map.of());
+    // Not even root can create anything below a file.
+    Path output = Files.createFile(directory.resolve("output"));
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Djava.io.tmpdir=" + output.resolve("tmp"),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                SnappyProducer.class.getName(),
+                fixture.bootstrap())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(process.waitFor()).as(Files.readString(output)).isZero();
+    } finally {
+      process.destroyForcibly();
+    }
+    assertThat(remote.describeTopic("t").partitions().getFirst().latest()).isEqualTo(1);
+  }
+
+  /// A native library is loaded once in a JVM, so this runs in a process of its own.
+  static final class SnappyProducer {
+    private SnappyProducer() {}
+
+    public static void main(String[] args) {
+      ProduceOptions options =
+          ProduceOptions.defaults().withCompression(ProduceOptions.Compression.SNAPPY);
+      try (RemoteLog log = RemoteLog.connect(args[0]);
+          RemoteProducer producer = log.producer(options)) {
+        var _ = producer.send("t", 0, null, new byte[100], List.of(), 1_000).join();
+      }
+    }
   }
 
   @Test
