@@ -97,10 +97,12 @@ final class AppendLoad implements AutoCloseable {
 
   /// Reads every partition and requires each acknowledged record at its acknowledged offset.
   void assertNothingLost() throws Exception {
+    // Taken before the reads: an append still in flight may be acknowledged after them.
+    List<Acknowledged> required = List.copyOf(acknowledged);
     for (PartitionId partition : partitions) {
       Map<Long, String> stored = TestNode.recordsOf(eventually(() -> cluster.leader(partition)), 0);
       assertThat(
-              acknowledged.stream()
+              required.stream()
                   .filter(record -> record.partition().equals(partition))
                   .filter(record -> !record.value().equals(stored.get(record.offset())))
                   .map(Acknowledged::offset))
