@@ -1,7 +1,6 @@
 package io.floe.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
@@ -71,9 +70,6 @@ final class EmbeddedClusterTest {
       eventually(() -> listeners(kafka).equals(listeners));
       // Or all partitions would go to the other one.
       eventually(() -> embedded.node().log().isLive(new NodeId(1)));
-      assertThatThrownBy(() -> embedded.createTopic(TOPIC, 1, Map.of("min.insync.replicas", "3")))
-          .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("below min.insync.replicas=3");
       embedded.createTopic(TOPIC, PARTITIONS);
       eventually(() -> leaders(kafka).equals(List.of(1, 1, 2, 2)));
       ProducerSettings<String, String> out =

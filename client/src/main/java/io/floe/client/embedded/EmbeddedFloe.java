@@ -17,8 +17,6 @@ import io.floe.client.server.NativeServer;
 import io.floe.client.server.NativeServerSettings;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.Refusal;
-import io.floe.consensus.placement.MinInsyncPolicy;
 import io.floe.model.TopicId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -199,24 +197,26 @@ public final class EmbeddedFloe implements AutoCloseable {
   /// Makes a topic, if there is none of this name; it can be used at once. In a cluster it has
   /// three copies, or as many as there are nodes.
   ///
-  /// Errors: `IllegalArgumentException` with the reason when it is refused, as it is when
-  /// `min.insync.replicas` is above the number of nodes.
+  /// Errors: `IllegalArgumentException` with the reason when it is refused.
   ///
   /// @param configs by Kafka's names
   public void createTopic(String name, int partitions, Map<String, String> configs) {
     if (node.log().metadata().topic(name) != null) {
       return;
     }
-    var command =
-        new MetadataCommand.CreateTopic(
-            new TopicId(UUID.randomUUID()), name, partitions, copies, new TreeMap<>(configs));
-    Refusal refusal = MinInsyncPolicy.refusal(node.log().metadata(), command);
-    if (refusal != null) {
-      throw new IllegalArgumentException("topic " + name + ": " + refusal.message());
-    }
     CommandResult reply;
     try {
-      reply = node.log().submit(command).toCompletableFuture().join();
+      reply =
+          node.log()
+              .submit(
+                  new MetadataCommand.CreateTopic(
+                      new TopicId(UUID.randomUUID()),
+                      name,
+                      partitions,
+                      copies,
+                      new TreeMap<>(configs)))
+              .toCompletableFuture()
+              .join();
     } catch (CompletionException e) {
       throw new IllegalStateException("it is not known whether topic " + name + " was made", e);
     }

@@ -9,7 +9,7 @@ import io.floe.consensus.metadata.core.TopicConfigs;
 import io.floe.consensus.metadata.core.TopicRecord;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses topic changes that ask for a `min.insync.replicas` which the cluster cannot provide.
+/// Refuses an explicit replication factor that would be lowered below `min.insync.replicas`.
 ///
 /// The replication factor is lowered to the number of nodes, and the ack quorum with it. A user who
 /// asks for three replicas and `min.insync.replicas=2` on one node would get acknowledgements from
@@ -31,9 +31,8 @@ public final class MinInsyncPolicy {
         : refusal(state, create.replicationFactor(), parse(create.configs().get(NAME)));
   }
 
-  /// Returns why the topic must not be altered, or null. A change that neither sets another
-  /// replication factor nor raises `min.insync.replicas` always passes, so that a topic which falls
-  /// short already can be maintained.
+  /// Returns why the topic must not be altered, or null. A change that sets no other replication
+  /// factor always passes: the metadata does not say whether the stored one was explicit.
   public static @Nullable Refusal refusal(MetadataState state, AlterTopicConfigs alter) {
     TopicRecord topic = state.topic(alter.id());
     if (topic == null) {
@@ -47,9 +46,7 @@ public final class MinInsyncPolicy {
         minInsync = parse(change.value());
       }
     }
-    return factor != topic.replicationFactor() || minInsync > topic.minInsyncReplicas()
-        ? refusal(state, factor, minInsync)
-        : null;
+    return factor != topic.replicationFactor() ? refusal(state, factor, minInsync) : null;
   }
 
   private static @Nullable Refusal refusal(MetadataState state, int factor, int minInsync) {

@@ -20,9 +20,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.TopicExistsException;
-import org.apache.kafka.common.message.AlterConfigsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,16 +80,10 @@ final class MinInsyncRequestsTest {
   }
 
   @Test
-  void refusesToRaiseMinInsyncReplicasAboveTheNodeCount() throws Exception {
-    create(topic(Optional.of((short) 3), 1)).get();
-    assertRefused(set(MIN_INSYNC, "2"));
-    try (RawClient client = new RawClient(fixture.port())) {
-      AlterConfigsResponseData replaced =
-          client.call(ApiKeys.ALTER_CONFIGS, 2, Requests.replaceConfigs("t", MIN_INSYNC, "2"));
-      assertThat(Errors.forCode(replaced.responses().getFirst().errorCode()))
-          .isEqualTo(Errors.INVALID_REPLICATION_FACTOR);
-    }
-    assertThat(fixture.log.topic("t").minInsyncReplicas()).isEqualTo(1);
+  void acceptsAChangeOfMinInsyncReplicasAlone() throws Exception {
+    create(topic(Optional.empty(), 1)).get();
+    set(MIN_INSYNC, "2").get();
+    assertThat(fixture.log.topic("t").minInsyncReplicas()).isEqualTo(2);
   }
 
   @Test
