@@ -69,7 +69,8 @@ class ClusterPowerLossTest {
   }
 
   /// The writer has synced more than its followers, so that an acknowledgement that relied on the
-  /// writer's disk alone is lost with that disk.
+  /// writer's disk alone is lost with that disk. Slow, because restarted nodes give a missing node
+  /// 15 s to appear before they seal its segments.
   @Test
   void keepsAcknowledgedRecordsWhenAllNodesLosePowerAndTheWriterItsDisk() throws Exception {
     load.start(RECORDS);
