@@ -1,6 +1,6 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.replication.RemoteReads;
+import io.floe.actors.replication.OtherReplicas;
 import io.floe.consensus.metadata.core.SegmentRecord;
 import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.consensus.retention.SegmentFacts;
@@ -45,7 +45,7 @@ final class SegmentAges {
   private static final long NO_TIMESTAMP = -1;
 
   private final SegmentReads reads;
-  private final @Nullable RemoteReads remote;
+  private final @Nullable OtherReplicas remote;
   private final LongSupplier clockMillis;
   private final LongSupplier clockNanos;
   private final Map<SegmentId, Known> segments = new HashMap<>();
@@ -77,7 +77,7 @@ final class SegmentAges {
   /// @param remote null on a node without peers
   SegmentAges(
       SegmentReads reads,
-      @Nullable RemoteReads remote,
+      @Nullable OtherReplicas remote,
       LongSupplier clockMillis,
       LongSupplier clockNanos) {
     this.reads = reads;

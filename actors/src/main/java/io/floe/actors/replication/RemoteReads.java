@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// leader moved to a node that joined later, or before a lost copy is made again.
 ///
 /// Thread-safety: any thread; every method waits for the network, so callers may block.
-public final class RemoteReads {
+public final class RemoteReads implements OtherReplicas {
   private static final Duration PATIENCE = Duration.ofSeconds(3);
   private static final int READ_BYTES = 1 << 20;
 
@@ -48,6 +48,7 @@ public final class RemoteReads {
   ///
   /// @throws StoreException when no copy could be read: DAMAGED if there are others and each of
   ///   them said so, else IO with the last refusal
+  @Override
   public LogSlice read(SegmentRecord segment, long offset, long endOffset, int maxBytes)
       throws StoreException {
     String problem = "no node has a copy";
@@ -163,6 +164,7 @@ public final class RemoteReads {
   }
 
   /// What a sealed segment is, as a whole, as one of its copies says; null when none answers.
+  @Override
   public SegmentReads.@Nullable Summary summary(SegmentRecord segment) {
     if (segment.state() instanceof SegmentState.Sealed sealed) {
       for (ReplicaId replica : sealed.replicas()) {

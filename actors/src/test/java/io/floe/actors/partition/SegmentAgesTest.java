@@ -2,6 +2,7 @@ package io.floe.actors.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.replication.OtherReplicas;
 import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.consensus.metadata.core.SegmentRecord;
 import io.floe.consensus.metadata.core.SegmentState;
@@ -55,7 +56,21 @@ class SegmentAgesTest {
                 return found;
               });
 
-  private final SegmentAges ages = new SegmentAges(reads, null, () -> nowMillis, () -> nowNanos);
+  private final OtherReplicas others =
+      new OtherReplicas() {
+        @Override
+        public LogSlice read(SegmentRecord segment, long offset, long endOffset, int maxBytes)
+            throws StoreException {
+          return reads.read(segment.id(), offset, endOffset, maxBytes);
+        }
+
+        @Override
+        public SegmentReads.Summary summary(SegmentRecord segment) {
+          return new SegmentReads.Summary(1, Long.MAX_VALUE, Long.MAX_VALUE);
+        }
+      };
+
+  private final SegmentAges ages = new SegmentAges(reads, others, () -> nowMillis, () -> nowNanos);
 
   private record Slice(ByteBuffer asBuffer, long nextOffset) implements LogSlice {
     @Override
@@ -118,6 +133,14 @@ class SegmentAgesTest {
     nowMillis = 9_000;
     local.put(new SegmentId(1), new SegmentReads.Summary(1, -1, 8_000));
     assertThat(writtenMillis(sealed(1))).isEqualTo(8_000);
+  }
+
+  @Test
+  void aSegmentWithoutALocalReplicaWasWrittenBeforeTheNextLocalOneWasSealed() {
+    assertThat(writtenMillis(sealed(1))).as("without one, when it was first seen").isEqualTo(1_000);
+    local.put(new SegmentId(3), new SegmentReads.Summary(1, 1, 300));
+    assertThat(ages.facts(List.of(sealed(1), sealed(2), sealed(3)), sealed(1)))
+        .isEqualTo(new SegmentFacts(1, Long.MAX_VALUE, 300));
   }
 
   @Test
