@@ -1,0 +1,42 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.floe</groupId>
+    <artifactId>floe</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>floe-compatibility</artifactId>
+  <description>Tests that the data, APIs and command line of every release keep working.</description>
+  <properties>
+    <floe.test.jit>1</floe.test.jit>
+    <floe.test.concurrent>true</floe.test.concurrent>
+    <floe.test.threads>2</floe.test.threads>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+  <dependencies>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-cli</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-gateway</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-embedded</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-journal</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><scope>test</scope></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <!-- The module has only tests. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

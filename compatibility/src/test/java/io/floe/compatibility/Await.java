@@ -1,0 +1,34 @@
+package io.floe.compatibility;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/// Bounded waiting.
+final class Await {
+  /// Reached only by a failing test; generous for loaded machines.
+  static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+  private Await() {}
+
+  static <T> T result(Future<T> future) throws Exception {
+    return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  /// Polls until a value meets the condition, and returns that value.
+  static <T> T until(String what, Callable<T> poll, Predicate<T> condition) throws Exception {
+    long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+    while (true) {
+      T value = poll.call();
+      if (condition.test(value)) {
+        return value;
+      }
+      if (System.nanoTime() - deadlineNanos > 0) {
+        throw new AssertionError("timed out waiting for " + what + "; last seen: " + value);
+      }
+      Thread.sleep(50);
+    }
+  }
+}

@@ -1,0 +1,396 @@
+package io.floe.compatibility;
+
+import static io.floe.compatibility.Fixture.line;
+import static io.floe.compatibility.Fixture.utf8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+
+/// Fills the data directories `node-1`, `node-2` and so on through `floe start` and clients.
+///
+/// Besides the lines of [ClusterContents] it lists each batch of a [SequencedProducer]: `sequence
+/// TOPIC PRODUCER-ID SEQUENCE OFFSET`.
+final class ClusterFixtureWriter implements AutoCloseable {
+  /// A topic of the Walrus listener. Record `n` is `job n`.
+  static final String WALRUS_TOPIC = "jobs";
+
+  static final String WALRUS_GROUP = "floe.walrus";
+
+  /// A group without members, so that anybody may commit for it.
+  static final String EMPTY_GROUP = "billing";
+
+  private static final List<String> COMPRESSIONS = List.of("none", "gzip", "snappy", "lz4", "zstd");
+
+  /// Low thresholds make a small directory hold a metadata snapshot and a group checkpoint.
+  private static final List<String> SETTINGS =
+      List.of(
+          "floe.metadata.snapshot-entries=25",
+          "floe.metadata.tail-entries=10",
+          "floe.groups.partitions=2",
+          "floe.groups.checkpoint-bytes=1KiB");
+
+  enum Ending {
+    STOPPED,
+    KILLED
+  }
+
+  private final Path directory;
+  private final List<String> addresses = new ArrayList<>();
+  private final List<FloeProcess> nodes = new ArrayList<>();
+  private final List<String> contents = new ArrayList<>();
+  private final Random random = new Random(1);
+  private int recordCount;
+
+  private ClusterFixtureWriter(Path directory, int nodeCount) throws IOException {
+    this.directory = directory;
+    for (int i = 0; i < nodeCount; i++) {
+      addresses.add(Loopback.freeAddress());
+    }
+  }
+
+  static void write(Path directory, int nodeCount, Ending ending, Path zip) throws Exception {
+    try (ClusterFixtureWriter writer = new ClusterFixtureWriter(directory, nodeCount)) {
+      writer.firstRun();
+      writer.secondRun(ending);
+      Fixture.pack(directory, writer.contents, zip);
+    }
+  }
+
+  /// Leaves sealed segments, fences and epochs of an earlier process.
+  private void firstRun() throws Exception {
+    JsonNode ready = start();
+    try (KafkaClients kafka = new KafkaClients(ready.path("kafka").asText())) {
+      contents.add(line("cluster", Await.result(kafka.admin().describeCluster().clusterId())));
+      create(kafka, "orders", 3, Map.of("segment.bytes", "4096", "max.message.bytes", "200000"));
+      create(kafka, "trimmed", 2, Map.of("floe.segment.records", "10"));
+      create(kafka, "payments", 1, Map.of("floe.segment.records", "3"));
+      create(kafka, "written", 1, Map.of("floe.durability", "written"));
+      create(kafka, "empty", 1, Map.of("cleanup.policy", "compact", "retention.bytes", "1000000"));
+      create(kafka, "deleted", 2, Map.of());
+      create(kafka, "recreated", 2, Map.of("segment.bytes", "2048"));
+      for (String compression : COMPRESSIONS) {
+        produce(kafka, "orders", 3, 45, compression);
+        produce(kafka, "trimmed", 2, 16, compression);
+      }
+      if (addresses.size() == 1) {
+        snapshotTheRaftLog(kafka);
+      }
+      produce(kafka, "written", 1, 10, "none");
+      produce(kafka, "deleted", 2, 10, "none");
+      produce(kafka, "recreated", 2, 10, "none");
+      produceInSequence(kafka, 5);
+    }
+    end(Ending.KILLED);
+  }
+
+  private void secondRun(Ending ending) throws Exception {
+    JsonNode ready = start();
+    try (KafkaClients kafka = new KafkaClients(ready.path("kafka").asText())) {
+      deleteTopic(kafka, "deleted");
+      deleteTopic(kafka, "recreated");
+      create(kafka, "recreated", 1, Map.of());
+      deleteRecords(kafka, new TopicPartition("trimmed", 0), 21);
+      deleteRecords(kafka, new TopicPartition("trimmed", 1), 40);
+      addPartition(kafka, "orders", 4);
+      set(kafka, KafkaClients.topic("orders"), "segment.ms", "86400000");
+      useWalrus(kafka, ready.path("walrus").asText());
+      useGroups(kafka);
+      produceInSequence(kafka, 4);
+      produce(kafka, "recreated", 1, 3, "none");
+      produce(kafka, "written", 1, 3, "none");
+      // Last, so that killed nodes have these records in open segments and the tail journal.
+      for (String compression : COMPRESSIONS) {
+        produce(kafka, "orders", 4, 8, compression);
+      }
+      end(ending);
+    }
+  }
+
+  /// The Raft log saves itself in the snapshot store after thousands of writes. That is too much to
+  /// keep three times, so only the single node has it.
+  private void snapshotTheRaftLog(KafkaClients kafka) throws Exception {
+    Path snapshots = directory.resolve("node-1/metadata-snapshots");
+    for (int n = 1; ; n++) {
+      kafka.alter(KafkaClients.topic("deleted"), OpType.SET, "flush.ms", Integer.toString(n));
+      try (Stream<Path> files = Files.walk(snapshots)) {
+        if (files.anyMatch(file -> Files.isRegularFile(file) && !file.endsWith("lock"))) {
+          return;
+        }
+      }
+    }
+  }
+
+  /// Returns the READY line of node 1.
+  private JsonNode start() throws Exception {
+    for (String address : addresses) {
+      String id = Integer.toString(nodes.size() + 1);
+      List<String> arguments = new ArrayList<>(List.of("start", "--node-id", id));
+      arguments.addAll(List.of("--data-dir", directory.resolve("node-" + id).toString()));
+      arguments.addAll(List.of("--cluster", address, "--rack", "rack-" + id));
+      arguments.addAll(List.of("--kafka", Loopback.anyPort(address)));
+      arguments.addAll(List.of("--walrus", Loopback.anyPort(address)));
+      if (addresses.size() > 1) {
+        arguments.addAll(List.of("--seeds", String.join(",", addresses)));
+      }
+      arguments.addAll(List.of("--set", "floe.walrus.replication-factor=" + addresses.size()));
+      SETTINGS.forEach(setting -> arguments.addAll(List.of("--set", setting)));
+      nodes.add(FloeProcess.floe(arguments));
+    }
+    List<JsonNode> ready = new ArrayList<>();
+    for (FloeProcess node : nodes) {
+      ready.add(node.awaitReady());
+    }
+    try (KafkaClients kafka = new KafkaClients(ready.getFirst().path("kafka").asText())) {
+      kafka.awaitBrokers(ready.stream().map(line -> line.path("kafka").asText()).toList());
+    }
+    return ready.getFirst();
+  }
+
+  private void end(Ending ending) throws Exception {
+    nodes.forEach(ending == Ending.KILLED ? FloeProcess::kill : FloeProcess::terminate);
+    for (FloeProcess node : nodes) {
+      if (node.awaitExit() != 0 && ending == Ending.STOPPED) {
+        throw new AssertionError("a node did not stop cleanly:\n" + node.errors());
+      }
+    }
+    close();
+  }
+
+  private void create(KafkaClients kafka, String name, int partitions, Map<String, String> given)
+      throws Exception {
+    Map<String, String> configs = new LinkedHashMap<>(given);
+    // A fixture is opened years later.
+    configs.put("retention.ms", "-1");
+    NewTopic topic = new NewTopic(name, partitions, (short) addresses.size()).configs(configs);
+    Object id = Await.result(kafka.admin().createTopics(List.of(topic)).topicId(name));
+    listTopic(name, id, partitions, configs);
+  }
+
+  private void listTopic(String name, Object id, int partitions, Map<String, String> configs) {
+    contents.add(line("topic", name, id, partitions, addresses.size()));
+    for (int partition = 0; partition < partitions; partition++) {
+      contents.add(line("start", new TopicPartition(name, partition), 0));
+    }
+    configs.forEach(
+        (key, value) ->
+            contents.add(ClusterContents.configLine(KafkaClients.topic(name), key, value)));
+  }
+
+  private void deleteTopic(KafkaClients kafka, String name) throws Exception {
+    Await.result(kafka.admin().deleteTopics(List.of(name)).all());
+    contents.removeIf(line -> line.matches("(topic|config TOPIC|start|record) " + name + "[ -].*"));
+  }
+
+  private void addPartition(KafkaClients kafka, String name, int total) throws Exception {
+    Await.result(
+        kafka.admin().createPartitions(Map.of(name, NewPartitions.increaseTo(total))).all());
+    contents.replaceAll(
+        line -> line.replaceFirst("^(topic " + name + " \\S+) \\d+", "$1 " + total));
+    contents.add(line("start", new TopicPartition(name, total - 1), 0));
+  }
+
+  private void set(KafkaClients kafka, ConfigResource resource, String key, String value)
+      throws Exception {
+    kafka.alter(resource, OpType.SET, key, value);
+    contents.add(ClusterContents.configLine(resource, key, value));
+  }
+
+  private void deleteRecords(KafkaClients kafka, TopicPartition partition, long before)
+      throws Exception {
+    Await.result(
+        kafka.admin().deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(before))).all());
+    for (long offset = 0; offset < before; offset++) {
+      String prefix = line("record", partition, offset, "");
+      contents.removeIf(line -> line.startsWith(prefix));
+    }
+    contents.set(contents.indexOf(line("start", partition, 0)), line("start", partition, before));
+  }
+
+  /// Sends one batch to each partition.
+  private void produce(
+      KafkaClients kafka, String topic, int partitions, int count, String compression)
+      throws Exception {
+    List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
+    List<Future<RecordMetadata>> acks = new ArrayList<>();
+    try (KafkaProducer<byte[], byte[]> producer =
+        kafka.producer(Map.of("compression.type", compression, "linger.ms", 10_000))) {
+      for (int i = 0; i < count; i++) {
+        records.add(nextRecord(topic, i % partitions));
+        acks.add(producer.send(records.getLast()));
+      }
+    }
+    for (int i = 0; i < count; i++) {
+      ProducerRecord<byte[], byte[]> record = records.get(i);
+      contents.add(
+          ClusterContents.recordLine(
+              new TopicPartition(topic, record.partition()),
+              Await.result(acks.get(i)).offset(),
+              record.timestamp(),
+              record.key(),
+              record.value(),
+              record.headers()));
+    }
+  }
+
+  /// Cycles through null, empty, binary and large fields, with timestamps out of order.
+  private ProducerRecord<byte[], byte[]> nextRecord(String topic, int partition) {
+    int n = recordCount++;
+    byte[] binary = new byte[1 + random.nextInt(40)];
+    random.nextBytes(binary);
+    byte[] key = n % 5 == 0 ? null : n % 5 == 1 ? new byte[0] : utf8("key " + n % 17);
+    byte[] value =
+        switch (n % 7) {
+          case 0 -> null;
+          case 1 -> new byte[0];
+          case 2 -> binary;
+          case 3 -> utf8(("Köln " + n).repeat(n == 3 ? 10_000 : 50));
+          default -> utf8("value " + n);
+        };
+    long timestamp = 1_600_000_000_000L + 1_000L * n - random.nextInt(10_000);
+    ProducerRecord<byte[], byte[]> record =
+        new ProducerRecord<>(topic, partition, timestamp, key, value);
+    if (n % 4 == 0) {
+      record.headers().add("trace", binary).add("trace", utf8("again")).add("größe", null);
+    }
+    return record;
+  }
+
+  /// Uses a new producer id.
+  private void produceInSequence(KafkaClients kafka, int count) throws Exception {
+    TopicPartition partition = new TopicPartition("payments", 0);
+    String leader = kafka.leader(partition.topic());
+    long producerId = SequencedProducer.newProducerId(leader);
+    for (int sequence = 0; sequence < count; sequence++) {
+      SequencedProducer.Reply reply =
+          SequencedProducer.send(leader, partition.topic(), producerId, sequence);
+      if (reply.errorCode() != 0) {
+        throw new AssertionError("sequence " + sequence + " was refused: " + reply);
+      }
+      byte[] value = SequencedProducer.value(sequence);
+      contents.add(line("sequence", partition.topic(), producerId, sequence, reply.offset()));
+      contents.add(
+          ClusterContents.recordLine(
+              partition, reply.offset(), SequencedProducer.TIMESTAMP, null, value, List.of()));
+    }
+  }
+
+  private void useWalrus(KafkaClients kafka, String address) throws Exception {
+    int written = 6;
+    int received = 2;
+    try (WalrusClient walrus = new WalrusClient(address)) {
+      walrus.expect("REGISTER " + WALRUS_TOPIC, "OK");
+      for (int n = 0; n < written; n++) {
+        walrus.expect("PUT " + WALRUS_TOPIC + " job " + n, "OK");
+      }
+      for (int n = 0; n < received; n++) {
+        walrus.expect("GET " + WALRUS_TOPIC, "OK job " + n);
+      }
+    }
+    TopicPartition partition = new TopicPartition(WALRUS_TOPIC, 0);
+    OffsetAndMetadata cursor =
+        Await.until(
+            "the receipt of the last GET",
+            () ->
+                Await.result(
+                        kafka
+                            .admin()
+                            .listConsumerGroupOffsets(WALRUS_GROUP)
+                            .partitionsToOffsetAndMetadata())
+                    .getOrDefault(partition, new OffsetAndMetadata(0)),
+            commit -> commit.offset() == received);
+    contents.add(line("group", WALRUS_GROUP));
+    contents.add(ClusterContents.commitLine(WALRUS_GROUP, partition, cursor));
+    listTopic(
+        WALRUS_TOPIC,
+        kafka.describe(WALRUS_TOPIC).topicId(),
+        1,
+        Map.of(
+            "retention.ms",
+            "-1",
+            "floe.segment.records",
+            "1000000",
+            "floe.writer.rotation",
+            "roll"));
+    // The node chose the timestamps, so only these are read back.
+    try (KafkaConsumer<byte[], byte[]> consumer = kafka.consumer(Map.of())) {
+      consumer.assign(List.of(partition));
+      while (consumer.position(partition) < written) {
+        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Await.TIMEOUT)) {
+          byte[] value = utf8("job " + record.offset());
+          contents.add(
+              ClusterContents.recordLine(
+                  partition, record.offset(), record.timestamp(), null, value, List.of()));
+        }
+      }
+    }
+  }
+
+  private void useGroups(KafkaClients kafka) throws Exception {
+    commit(kafka, EMPTY_GROUP, Map.of("group.protocol", "classic"));
+    commit(kafka, "analytics", Map.of("group.protocol", "consumer"));
+    set(kafka, KafkaClients.group("analytics"), "consumer.session.timeout.ms", "50000");
+    // Static members stay in their group when they close.
+    commit(kafka, "static-classic", Map.of("group.protocol", "classic", "group.instance.id", "a"));
+    commit(
+        kafka, "static-consumer", Map.of("group.protocol", "consumer", "group.instance.id", "b"));
+
+    TopicPartition forgotten = new TopicPartition("orders", 2);
+    Await.result(kafka.admin().deleteConsumerGroupOffsets(EMPTY_GROUP, Set.of(forgotten)).all());
+    contents.removeIf(line -> line.startsWith(line("commit", EMPTY_GROUP, forgotten)));
+    Map<TopicPartition, OffsetAndMetadata> commit = Map.of(forgotten, new OffsetAndMetadata(1));
+    Await.result(kafka.admin().alterConsumerGroupOffsets("deleted", commit).all());
+    Await.result(kafka.admin().deleteConsumerGroups(List.of("deleted")).all());
+  }
+
+  /// Joins the group and commits many times; the last commit counts.
+  private void commit(KafkaClients kafka, String group, Map<String, Object> given)
+      throws Exception {
+    Map<String, Object> settings = new LinkedHashMap<>(given);
+    settings.put("group.id", group);
+    Map<TopicPartition, OffsetAndMetadata> commits = new LinkedHashMap<>();
+    try (KafkaConsumer<byte[], byte[]> consumer = kafka.consumer(settings)) {
+      KafkaClients.join(consumer, "orders");
+      for (int round = 0; round < 12; round++) {
+        for (int partition = 0; partition < 3; partition++) {
+          commits.put(
+              new TopicPartition("orders", partition),
+              new OffsetAndMetadata(random.nextInt(70), partition == 0 ? "round-" + round : ""));
+        }
+        consumer.commitSync(commits);
+      }
+    }
+    contents.add(line("group", group));
+    commits.forEach(
+        (partition, commit) -> contents.add(ClusterContents.commitLine(group, partition, commit)));
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (FloeProcess node : nodes) {
+      node.close();
+    }
+    nodes.clear();
+  }
+}

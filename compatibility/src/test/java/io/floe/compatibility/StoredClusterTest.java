@@ -1,0 +1,227 @@
+package io.floe.compatibility;
+
+import static io.floe.compatibility.ClusterFixtureWriter.EMPTY_GROUP;
+import static io.floe.compatibility.ClusterFixtureWriter.WALRUS_GROUP;
+import static io.floe.compatibility.ClusterFixtureWriter.WALRUS_TOPIC;
+import static io.floe.compatibility.Fixture.line;
+import static io.floe.compatibility.Fixture.select;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Data directories of a release open with all their contents, at new addresses, and take more.
+final class StoredClusterTest {
+  /// Committed offsets expire after a week by default, and fixtures are older than that.
+  private static final String OFFSETS_RETENTION = "floe.groups.kafka.offsets.retention.minutes";
+
+  private static final String FOREVER = Integer.toString(Integer.MAX_VALUE);
+
+  @TempDir private Path directory;
+
+  /// What the cluster must hold now: the fixture's contents and what the test has added.
+  private final List<String> expected = new ArrayList<>();
+
+  @ParameterizedTest
+  @MethodSource(Release.ALL)
+  void opensOneNode(Release release) throws Exception {
+    expected.addAll(Fixture.unpack(release.file(RecordRelease.ONE_NODE), directory));
+    List<String> start = new ArrayList<>(List.of("start", "--cluster", "127.0.0.1:0"));
+    start.addAll(List.of("--kafka", "127.0.0.1:0", "--walrus", "127.0.0.1:0"));
+    start.addAll(List.of("--data-dir", directory.resolve("node-1").toString()));
+    start.addAll(List.of("--set", OFFSETS_RETENTION + "=" + FOREVER));
+    try (FloeProcess node = FloeProcess.floe(start)) {
+      JsonNode ready = node.awaitReady();
+      checkAndExtend(List.of(ready.path("kafka").asText()));
+      String cursor = select(expected, line("commit", WALRUS_GROUP)).getFirst().get(3);
+      try (WalrusClient walrus = new WalrusClient(ready.path("walrus").asText())) {
+        assertThat(walrus.call("GET " + WALRUS_TOPIC)).isEqualTo("OK job " + cursor);
+      }
+      node.terminate();
+      assertThat(node.awaitExit()).as("exit code after SIGTERM; %s", node.errors()).isZero();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(Release.ALL)
+  void opensThreeStoppedNodes(Release release) throws Exception {
+    openThreeNodes(release.file(RecordRelease.THREE_STOPPED));
+  }
+
+  @ParameterizedTest
+  @MethodSource(Release.ALL)
+  void opensThreeKilledNodes(Release release) throws Exception {
+    openThreeNodes(release.file(RecordRelease.THREE_KILLED));
+  }
+
+  private void openThreeNodes(Path fixture) throws Exception {
+    expected.addAll(Fixture.unpack(fixture, directory));
+    // The second run opens files of both versions.
+    int runs = Boolean.getBoolean("floe.test.full") ? 2 : 1;
+    for (int run = 0; run < runs; run++) {
+      List<String> seeds =
+          List.of(Loopback.freeAddress(), Loopback.freeAddress(), Loopback.freeAddress());
+      try (EmbeddedNodes nodes =
+          new EmbeddedNodes(directory, seeds, Map.of(OFFSETS_RETENTION, FOREVER))) {
+        List<Future<String>> starts = new ArrayList<>();
+        seeds.forEach(address -> starts.add(nodes.start(starts.size() + 1, address)));
+        List<String> brokers = new ArrayList<>();
+        for (Future<String> start : starts) {
+          brokers.add(Await.result(start));
+        }
+        checkAndExtend(brokers);
+      }
+    }
+  }
+
+  private void checkAndExtend(List<String> brokers) throws Exception {
+    try (KafkaClients kafka = new KafkaClients(String.join(",", brokers))) {
+      kafka.awaitBrokers(brokers);
+      checkContents(kafka);
+      checkTimeIndex(kafka);
+      checkReplicas(kafka, brokers.size());
+      checkProducerState(kafka);
+      createTopic(kafka, brokers.size());
+      appendToEveryPartition(kafka);
+      commitOffset(kafka);
+      checkContents(kafka);
+    }
+  }
+
+  private void checkContents(KafkaClients kafka) throws Exception {
+    List<String> groups = select(expected, "group").stream().map(words -> words.get(1)).toList();
+    List<String> unexpected = ClusterContents.read(kafka, groups);
+    List<String> missing = new ArrayList<>();
+    for (String line : expected) {
+      if (!unexpected.remove(line) && !line.startsWith("sequence ")) {
+        missing.add(line);
+      }
+    }
+    assertThat(missing).as("missing, while these are unexpected: %s", unexpected).isEmpty();
+    assertThat(unexpected).as("unexpected").isEmpty();
+  }
+
+  /// Looks up the timestamp of each partition's middle record.
+  private void checkTimeIndex(KafkaClients kafka) throws Exception {
+    Map<TopicPartition, OffsetSpec> questions = new HashMap<>();
+    Map<TopicPartition, Long> answers = new HashMap<>();
+    for (List<String> start : select(expected, "start")) {
+      List<List<String>> records = select(expected, line("record", start.get(1)));
+      if (!records.isEmpty()) {
+        TopicPartition partition = ClusterContents.partition(start.get(1));
+        long timestamp = Long.parseLong(records.get(records.size() / 2).get(3));
+        questions.put(partition, OffsetSpec.forTimestamp(timestamp));
+        answers.put(
+            partition,
+            records.stream()
+                .filter(record -> Long.parseLong(record.get(3)) >= timestamp)
+                .map(record -> Long.parseLong(record.get(2)))
+                .min(Comparator.naturalOrder())
+                .orElseThrow());
+      }
+    }
+    Map<TopicPartition, Long> found = new HashMap<>();
+    Await.result(kafka.admin().listOffsets(questions).all())
+        .forEach((partition, result) -> found.put(partition, result.offset()));
+    assertThat(found).isEqualTo(answers);
+  }
+
+  /// Consumers read one replica of each segment; this reads them all.
+  private void checkReplicas(KafkaClients kafka, int nodeCount) throws Exception {
+    for (int node = 1; node <= nodeCount; node++) {
+      assertThat(kafka.verify(node, "fixture", "*"))
+          .as("some replicas and no bad ones on node %d", node)
+          .singleElement()
+          .asString()
+          .matches("run\tfixture\tdone\t[1-9]\\d*\t\\d+\t\\d+\t\\d+\t0(\t.*)?");
+    }
+  }
+
+  private void checkProducerState(KafkaClients kafka) throws Exception {
+    List<List<String>> batches = select(expected, "sequence");
+    String topic = batches.getFirst().get(1);
+    String leader = kafka.leader(topic);
+    Map<Long, Integer> nextSequences = new HashMap<>();
+    for (List<String> batch : batches) {
+      long producerId = Long.parseLong(batch.get(2));
+      int sequence = Integer.parseInt(batch.get(3));
+      assertThat(SequencedProducer.send(leader, topic, producerId, sequence))
+          .as("a duplicate of %s", batch)
+          .isEqualTo(new SequencedProducer.Reply(0, Long.parseLong(batch.get(4))));
+      nextSequences.put(producerId, sequence + 1);
+    }
+    assertThat(SequencedProducer.newProducerId(leader)).isNotIn(nextSequences.keySet());
+
+    TopicPartition partition = new TopicPartition(topic, 0);
+    for (Map.Entry<Long, Integer> next : nextSequences.entrySet()) {
+      long producerId = next.getKey();
+      int sequence = next.getValue();
+      assertThat(SequencedProducer.send(leader, topic, producerId, sequence + 1).errorCode())
+          .isEqualTo(SequencedProducer.OUT_OF_ORDER_SEQUENCE_NUMBER);
+      long offset = endOffset(partition);
+      assertThat(SequencedProducer.send(leader, topic, producerId, sequence))
+          .isEqualTo(new SequencedProducer.Reply(0, offset));
+      byte[] value = SequencedProducer.value(sequence);
+      expected.add(line("sequence", topic, producerId, sequence, offset));
+      expected.add(
+          ClusterContents.recordLine(
+              partition, offset, SequencedProducer.TIMESTAMP, null, value, List.of()));
+    }
+  }
+
+  private void createTopic(KafkaClients kafka, int replicas) throws Exception {
+    String name = "added." + expected.size();
+    NewTopic topic = new NewTopic(name, 1, (short) replicas);
+    Object id = Await.result(kafka.admin().createTopics(List.of(topic)).topicId(name));
+    expected.add(line("topic", name, id, 1, replicas));
+    expected.add(line("start", new TopicPartition(name, 0), 0));
+  }
+
+  private void appendToEveryPartition(KafkaClients kafka) throws Exception {
+    byte[] text = Fixture.utf8("added");
+    long now = System.currentTimeMillis();
+    Map<TopicPartition, Future<RecordMetadata>> acks = new HashMap<>();
+    try (KafkaProducer<byte[], byte[]> producer = kafka.producer(Map.of())) {
+      for (List<String> start : select(expected, "start")) {
+        TopicPartition to = ClusterContents.partition(start.get(1));
+        acks.put(
+            to, producer.send(new ProducerRecord<>(to.topic(), to.partition(), now, text, text)));
+      }
+    }
+    for (Map.Entry<TopicPartition, Future<RecordMetadata>> ack : acks.entrySet()) {
+      long offset = endOffset(ack.getKey());
+      assertThat(Await.result(ack.getValue()).offset()).as("%s", ack.getKey()).isEqualTo(offset);
+      expected.add(ClusterContents.recordLine(ack.getKey(), offset, now, text, text, List.of()));
+    }
+  }
+
+  private void commitOffset(KafkaClients kafka) throws Exception {
+    TopicPartition partition = new TopicPartition("orders", 0);
+    OffsetAndMetadata commit = new OffsetAndMetadata(endOffset(partition), "added");
+    Await.result(
+        kafka.admin().alterConsumerGroupOffsets(EMPTY_GROUP, Map.of(partition, commit)).all());
+    expected.removeIf(line -> line.startsWith(line("commit", EMPTY_GROUP, partition, "")));
+    expected.add(ClusterContents.commitLine(EMPTY_GROUP, partition, commit));
+  }
+
+  private long endOffset(TopicPartition partition) {
+    long start = Long.parseLong(select(expected, line("start", partition)).getFirst().get(2));
+    return start + select(expected, line("record", partition)).size();
+  }
+}
