@@ -45,6 +45,7 @@
     <floe.test.full>false</floe.test.full>
     <!-- How far the JVM of a module's tests compiles: 1 is cheaper where they run too short for more to pay. -->
     <floe.test.jit>4</floe.test.jit>
+    <floe.errorprone>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/target/generated-(test-)?sources/.*</floe.errorprone>
     <floe.jvm.options>${maven.multiModuleProjectDirectory}/config/jvm.options</floe.jvm.options>
 
     <scala.suffix>2.13</scala.suffix>
@@ -201,12 +202,14 @@
           <fork>true</fork>
           <showWarnings>true</showWarnings>
           <parameters>true</parameters>
+          <!-- Error Prone checks all code. NullAway checks main code only. -->
+          <compilerArgument>${floe.errorprone} -Xep:NullAway:ERROR</compilerArgument>
+          <testCompilerArgument>${floe.errorprone} -Xep:NullAway:OFF</testCompilerArgument>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-classfile</arg>
             <arg>-Werror</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/target/generated-(test-)?sources/.*</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -1,6 +1,5 @@
 package io.floe.multijvm;
 
-
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.fault.FaultKind;
 import io.floe.multijvm.workload.LogWorkload;

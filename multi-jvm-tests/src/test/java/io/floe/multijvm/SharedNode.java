@@ -1,6 +1,5 @@
 package io.floe.multijvm;
 
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.floe.multijvm.check;
 
-
 /// Something in a history that must not be.
 ///
 /// @param rule that is broken, in a word or two
