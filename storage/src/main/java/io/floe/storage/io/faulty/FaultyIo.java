@@ -336,11 +336,13 @@ public final class FaultyIo implements StorageIo {
         return;
       }
       int allowed = allowed(Transfer.Kind.WRITE, own, position, source);
-      if (allowed > 0) {
-        allowed = withinSpace(own, position, allowed);
-      }
       // A write that fails may have reached the disk all the same: its bytes are noted, too.
-      MemorySegment part = allowed >= 0 ? source.asSlice(0, allowed) : source;
+      MemorySegment part = source;
+      if (allowed >= 0) {
+        allowed = allowed == 0 ? 0 : withinSpace(own, position, allowed);
+        // Not so on a full disk, where the noted bytes would be room for the next attempt.
+        part = source.asSlice(0, Math.max(0, allowed));
+      }
       TrackedFile.Pending write = note(own, operation, position, part);
       var flight = new Flight(own, operation, write, null);
       if (allowed < 0) {

@@ -129,6 +129,7 @@ final class FaultyIoTest {
     assertThat(write(file, 0, BLOCK, 1)).isEqualTo(BLOCK);
     assertThat(write(file, BLOCK, BLOCK, 2)).as("what fits is written").isEqualTo(100);
     assertThat(write(file, BLOCK + 100, BLOCK, 3)).isEqualTo(-Errno.ENOSPC);
+    assertThat(write(file, BLOCK + 100, BLOCK, 3)).as("a second attempt").isEqualTo(-Errno.ENOSPC);
     assertThat(write(file, 0, BLOCK, 4)).as("overwriting needs no space").isEqualTo(BLOCK);
     assertThat(Files.size(path)).isEqualTo(BLOCK + 100);
     io.heal();
