@@ -40,8 +40,7 @@ final class RemoteProducerTest extends ProducerTest {
     try (NativeServer small =
             Remote.serve(
                 log, "floe.native.batch-bytes-max = 1KiB, floe.native.frame-bytes-max = 2KiB");
-        ClientLog toIt = Remote.client().connectTo(small.address().toString())) {
-      log.nativeAddress = small.address();
+        ClientLog toIt = connectToOnly(small)) {
       ProducerSettings<String, String> settings =
           ProducerSettings.create(system, toIt, Serializer.string(), Serializer.string());
       CompletionStage<Done> end =
@@ -50,6 +49,12 @@ final class RemoteProducerTest extends ProducerTest {
       assertThat(failureOf(end, ProducerException.class))
           .hasMessageContaining("the node takes 2048");
     }
+  }
+
+  /// A client learns the node's address when it connects, so the address has to change first.
+  private ClientLog connectToOnly(NativeServer target) {
+    log.nativeAddress = target.address();
+    return Remote.client().connectTo(target.address().toString());
   }
 
   @AfterEach

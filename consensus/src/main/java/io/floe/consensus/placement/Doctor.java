@@ -180,7 +180,7 @@ public final class Doctor {
             Finding.Kind.FACTOR_LOWERED,
             id,
             List.of(),
-            "the topics wish more copies than the "
+            "the replication factor is above the "
                 + metadata.takerCount()
                 + " nodes that are registered and do not drain",
             "add nodes; the next roll of each segment makes the copies");
