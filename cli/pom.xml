@@ -12,6 +12,7 @@
   <description>The floe command.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>
+    <floe.test.forks>2</floe.test.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-gateway</artifactId></dependency>

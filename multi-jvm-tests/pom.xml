@@ -48,6 +48,8 @@
         <configuration>
           <argLine>@${floe.jvm.options} -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
           <forkCount>3</forkCount>
+          <!-- The longest class of the default suite, CombinedFaults, then starts first. -->
+          <runOrder>alphabetical</runOrder>
           <excludedGroups>${floe.test.excluded}</excludedGroups>
           <includes>
             <include>**/*MultiJvmTest.java</include>

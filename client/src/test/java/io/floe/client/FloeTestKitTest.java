@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +113,7 @@ final class FloeTestKitTest {
   }
 
   @Test
+  @Tag("full")
   void readsATopicOverTcpAsFastAsItCan() throws Exception {
     try (FloeTestKit kit = FloeTestKit.start();
         ClientLog remote = ClientSettings.connect(kit.bootstrap())) {

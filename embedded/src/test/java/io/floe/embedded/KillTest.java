@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// there, synced or only written, each batch as a whole or not at all, and the cursor where it was
 /// saved or one further.
 final class KillTest {
-  private static final int KILLS = 6;
+  private static final int KILLS = Boolean.getBoolean("floe.test.full") ? 6 : 2;
 
   @TempDir Path dir;
 

@@ -250,10 +250,11 @@ class JournalStoreTest {
   @Test
   void losesNothingAcknowledgedWhenThePowerGoes() throws Exception {
     int cuts = 0;
-    for (long seed = 1; seed <= 60; seed++) {
+    int seeds = Boolean.getBoolean("floe.test.full") ? 60 : 20;
+    for (long seed = 1; seed <= seeds; seed++) {
       cuts += runUntilPowerLoss(seed) ? 1 : 0;
     }
-    assertThat(cuts).isGreaterThan(30);
+    assertThat(cuts).isGreaterThan(seeds / 2);
   }
 
   private boolean runUntilPowerLoss(long seed) throws Exception {

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What acknowledgements do while the data plane, or a follower, is away.
+@Tag("full")
 final class DataPathFaultsMultiJvmTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
@@ -73,7 +74,6 @@ final class DataPathFaultsMultiJvmTest {
 
   /// Record data never goes through the metadata group.
   @Test
-  @Tag("full")
   void acknowledgementsGoOnWithoutAMetadataQuorum() throws Exception {
     TestCluster cluster = fixture.withPartitions(ClusterOptions.of(3));
     cluster.form(3);
@@ -102,7 +102,6 @@ final class DataPathFaultsMultiJvmTest {
 
   /// Two of three disks are enough: whoever stops holds nobody up.
   @Test
-  @Tag("full")
   void aStoppedFollowerStallsNoAcknowledgementForASecond() throws Exception {
     TestCluster cluster = fixture.onLoopback(ClusterOptions.of(3));
     cluster.form(3);

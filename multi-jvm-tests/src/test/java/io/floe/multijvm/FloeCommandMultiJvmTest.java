@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ final class FloeCommandMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void createsListsDescribesAndDeletesTopics() throws Exception {
     assertThat(floe("", "topic", "create", "b", "--partitions", "3").ok().out())
         .isEqualTo("created b with 3 partitions, 1 replica each\n");
@@ -80,6 +82,7 @@ final class FloeCommandMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void consumesInAGroupAndTellsMovesAndForgetsIt() throws Exception {
     floe("", "topic", "create", "t").ok();
     floe("a\nb\nc\n", "produce", "t").ok();
@@ -146,6 +149,7 @@ final class FloeCommandMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void streamsABigInputInOrder() throws Exception {
     floe("", "topic", "create", "big").ok();
     List<String> lines = IntStream.range(0, 200_000).mapToObj(i -> "line " + i).toList();

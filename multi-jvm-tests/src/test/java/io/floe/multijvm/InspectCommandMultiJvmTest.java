@@ -10,11 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `floe inspect` on the files that a real node wrote.
+@Tag("full")
 final class InspectCommandMultiJvmTest {
   @RegisterExtension final Nodes nodes = new Nodes();
   @TempDir Path dataDir;

@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,6 +109,7 @@ final class KcatMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void aGroupGoesOnWhereItWasAlsoAfterAKill() throws Exception {
     kcat("a\nb\nc\n", "-P", "-t", "t").ok();
     assertThat(group(3)).containsExactlyInAnyOrder("a", "b", "c");

@@ -23,12 +23,14 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.IntegerSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Far more partitions than the process may have files open. What 10,000 cost under the default
 /// settings stands in `docs/benchmarks.md`.
+@Tag("full")
 final class ManyPartitionsMultiJvmTest {
   private static final int PARTITIONS = 1_000;
 

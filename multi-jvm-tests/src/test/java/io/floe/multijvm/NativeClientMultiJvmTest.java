@@ -38,16 +38,18 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Native streams outside of real nodes and inside of one, through the death of writers: nothing
 /// lost, nothing twice, nothing out of order, and no stream fails.
+@Tag("full")
 final class NativeClientMultiJvmTest {
   private static final int NODES = 3;
   private static final int PARTITIONS = 6;
-  private static final int RECORDS = Suite.scale(3_000, 6_000);
+  private static final int RECORDS = 6_000;
 
   @RegisterExtension final Nodes nodes = new Nodes();
   @TempDir Path temporary;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Real partitions: packets between the nodes are lost, clients reach all of them.
+@Tag("full")
 final class PartitionMultiJvmTest {
   private static final Duration CALL = Duration.ofSeconds(6);
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -85,7 +86,6 @@ final class PartitionMultiJvmTest {
   }
 
   @Test
-  @Tag("full")
   void goesOnWhenTheLeaderIsOnlyHeardOrOnlyHears() throws Exception {
     TestCluster cluster = fixture.withPartitions(ClusterOptions.of(3));
     cluster.form(3);
@@ -117,7 +117,6 @@ final class PartitionMultiJvmTest {
 
   /// Whom the first seed cannot ask may have a cluster without it: it must not begin its own.
   @Test
-  @Tag("full")
   void theFirstSeedIsAFullMemberAgainAfterItWasCutOffForLong() throws Exception {
     TestCluster cluster = fixture.withPartitions(ClusterOptions.of(3));
     cluster.form(3);
@@ -155,7 +154,6 @@ final class PartitionMultiJvmTest {
 
   /// Two nodes that lost each other and reach the third: neither of them is to blame.
   @Test
-  @Tag("full")
   void aBrokenLinkBetweenTwoNodesEndsNeither() throws Exception {
     TestCluster cluster = fixture.withPartitions(ClusterOptions.of(3));
     cluster.form(3);
@@ -195,7 +193,6 @@ final class PartitionMultiJvmTest {
   /// Each side is sure of itself and removes the other. Pekko comes to that by itself when links
   /// are cut one way in the wrong moment; here the first node is told to count on its age.
   @Test
-  @Tag("full")
   void twoPekkoClustersBecomeOneAgain() throws Exception {
     TestCluster cluster =
         fixture.withPartitions(

@@ -44,6 +44,7 @@ import org.apache.pekko.kafka.Subscriptions;
 import org.apache.pekko.kafka.javadsl.Consumer;
 import org.apache.pekko.kafka.javadsl.Producer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -122,6 +123,7 @@ final class StreamLibrariesMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void pekkoConnectorsKafkaCopiesATopicAndGoesOnWhereItCommitted() throws Exception {
     createTopics("from", "to");
     List<String> first = IntStream.range(0, RECORDS).mapToObj(i -> "a" + i).toList();

@@ -21,6 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,10 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// Walrus clients of three nodes, and a SIGKILL for the node that writes their topic: what was
 /// answered by `OK` is handed out, in order, and again only where an answer was lost.
 @Timeout(300)
+@Tag("full")
 final class WalrusFailoverMultiJvmTest {
   private static final String TOPIC = "logs";
   private static final Pattern LEADER = Pattern.compile("\"leader_node\":(\\d+)");
-  private static final int KILLS = Suite.scale(1, 2);
+  private static final int KILLS = 2;
 
   @RegisterExtension final Nodes nodes = new Nodes();
   @TempDir Path temporary;

@@ -134,7 +134,9 @@ class DamageTest {
     Path victim = directory.resolve("victim");
     copy(original, victim);
     byte[] bytes = Files.readAllBytes(log(original));
-    for (int bit = 0; bit < made.size * 8; bit++) {
+    // The default suite flips every seventh bit, which still meets every byte.
+    int step = Boolean.getBoolean("floe.test.full") ? 1 : 7;
+    for (int bit = 0; bit < made.size * 8; bit += step) {
       byte[] wrong = bytes.clone();
       wrong[bit / 8] ^= (byte) (1 << bit % 8);
       Files.write(log(victim), wrong);

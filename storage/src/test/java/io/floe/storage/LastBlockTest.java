@@ -65,9 +65,9 @@ class LastBlockTest {
   }
 
   /// The file of a block that only the journal has is the same before and after, so fewer tears of
-  /// it tell as much.
+  /// it tell as much. The default suite tries a fifth of the tears.
   private int sparseness() {
-    return isInJournal ? 3 : 1;
+    return (isInJournal ? 3 : 1) * (Boolean.getBoolean("floe.test.full") ? 1 : 5);
   }
 
   private static Path logFile(Path store) {

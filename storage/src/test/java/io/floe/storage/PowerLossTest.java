@@ -61,6 +61,10 @@ class PowerLossTest {
 
   private static final int HISTORIES = Integer.getInteger("floe.test.histories", 60);
 
+  /// Histories that must pass. The search for a planted bug stops at the first one that fails.
+  private static final int CLEAN_HISTORIES =
+      Boolean.getBoolean("floe.test.full") ? HISTORIES : HISTORIES / 3;
+
   @TempDir(factory = MemoryDirectory.class)
   Path directory;
 
@@ -73,7 +77,7 @@ class PowerLossTest {
   void keepsWhatWasReportedDurableThroughLossesOfPower() throws Exception {
     Long one = Long.getLong("floe.test.seed");
     long first = one != null ? one : System.nanoTime();
-    int count = one != null ? 1 : HISTORIES;
+    int count = one != null ? 1 : CLEAN_HISTORIES;
     for (long seed = first; seed < first + count; seed++) {
       TestLogging.forget();
       try {

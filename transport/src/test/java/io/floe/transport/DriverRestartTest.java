@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ class DriverRestartTest {
   }
 
   @Test
+  @Tag("full")
   void aProcessThatStoodStillForLessThanItsDriverMayComesBackByItself() throws Exception {
     pause(Duration.ofSeconds(60), Duration.ofSeconds(5));
   }

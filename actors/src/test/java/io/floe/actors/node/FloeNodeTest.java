@@ -46,6 +46,7 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionIdProvider;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -273,6 +274,7 @@ class FloeNodeTest {
   }
 
   @Test
+  @Tag("full")
   void restartsWithAThousandPartitions() throws Exception {
     try (FloeNode node = start()) {
       createTopic(node, "many", 1_000, Map.of());

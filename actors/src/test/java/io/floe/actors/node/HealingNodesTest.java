@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -143,6 +144,7 @@ class HealingNodesTest {
 
   /// Both copies that the damaged one may be made from are asked, the good one gives.
   @Test
+  @Tag("full")
   void twoDamagedCopiesAreMadeAnewFromTheThird() throws Exception {
     cluster = ThreeNodes.start(dir, QUIET);
     PartitionId partition = filled(Map.of("segment.bytes", "16384"));
@@ -166,6 +168,7 @@ class HealingNodesTest {
   /// A copy of an open segment rots while its node is down: its recovery finds that, the writer
   /// goes on without it, and the copy is made anew once the segment is sealed.
   @Test
+  @Tag("full")
   void openCopyThatRottedWhileItsNodeWasDownIsReplaced() throws Exception {
     cluster = ThreeNodes.start(dir, QUIET);
     PartitionId partition = filled(Map.of());
@@ -233,6 +236,7 @@ class HealingNodesTest {
 
   /// Before anybody has looked at it, the reader's node notices by itself, and has it made anew.
   @Test
+  @Tag("full")
   void readerOfACopyThatRottedUnnoticedGetsTheRecordsOfAnother() throws Exception {
     cluster = ThreeNodes.start(dir, QUIET);
     PartitionId partition = filled(Map.of("segment.bytes", "16384"));
@@ -266,6 +270,7 @@ class HealingNodesTest {
   }
 
   @Test
+  @Tag("full")
   void readerHearsWhatIsDamagedOnAllCopiesAndGoesOnBehindIt() throws Exception {
     cluster = ThreeNodes.start(dir, QUIET);
     PartitionId partition = filled(Map.of("segment.bytes", "16384"));

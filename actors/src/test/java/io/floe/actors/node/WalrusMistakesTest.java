@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +95,7 @@ class WalrusMistakesTest {
   /// The same roll proposed again and again: there, each seals the next segment with the count of
   /// the one before.
   @Test
+  @Tag("full")
   void b10ARollThatIsProposedAgainChangesNothing() throws Exception {
     cluster = ThreeNodes.start(dir, "");
     PartitionId partition = cluster.create("t", 3, Map.of("segment.bytes", "1024"));
@@ -141,6 +143,7 @@ class WalrusMistakesTest {
   /// Some records, a restart of everything, more records up to the limit of a segment: there, what
   /// came before the restart is not counted, and the last ones are not delivered.
   @Test
+  @Tag("full")
   void b11ARestartForgetsNoRecordOfTheOpenSegment() throws Exception {
     cluster = ThreeNodes.start(dir, "");
     PartitionId partition = cluster.create("t", 3, Map.of("segment.bytes", "2048"));
@@ -166,6 +169,7 @@ class WalrusMistakesTest {
   /// The first record of a new cluster, in its first moments: there, the founding rolls the topic
   /// with a count of zero, and the record is gone.
   @Test
+  @Tag("full")
   void b12TheFirstRecordOfANewClusterStays() throws Exception {
     cluster = ThreeNodes.start(dir, "");
     PartitionId partition = cluster.create("logs", 3, Map.of());

@@ -35,6 +35,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -271,6 +272,7 @@ class WalrusClusterRegressionTest {
 
   /// A node cannot start for the third time.
   @Test
+  @Tag("full")
   void b13_everyNodeStartsAgainAndAgainWithTheSameState() throws Exception {
     register("b13");
     for (int i = 0; i < 12; i++) {
@@ -290,6 +292,7 @@ class WalrusClusterRegressionTest {
   /// Snapshots of the metadata are empty: a node that is sent one fails, and so does each start
   /// after the entries before it were dropped.
   @Test
+  @Tag("full")
   void b14_whoStartsFromASnapshotKnowsEveryTopic() throws Exception {
     int topics = 60;
     try (WalrusCluster fresh =

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The fault matrix of the default suite: records and topic changes on one cluster, under faults of
 /// processes, the network and disks that follow each other closely.
-final class MixedFaultsMultiJvmTest {
+final class CombinedFaultsMultiJvmTest {
   private static final Duration QUIET = Duration.ofSeconds(1);
 
   /// Longer than a failover takes to begin: `floe.replication.peer-timeout` is 2 s.
