@@ -47,7 +47,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <argLine>@${floe.jvm.options} -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
-          <forkCount>3</forkCount>
+          <!-- Three clusters at once starve their nodes on two cores. -->
+          <forkCount>2</forkCount>
           <!-- The longest class of the default suite, CombinedFaults, then starts first. -->
           <runOrder>alphabetical</runOrder>
           <excludedGroups>${floe.test.excluded}</excludedGroups>

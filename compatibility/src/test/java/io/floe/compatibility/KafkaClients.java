@@ -62,7 +62,7 @@ final class KafkaClients implements AutoCloseable {
     return all;
   }
 
-  /// Waits until clients are told exactly these addresses, and none of an earlier run.
+  /// Waits until clients are told exactly these addresses, and none from before the restart.
   void awaitBrokers(Collection<String> addresses) throws Exception {
     Await.until(
         "brokers " + addresses,

@@ -49,8 +49,17 @@ final class ClusterMultiJvmTest {
     confirmed.add(topic);
   }
 
+  /// Waits for one: a machine that stalls for a second causes an election at any time.
   private int leader(int via) throws ExecutionException, InterruptedException, TimeoutException {
-    return cluster.quorum(via).leaderId();
+    long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+    while (true) {
+      int leader = cluster.quorum(via).leaderId();
+      if (leader > 0) {
+        return leader;
+      }
+      assertThat(System.nanoTime()).as("node %d knows a leader", via).isLessThan(end);
+      Thread.sleep(100);
+    }
   }
 
   /// A confirmation waits for two seconds for a node that is slow to show the topic.
