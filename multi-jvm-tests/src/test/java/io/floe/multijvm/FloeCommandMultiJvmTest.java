@@ -113,6 +113,7 @@ final class FloeCommandMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void commitsOnlyWhatItCouldPrintAndLeavesTheGroupWhenInterrupted() throws Exception {
     floe("", "topic", "create", "t").ok();
     floe("a\nb\nc\n", "produce", "t").ok();

@@ -44,6 +44,8 @@ final class RestartsMultiJvmTest {
     TestCluster cluster =
         fixture.onLoopback(
             ClusterOptions.of(3)
+                // However long the changes take: a node that is removed restarts for that reason.
+                .with("pekko.cluster.split-brain-resolver.stable-after", "10m")
                 .with("floe.metadata.snapshot-entries", "100")
                 .with("floe.metadata.tail-entries", "10"));
     cluster.form(3);

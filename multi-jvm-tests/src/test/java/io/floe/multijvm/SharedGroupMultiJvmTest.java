@@ -42,6 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A group is one, whatever its members speak.
+@Tag("full")
 final class SharedGroupMultiJvmTest {
   private static final String TOPIC = "orders";
   private static final String GROUP = "billing";
@@ -121,7 +122,6 @@ final class SharedGroupMultiJvmTest {
 
   /// How an application tries the native client: beside what is there already.
   @Test
-  @Tag("full")
   void aStreamJoinsAGroupOfClassicClients() throws Exception {
     Consumer.DrainingControl<?> stream;
     try (KafkaConsumer<String, String> consumer = consumer("classic")) {
