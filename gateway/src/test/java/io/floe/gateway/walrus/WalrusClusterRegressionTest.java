@@ -132,6 +132,7 @@ class WalrusClusterRegressionTest {
   /// A consumer that reads to EMPTY gets the block again after a restart; the gateways' own cursors
   /// are forgotten.
   @Test
+  @Tag("full")
   void b01_readingToEmptyAndRestartingRedeliversNothing() throws Exception {
     register("b01");
     for (int i = 0; i < 25; i++) {
@@ -247,6 +248,7 @@ class WalrusClusterRegressionTest {
   /// Entry counts are forgotten by a restart: with a limit of ten, the last five of fifteen are
   /// never delivered.
   @Test
+  @Tag("full")
   void b11_aRestartInTheMiddleOfASegmentLosesNoEntry() throws Exception {
     register("b11");
     for (int i = 0; i < 5; i++) {
