@@ -328,6 +328,7 @@ class WalrusClusterRegressionTest {
   /// stops on every node, and again at each start. (Votes and entries that are acked before their
   /// sync are the other half of the number; `consensus` has the tests.)
   @Test
+  @Tag("full")
   void b15_aCommandThatCannotBeCarriedOutStopsNobody() throws Exception {
     register("b15");
     for (int node = 1; node <= 3; node++) {
@@ -383,6 +384,7 @@ class WalrusClusterRegressionTest {
 
   /// A node that does not know yet that it lost the topic.
   @Test
+  @Tag("full")
   void aFormerWriterSetsNoCursorBack() throws Exception {
     register("former");
     for (int i = 0; i < 15; i++) {
