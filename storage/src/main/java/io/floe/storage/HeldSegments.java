@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// tail that takes appends or what recovery, or a fence, left.
 ///
 /// Thread-safety: any thread looks. Segments come by any thread and go by housekeeping only; a
-/// segment that is *leaving* (sealed, deleted or replaced just now) is not opened again.
+/// segment that is *leaving* (sealed, deleted or replaced just now) is not opened again. Lookups
+/// take no lock, so a new segment enters `stored` last: a fence that finds it there must find its
+/// tail.
 final class HeldSegments {
   private final Map<SegmentId, StoredSegment> stored = new ConcurrentSkipListMap<>();
   private final Map<SegmentId, SegmentTail> tails = new ConcurrentHashMap<>();
@@ -68,22 +70,24 @@ final class HeldSegments {
   /// False when the store holds the segment already.
   synchronized boolean add(SegmentTail tail) {
     SegmentId id = tail.spec().id();
-    if (leaving.contains(id) || stored.putIfAbsent(id, tail.stored()) != null) {
+    if (leaving.contains(id) || stored.containsKey(id)) {
       return false;
     }
     tails.put(id, tail);
     unsealed.put(id, tail);
+    stored.put(id, tail.stored());
     return true;
   }
 
   /// False when the store holds the segment already.
   synchronized boolean add(RecoveredTail tail) {
     SegmentId id = tail.segment().spec().id();
-    if (leaving.contains(id) || stored.putIfAbsent(id, tail.stored()) != null) {
+    if (leaving.contains(id) || stored.containsKey(id)) {
       return false;
     }
     recovered.put(id, tail);
     unsealed.put(id, tail);
+    stored.put(id, tail.stored());
     return true;
   }
 
