@@ -132,7 +132,6 @@ class WalrusClusterRegressionTest {
   /// A consumer that reads to EMPTY gets the block again after a restart; the gateways' own cursors
   /// are forgotten.
   @Test
-  @Tag("full")
   void b01_readingToEmptyAndRestartingRedeliversNothing() throws Exception {
     register("b01");
     for (int i = 0; i < 25; i++) {
@@ -248,7 +247,6 @@ class WalrusClusterRegressionTest {
   /// Entry counts are forgotten by a restart: with a limit of ten, the last five of fifteen are
   /// never delivered.
   @Test
-  @Tag("full")
   void b11_aRestartInTheMiddleOfASegmentLosesNoEntry() throws Exception {
     register("b11");
     for (int i = 0; i < 5; i++) {
@@ -328,7 +326,6 @@ class WalrusClusterRegressionTest {
   /// stops on every node, and again at each start. (Votes and entries that are acked before their
   /// sync are the other half of the number; `consensus` has the tests.)
   @Test
-  @Tag("full")
   void b15_aCommandThatCannotBeCarriedOutStopsNobody() throws Exception {
     register("b15");
     for (int node = 1; node <= 3; node++) {
@@ -384,7 +381,6 @@ class WalrusClusterRegressionTest {
 
   /// A node that does not know yet that it lost the topic.
   @Test
-  @Tag("full")
   void aFormerWriterSetsNoCursorBack() throws Exception {
     register("former");
     for (int i = 0; i < 15; i++) {
