@@ -246,6 +246,7 @@ public final class FloeNode implements AutoCloseable {
                 });
     LogService service = null;
     try {
+      TerminationDeadline.install(system);
       join(Cluster.get(system), settings.seeds());
       service = ready.get(startTimeout.toMillis(), TimeUnit.MILLISECONDS);
       return new FloeNode(
