@@ -13,6 +13,7 @@
 
   <modules>
     <module>model</module>
+    <module>api</module>
     <module>storage</module>
     <module>transport</module>
     <module>consensus</module>
@@ -21,6 +22,9 @@
     <module>simulation</module>
     <module>actors</module>
     <module>gateway</module>
+    <module>admin-client</module>
+    <module>server</module>
+    <module>streams</module>
     <module>client</module>
     <module>embedded</module>
     <module>cli</module>
@@ -50,6 +54,8 @@
 
     <scala.suffix>2.13</scala.suffix>
     <pekko.version>1.7.0</pekko.version>
+    <!-- The version that Pekko depends on. -->
+    <config.version>1.4.9</config.version>
     <kafka.version>4.3.2</kafka.version>
     <pekko.connectors.kafka.version>1.2.0</pekko.connectors.kafka.version>
     <agrona.version>2.4.1</agrona.version>
@@ -114,6 +120,7 @@
           <exclusion><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <dependency><groupId>com.typesafe</groupId><artifactId>config</artifactId><version>${config.version}</version></dependency>
       <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
       <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId><version>${aeron.version}</version></dependency>
       <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId><version>${aeron.version}</version></dependency>
@@ -145,6 +152,7 @@
       <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>${japicmp.version}</version></dependency>
 
       <dependency><groupId>io.floe</groupId><artifactId>floe-model</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.floe</groupId><artifactId>floe-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-transport</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-consensus</artifactId><version>${project.version}</version></dependency>
@@ -153,6 +161,9 @@
       <dependency><groupId>io.floe</groupId><artifactId>floe-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-actors</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-gateway</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.floe</groupId><artifactId>floe-admin-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.floe</groupId><artifactId>floe-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.floe</groupId><artifactId>floe-streams</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-cli</artifactId><version>${project.version}</version></dependency>

@@ -16,6 +16,7 @@
     <floe.test.threads>6</floe.test.threads>
   </properties>
   <dependencies>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-api</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-consensus</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-storage</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-transport</artifactId></dependency>

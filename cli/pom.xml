@@ -17,6 +17,7 @@
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-gateway</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-client</artifactId></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-admin-client</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>

@@ -9,15 +9,15 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>floe-client</artifactId>
-  <description>Pekko Streams sources, flows and sinks over a Floe node.</description>
+  <description>The Pekko Streams API together with a node that runs inside an application or a test.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>
     <floe.test.concurrent>true</floe.test.concurrent>
     <floe.test.threads>3</floe.test.threads>
   </properties>
   <dependencies>
-    <dependency><groupId>io.floe</groupId><artifactId>floe-actors</artifactId></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream-typed_${scala.suffix}</artifactId></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-streams</artifactId></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-server</artifactId></dependency>
     <!-- Only for those who use Json. -->
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_${scala.suffix}</artifactId><scope>test</scope></dependency>

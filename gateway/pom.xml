@@ -16,7 +16,7 @@
     <floe.test.threads>4</floe.test.threads>
   </properties>
   <dependencies>
-    <dependency><groupId>io.floe</groupId><artifactId>floe-actors</artifactId></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-api</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-coordinator-common</artifactId></dependency>
@@ -26,5 +26,7 @@
     <dependency><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-actors</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-admin-client</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -1,8 +1,8 @@
 package io.floe.cli;
 
-import io.floe.gateway.tool.ClusterDescription;
-import io.floe.gateway.tool.ClusterDescription.ClusterNode;
-import io.floe.gateway.tool.RemoteLog;
+import io.floe.adminclient.ClusterDescription;
+import io.floe.adminclient.ClusterDescription.ClusterNode;
+import io.floe.adminclient.RemoteLog;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

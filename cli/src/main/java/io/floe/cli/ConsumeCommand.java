@@ -1,8 +1,8 @@
 package io.floe.cli;
 
-import io.floe.gateway.tool.ConsumeOptions;
-import io.floe.gateway.tool.RemoteLog;
-import io.floe.gateway.tool.RemoteRecords;
+import io.floe.adminclient.ConsumeOptions;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.RemoteRecords;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

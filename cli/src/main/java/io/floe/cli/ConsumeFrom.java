@@ -1,6 +1,6 @@
 package io.floe.cli;
 
-import io.floe.gateway.tool.ConsumeOptions.Start;
+import io.floe.adminclient.ConsumeOptions.Start;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -1,18 +1,18 @@
 package io.floe.cli;
 
+import io.floe.adminclient.ConsumeOptions;
+import io.floe.adminclient.ProduceOptions;
+import io.floe.adminclient.RemoteException;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.RemoteProducer;
+import io.floe.adminclient.RemoteRecord;
+import io.floe.adminclient.RemoteRecords;
+import io.floe.adminclient.TopicDescription.PartitionDescription;
 import io.floe.cli.check.History;
 import io.floe.cli.check.Verdict;
 import io.floe.cli.process.Launcher;
 import io.floe.cli.process.NodeProcess;
 import io.floe.cli.process.NodeProcessException;
-import io.floe.gateway.tool.ConsumeOptions;
-import io.floe.gateway.tool.ProduceOptions;
-import io.floe.gateway.tool.RemoteException;
-import io.floe.gateway.tool.RemoteLog;
-import io.floe.gateway.tool.RemoteProducer;
-import io.floe.gateway.tool.RemoteRecord;
-import io.floe.gateway.tool.RemoteRecords;
-import io.floe.gateway.tool.TopicDescription.PartitionDescription;
 import io.floe.model.TemporaryDirectories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.floe.cli;
 
-import io.floe.gateway.tool.ClusterHealth;
-import io.floe.gateway.tool.ClusterHealth.HealthFinding;
-import io.floe.gateway.tool.RemoteLog;
+import io.floe.adminclient.ClusterHealth;
+import io.floe.adminclient.ClusterHealth.HealthFinding;
+import io.floe.adminclient.RemoteLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

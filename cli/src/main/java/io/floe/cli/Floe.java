@@ -1,8 +1,8 @@
 package io.floe.cli;
 
 import io.floe.actors.node.HostPort;
+import io.floe.adminclient.RemoteException;
 import io.floe.cli.process.NodeProcessException;
-import io.floe.gateway.tool.RemoteException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.InvalidPathException;

@@ -1,11 +1,11 @@
 package io.floe.cli;
 
-import io.floe.gateway.tool.ClusterDescription;
-import io.floe.gateway.tool.RemoteException;
-import io.floe.gateway.tool.RemoteLog;
-import io.floe.gateway.tool.TopicSegments;
-import io.floe.gateway.tool.TopicSegments.GapLine;
-import io.floe.gateway.tool.TopicSegments.SegmentLine;
+import io.floe.adminclient.ClusterDescription;
+import io.floe.adminclient.RemoteException;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.TopicSegments;
+import io.floe.adminclient.TopicSegments.GapLine;
+import io.floe.adminclient.TopicSegments.SegmentLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

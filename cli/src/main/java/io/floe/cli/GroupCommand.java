@@ -1,10 +1,10 @@
 package io.floe.cli;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.floe.gateway.tool.GroupDescription;
-import io.floe.gateway.tool.GroupLine;
-import io.floe.gateway.tool.GroupReset;
-import io.floe.gateway.tool.RemoteLog;
+import io.floe.adminclient.GroupDescription;
+import io.floe.adminclient.GroupLine;
+import io.floe.adminclient.GroupReset;
+import io.floe.adminclient.RemoteLog;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.floe.cli;
 
-import io.floe.gateway.tool.RemoteHeader;
+import io.floe.adminclient.RemoteHeader;
 import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.InvalidBatchException;

@@ -5,9 +5,9 @@ import com.typesafe.config.ConfigValueFactory;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NativeRole;
-import io.floe.client.server.NativeListener;
-import io.floe.client.server.NativeServer;
-import io.floe.client.server.NativeServerSettings;
+import io.floe.server.listener.NativeListener;
+import io.floe.server.listener.NativeServer;
+import io.floe.server.listener.NativeServerSettings;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

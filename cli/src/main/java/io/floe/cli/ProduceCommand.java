@@ -1,11 +1,11 @@
 package io.floe.cli;
 
-import io.floe.gateway.tool.Position;
-import io.floe.gateway.tool.ProduceOptions;
-import io.floe.gateway.tool.RemoteException;
-import io.floe.gateway.tool.RemoteHeader;
-import io.floe.gateway.tool.RemoteLog;
-import io.floe.gateway.tool.RemoteProducer;
+import io.floe.adminclient.Position;
+import io.floe.adminclient.ProduceOptions;
+import io.floe.adminclient.RemoteException;
+import io.floe.adminclient.RemoteHeader;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.RemoteProducer;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.floe.cli;
 
-import io.floe.gateway.tool.PlannedMove;
-import io.floe.gateway.tool.RemoteException;
-import io.floe.gateway.tool.RemoteLog;
-import io.floe.gateway.tool.TopicSegments.SegmentLine;
+import io.floe.adminclient.PlannedMove;
+import io.floe.adminclient.RemoteException;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.TopicSegments.SegmentLine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

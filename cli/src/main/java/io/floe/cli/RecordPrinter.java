@@ -1,8 +1,8 @@
 package io.floe.cli;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.floe.gateway.tool.RemoteHeader;
-import io.floe.gateway.tool.RemoteRecord;
+import io.floe.adminclient.RemoteHeader;
+import io.floe.adminclient.RemoteRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

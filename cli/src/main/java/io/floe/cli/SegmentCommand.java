@@ -1,9 +1,9 @@
 package io.floe.cli;
 
-import io.floe.gateway.tool.RemoteLog;
-import io.floe.gateway.tool.TopicSegments;
-import io.floe.gateway.tool.TopicSegments.GapLine;
-import io.floe.gateway.tool.TopicSegments.SegmentLine;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.TopicSegments;
+import io.floe.adminclient.TopicSegments.GapLine;
+import io.floe.adminclient.TopicSegments.SegmentLine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

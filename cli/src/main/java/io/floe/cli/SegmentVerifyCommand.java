@@ -1,11 +1,11 @@
 package io.floe.cli;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.floe.gateway.tool.ClusterDescription;
-import io.floe.gateway.tool.CopyVerification;
-import io.floe.gateway.tool.CopyVerification.BadCopy;
-import io.floe.gateway.tool.RemoteException;
-import io.floe.gateway.tool.RemoteLog;
+import io.floe.adminclient.ClusterDescription;
+import io.floe.adminclient.RemoteException;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.ReplicaVerification;
+import io.floe.adminclient.ReplicaVerification.BadCopy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,29 +64,29 @@ final class SegmentVerifyCommand implements Runnable {
   ///
   /// @param nodes by id
   /// @param problems by the id of the node that could not be asked to the end
-  record Findings(Map<Integer, CopyVerification> nodes, Map<Integer, String> problems) {
+  record Findings(Map<Integer, ReplicaVerification> nodes, Map<Integer, String> problems) {
     boolean isSound() {
       return problems.isEmpty() && badCount() == 0;
     }
 
     int badCount() {
-      return nodes.values().stream().mapToInt(CopyVerification::badCount).sum();
+      return nodes.values().stream().mapToInt(ReplicaVerification::badCount).sum();
     }
 
     int checked() {
-      return nodes.values().stream().mapToInt(CopyVerification::checked).sum();
+      return nodes.values().stream().mapToInt(ReplicaVerification::checked).sum();
     }
 
     int total() {
-      return nodes.values().stream().mapToInt(CopyVerification::total).sum();
+      return nodes.values().stream().mapToInt(ReplicaVerification::total).sum();
     }
 
     long checkedBytes() {
-      return nodes.values().stream().mapToLong(CopyVerification::checkedBytes).sum();
+      return nodes.values().stream().mapToLong(ReplicaVerification::checkedBytes).sum();
     }
 
     int openSegments() {
-      return nodes.values().stream().mapToInt(CopyVerification::openSegments).sum();
+      return nodes.values().stream().mapToInt(ReplicaVerification::openSegments).sum();
     }
   }
 
@@ -119,7 +119,7 @@ final class SegmentVerifyCommand implements Runnable {
 
   private Findings verify(RemoteLog log, Terminal terminal) {
     String token = UUID.randomUUID().toString();
-    TreeMap<Integer, CopyVerification> found = new TreeMap<>();
+    TreeMap<Integer, ReplicaVerification> found = new TreeMap<>();
     TreeMap<Integer, String> problems = new TreeMap<>();
     TreeMap<Integer, Integer> failures = new TreeMap<>();
     TreeSet<Integer> waiting = new TreeSet<>();
@@ -139,7 +139,7 @@ final class SegmentVerifyCommand implements Runnable {
       pause();
       for (int node : List.copyOf(waiting)) {
         try {
-          CopyVerification now = log.verification(node, token);
+          ReplicaVerification now = log.verification(node, token);
           if (now == null) {
             problems.put(node, "it has forgotten the request: restarted, most likely");
             waiting.remove(node);
@@ -188,7 +188,7 @@ final class SegmentVerifyCommand implements Runnable {
 
   static List<String> lines(Findings findings) {
     List<String> lines = new ArrayList<>();
-    for (CopyVerification node : findings.nodes().values()) {
+    for (ReplicaVerification node : findings.nodes().values()) {
       for (BadCopy copy : node.bad()) {
         lines.add(
             copy.verdict()
@@ -252,7 +252,7 @@ final class SegmentVerifyCommand implements Runnable {
           json.writeNumberField("openSegments", findings.openSegments());
           json.writeNumberField("badCopies", findings.badCount());
           json.writeArrayFieldStart("bad");
-          for (CopyVerification node : findings.nodes().values()) {
+          for (ReplicaVerification node : findings.nodes().values()) {
             for (BadCopy copy : node.bad()) {
               writeCopy(json, node.node(), copy);
             }

@@ -1,11 +1,11 @@
 package io.floe.cli;
 
-import io.floe.gateway.tool.CreatedTopic;
-import io.floe.gateway.tool.RemoteException;
-import io.floe.gateway.tool.RemoteLog;
-import io.floe.gateway.tool.TopicDescription;
-import io.floe.gateway.tool.TopicDescription.PartitionDescription;
-import io.floe.gateway.tool.TopicDescription.QuorumShortfall;
+import io.floe.adminclient.CreatedTopic;
+import io.floe.adminclient.RemoteException;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.TopicDescription;
+import io.floe.adminclient.TopicDescription.PartitionDescription;
+import io.floe.adminclient.TopicDescription.QuorumShortfall;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.floe.cli;
 
-import io.floe.consensus.metadata.core.TopicConfig;
-import io.floe.consensus.metadata.core.TopicConfigs;
-import io.floe.gateway.kafka.TopicConfigNames;
+import io.floe.model.metadata.TopicConfig;
+import io.floe.model.metadata.TopicConfigNames;
+import io.floe.model.metadata.TopicConfigs;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

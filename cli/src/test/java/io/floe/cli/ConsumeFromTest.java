@@ -3,7 +3,7 @@ package io.floe.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.gateway.tool.ConsumeOptions.Start;
+import io.floe.adminclient.ConsumeOptions.Start;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;

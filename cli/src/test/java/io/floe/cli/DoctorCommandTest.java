@@ -2,8 +2,8 @@ package io.floe.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.gateway.tool.ClusterHealth;
-import io.floe.gateway.tool.ClusterHealth.HealthFinding;
+import io.floe.adminclient.ClusterHealth;
+import io.floe.adminclient.ClusterHealth.HealthFinding;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.TopicDescription;
 import io.floe.client.Consumer;
 import io.floe.client.ConsumerRecord;
 import io.floe.client.ConsumerSettings;
@@ -15,8 +17,6 @@ import io.floe.client.Serializer;
 import io.floe.client.Subscriptions;
 import io.floe.client.embedded.EmbeddedFloe;
 import io.floe.client.embedded.EmbeddedFloeSettings;
-import io.floe.gateway.tool.RemoteLog;
-import io.floe.gateway.tool.TopicDescription;
 import io.floe.model.NodeId;
 import java.nio.file.Path;
 import java.util.List;

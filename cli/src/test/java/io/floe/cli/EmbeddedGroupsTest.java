@@ -2,15 +2,15 @@ package io.floe.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.adminclient.ConsumeOptions;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.RemoteRecord;
+import io.floe.adminclient.RemoteRecords;
 import io.floe.client.Consumer;
 import io.floe.client.ConsumerMessage.CommittableMessage;
 import io.floe.client.ConsumerSettings;
 import io.floe.client.Subscriptions;
 import io.floe.client.testkit.FloeTestKit;
-import io.floe.gateway.tool.ConsumeOptions;
-import io.floe.gateway.tool.RemoteLog;
-import io.floe.gateway.tool.RemoteRecord;
-import io.floe.gateway.tool.RemoteRecords;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;

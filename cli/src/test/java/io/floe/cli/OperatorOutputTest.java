@@ -2,13 +2,13 @@ package io.floe.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.gateway.tool.CopyVerification;
-import io.floe.gateway.tool.CopyVerification.BadCopy;
-import io.floe.gateway.tool.GroupDescription;
-import io.floe.gateway.tool.PlannedMove;
-import io.floe.gateway.tool.TopicDescription;
-import io.floe.gateway.tool.TopicSegments;
-import io.floe.gateway.tool.TopicSegments.SegmentLine;
+import io.floe.adminclient.GroupDescription;
+import io.floe.adminclient.PlannedMove;
+import io.floe.adminclient.ReplicaVerification;
+import io.floe.adminclient.ReplicaVerification.BadCopy;
+import io.floe.adminclient.TopicDescription;
+import io.floe.adminclient.TopicSegments;
+import io.floe.adminclient.TopicSegments.SegmentLine;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -33,8 +33,8 @@ final class OperatorOutputTest {
     return bytes.toString(StandardCharsets.UTF_8);
   }
 
-  private static CopyVerification node(int id, int badCount, BadCopy... bad) {
-    return new CopyVerification(id, true, 5, 5, 3 << 20, 1, badCount, List.of(bad));
+  private static ReplicaVerification node(int id, int badCount, BadCopy... bad) {
+    return new ReplicaVerification(id, true, 5, 5, 3 << 20, 1, badCount, List.of(bad));
   }
 
   @Test

@@ -2,7 +2,7 @@ package io.floe.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.gateway.tool.RemoteHeader;
+import io.floe.adminclient.RemoteHeader;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

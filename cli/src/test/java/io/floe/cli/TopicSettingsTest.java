@@ -3,8 +3,8 @@ package io.floe.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.consensus.metadata.core.TopicConfig;
-import io.floe.consensus.metadata.core.TopicConfigs;
+import io.floe.model.metadata.TopicConfig;
+import io.floe.model.metadata.TopicConfigs;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

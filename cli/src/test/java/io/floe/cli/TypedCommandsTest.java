@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.floe.actors.node.HostPort;
-import io.floe.gateway.tool.ConsumeOptions;
-import io.floe.gateway.tool.GroupDescription.Progress;
-import io.floe.gateway.tool.ProduceOptions;
-import io.floe.gateway.tool.RemoteLog;
-import io.floe.gateway.tool.RemoteProducer;
+import io.floe.adminclient.ConsumeOptions;
+import io.floe.adminclient.GroupDescription.Progress;
+import io.floe.adminclient.ProduceOptions;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.RemoteProducer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.floe.client.remote.RemoteCluster;
+import io.floe.client.internal.connection.RemoteCluster;
 import io.floe.client.testkit.FloeTestKit;
 import java.time.Duration;
 import java.util.List;

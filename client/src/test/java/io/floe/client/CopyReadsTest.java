@@ -3,14 +3,14 @@ package io.floe.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.log.LogService;
-import io.floe.actors.log.PartitionCopy;
-import io.floe.actors.log.PartitionLog;
-import io.floe.client.server.NativeServer;
+import io.floe.api.log.PartitionLog;
+import io.floe.api.log.PartitionReplica;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataState;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.server.listener.NativeServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -61,8 +61,8 @@ final class CopyReadsTest extends StreamFixture {
     }
 
     @Override
-    public PartitionCopy copy(PartitionId id) {
-      return new PartitionCopy(copied, 0);
+    public PartitionReplica copy(PartitionId id) {
+      return new PartitionReplica(copied, 0);
     }
   }
 

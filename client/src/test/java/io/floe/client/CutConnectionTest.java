@@ -3,8 +3,8 @@ package io.floe.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.node.HostPort;
-import io.floe.client.server.NativeServer;
 import io.floe.model.batch.Compression;
+import io.floe.server.listener.NativeServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.floe.actors.group.GroupException;
 import io.floe.actors.node.NodeStartException;
+import io.floe.api.group.GroupException;
 import io.floe.client.embedded.EmbeddedFloe;
 import io.floe.client.embedded.EmbeddedFloeSettings;
 import io.floe.client.testkit.FloeTestKit;

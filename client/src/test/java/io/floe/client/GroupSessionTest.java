@@ -2,8 +2,8 @@ package io.floe.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.group.CommittedOffset;
-import io.floe.actors.group.GroupHeartbeat;
+import io.floe.api.group.CommittedOffset;
+import io.floe.api.group.GroupHeartbeat;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -2,17 +2,17 @@ package io.floe.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.group.CommitResult;
-import io.floe.actors.group.CommittedOffset;
-import io.floe.actors.group.GroupError;
-import io.floe.actors.group.GroupException;
-import io.floe.actors.group.GroupHeartbeat;
-import io.floe.actors.group.GroupMember;
-import io.floe.actors.group.GroupPartition;
-import io.floe.actors.group.Groups;
-import io.floe.actors.group.Membership;
-import io.floe.actors.group.OffsetCommit;
-import io.floe.actors.group.OffsetQuery;
+import io.floe.api.group.CommitResult;
+import io.floe.api.group.CommittedOffset;
+import io.floe.api.group.GroupError;
+import io.floe.api.group.GroupException;
+import io.floe.api.group.GroupHeartbeat;
+import io.floe.api.group.GroupMember;
+import io.floe.api.group.GroupPartition;
+import io.floe.api.group.Groups;
+import io.floe.api.group.Membership;
+import io.floe.api.group.OffsetCommit;
+import io.floe.api.group.OffsetQuery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,22 +1,22 @@
 package io.floe.client;
 
-import io.floe.actors.group.Groups;
 import io.floe.actors.log.LogService;
-import io.floe.actors.log.PartitionLog;
 import io.floe.actors.node.HostPort;
+import io.floe.api.group.Groups;
+import io.floe.api.log.PartitionLog;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.TopicRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,8 +1,9 @@
 package io.floe.client;
 
-import io.floe.actors.log.AppendResult;
-import io.floe.actors.log.LogRead;
-import io.floe.actors.log.PartitionLog;
+import io.floe.api.log.AppendResult;
+import io.floe.api.log.LogRead;
+import io.floe.api.log.PartitionLog;
+import io.floe.model.LogSlice;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
@@ -11,7 +12,6 @@ import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.BatchValidation;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordCursor;
-import io.floe.storage.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;

@@ -2,10 +2,10 @@ package io.floe.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.group.GroupError;
-import io.floe.actors.group.GroupHeartbeat;
-import io.floe.actors.group.GroupPartition;
-import io.floe.actors.group.Membership;
+import io.floe.api.group.GroupError;
+import io.floe.api.group.GroupHeartbeat;
+import io.floe.api.group.GroupPartition;
+import io.floe.api.group.Membership;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -4,9 +4,9 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
-import io.floe.client.server.NativeListener;
-import io.floe.client.server.NativeServer;
-import io.floe.client.server.NativeServerSettings;
+import io.floe.server.listener.NativeListener;
+import io.floe.server.listener.NativeServer;
+import io.floe.server.listener.NativeServerSettings;
 import java.time.Duration;
 
 /// The native listener over a log of a test, and clients of it.

@@ -2,9 +2,9 @@ package io.floe.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.client.remote.RemoteCluster;
-import io.floe.client.server.NativeServer;
+import io.floe.client.internal.connection.RemoteCluster;
 import io.floe.model.NodeId;
+import io.floe.server.listener.NativeServer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

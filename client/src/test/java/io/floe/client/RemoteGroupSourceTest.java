@@ -2,7 +2,7 @@ package io.floe.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.client.server.NativeServer;
+import io.floe.server.listener.NativeServer;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;

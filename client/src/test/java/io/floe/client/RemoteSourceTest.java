@@ -1,6 +1,6 @@
 package io.floe.client;
 
-import io.floe.client.server.NativeServer;
+import io.floe.server.listener.NativeServer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 

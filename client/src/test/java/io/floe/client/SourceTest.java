@@ -3,7 +3,7 @@ package io.floe.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.actors.log.LogRead;
+import io.floe.api.log.LogRead;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.Compression;
 import java.nio.ByteBuffer;

@@ -1,6 +1,7 @@
 package io.floe.embedded;
 
 import io.floe.embedded.EmbeddedException.Reason;
+import io.floe.model.LogSlice;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
@@ -10,7 +11,6 @@ import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.InvalidBatchException;
 import io.floe.model.batch.RecordCursor;
-import io.floe.storage.LogSlice;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;

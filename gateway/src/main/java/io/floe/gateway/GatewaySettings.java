@@ -2,9 +2,9 @@ package io.floe.gateway;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import io.floe.consensus.metadata.core.MetadataLimits;
 import io.floe.gateway.kafka.session.FetchSessionSettings;
 import io.floe.gateway.network.NetworkSettings;
+import io.floe.model.metadata.MetadataLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

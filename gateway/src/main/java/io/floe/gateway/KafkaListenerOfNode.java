@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
-import io.floe.actors.node.KafkaListenerProvider;
+import io.floe.api.spi.KafkaListenerProvider;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.group.GroupSettings;
 import java.io.IOException;

@@ -1,38 +1,38 @@
 package io.floe.gateway;
 
-import io.floe.actors.group.Groups;
-import io.floe.actors.log.ClusterChange;
-import io.floe.actors.log.ClusterReply;
-import io.floe.actors.log.ClusterView;
 import io.floe.actors.log.LogService;
-import io.floe.actors.log.PartitionCopy;
-import io.floe.actors.log.PartitionLog;
-import io.floe.actors.log.PeerCallException;
-import io.floe.actors.log.PeerCalls;
-import io.floe.actors.log.PeerService;
-import io.floe.actors.log.StoreUsage;
-import io.floe.actors.log.TrimResult;
-import io.floe.actors.log.Upkeep;
+import io.floe.api.admin.ClusterChange;
+import io.floe.api.admin.ClusterReply;
+import io.floe.api.admin.ClusterView;
+import io.floe.api.admin.StoreUsage;
+import io.floe.api.admin.TrimResult;
+import io.floe.api.admin.Upkeep;
+import io.floe.api.group.Groups;
+import io.floe.api.log.PartitionLog;
+import io.floe.api.log.PartitionReplica;
+import io.floe.api.peer.PeerRpc;
+import io.floe.api.peer.PeerRpcException;
+import io.floe.api.peer.PeerService;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.TopicNames;
-import io.floe.consensus.metadata.core.TopicRecord;
-import io.floe.consensus.placement.ClusterStanding;
-import io.floe.consensus.placement.NodeStanding;
+import io.floe.consensus.placement.ClusterStatus;
+import io.floe.consensus.placement.NodeStatus;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.TopicNames;
+import io.floe.model.metadata.TopicRecord;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,12 +65,12 @@ public final class MemoryLog implements LogService, AutoCloseable {
   private volatile boolean isServing = true;
   private volatile @Nullable Upkeep upkeep;
   private volatile Set<NodeId> down = Set.of();
-  private volatile NodeStanding said = NodeStanding.IN_ORDER;
+  private volatile NodeStatus said = NodeStatus.IN_ORDER;
   private volatile CompletionStage<Boolean> shown = CompletableFuture.completedStage(true);
-  private final Map<PartitionId, PartitionCopy> copies = new ConcurrentHashMap<>();
+  private final Map<PartitionId, PartitionReplica> copies = new ConcurrentHashMap<>();
   private volatile Phaser proposals = new Phaser(1);
   private volatile Groups groups = Groups.NONE;
-  private final Map<PeerService, PeerCalls.Handler> handlers = new ConcurrentHashMap<>();
+  private final Map<PeerService, PeerRpc.Handler> handlers = new ConcurrentHashMap<>();
 
   public MemoryLog() {
     apply(new MetadataCommand.FoundCluster("test-cluster"));
@@ -286,13 +286,13 @@ public final class MemoryLog implements LogService, AutoCloseable {
   }
 
   /// What every node says of itself from now on.
-  public void said(NodeStanding standing) {
+  public void said(NodeStatus standing) {
     said = standing;
   }
 
   @Override
-  public ClusterStanding standing() {
-    ClusterStanding standing = ClusterStanding.UNKNOWN;
+  public ClusterStatus standing() {
+    ClusterStatus standing = ClusterStatus.UNKNOWN;
     for (NodeRecord node : state.nodes()) {
       standing = standing.with(node.id(), said, 0);
     }
@@ -359,7 +359,7 @@ public final class MemoryLog implements LogService, AutoCloseable {
     }
     partitions.remove(id);
     partition.newEpoch(topic(topic).partitions().get(index).last().epoch());
-    copies.put(id, new PartitionCopy(partition, quiet.toNanos()));
+    copies.put(id, new PartitionReplica(partition, quiet.toNanos()));
   }
 
   /// The node that writes the partition goes on alone, without the copy here.
@@ -385,7 +385,7 @@ public final class MemoryLog implements LogService, AutoCloseable {
   }
 
   @Override
-  public @Nullable PartitionCopy copy(PartitionId id) {
+  public @Nullable PartitionReplica copy(PartitionId id) {
     return copies.get(id);
   }
 
@@ -426,15 +426,15 @@ public final class MemoryLog implements LogService, AutoCloseable {
 
   /// Every node is asked here: what one edge encodes, the other decodes.
   @Override
-  public PeerCalls peers() {
-    return new PeerCalls() {
+  public PeerRpc peers() {
+    return new PeerRpc() {
       @Override
       public CompletionStage<ByteBuffer> call(
           NodeId node, PeerService service, ByteBuffer request, Duration patience) {
         CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
-        PeerCalls.Handler handler = handlers.get(service);
+        PeerRpc.Handler handler = handlers.get(service);
         if (handler == null) {
-          answer.completeExceptionally(new PeerCallException("nobody answers", true));
+          answer.completeExceptionally(new PeerRpcException("nobody answers", true));
         } else {
           handler.onCall(NODE, request, answer::complete);
         }

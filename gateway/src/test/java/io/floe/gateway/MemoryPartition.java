@@ -1,15 +1,15 @@
 package io.floe.gateway;
 
-import io.floe.actors.log.AppendResult;
-import io.floe.actors.log.LogRead;
-import io.floe.actors.log.PartitionLog;
+import io.floe.api.log.AppendResult;
+import io.floe.api.log.LogRead;
+import io.floe.api.log.PartitionLog;
+import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.RecordCursor;
-import io.floe.storage.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;

@@ -2,7 +2,7 @@ package io.floe.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.gateway.tool.TopicSegments.SegmentLine;
+import io.floe.adminclient.TopicSegments.SegmentLine;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.cluster.Tool;

@@ -2,14 +2,14 @@ package io.floe.simulation;
 
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.WriterId;
-import io.floe.consensus.replication.core.ProducerTable;
+import io.floe.consensus.replication.core.ProducerState;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.WriterId;
 import io.floe.simulation.SimulatedDisk.SegmentFile;
 import io.floe.simulation.SimulatedDisk.StoredBatch;
 import java.util.ArrayList;
@@ -176,7 +176,7 @@ final class History {
 
   /// The producer table that a writer begins with must be that of the whole log below it.
   void tableLoaded(byte[] table, long baseOffset, MetadataState metadata, SimulatedDisk disk) {
-    ProducerTable expected = new ProducerTable();
+    ProducerState expected = new ProducerState();
     for (StoredBatch batch : log(metadata, disk)) {
       if (batch.endOffset() <= baseOffset) {
         expected.replay(batch.info(), batch.baseOffset());

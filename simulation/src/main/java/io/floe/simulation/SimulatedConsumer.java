@@ -1,7 +1,7 @@
 package io.floe.simulation;
 
-import io.floe.consensus.metadata.core.SegmentRecord;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.SegmentRecord;
 import io.floe.simulation.SimulatedDisk.SegmentFile;
 import io.floe.simulation.SimulatedDisk.StoredBatch;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.floe.simulation;
 
-import io.floe.consensus.replication.core.ProducerTable;
+import io.floe.consensus.replication.core.ProducerState;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
 import java.util.ArrayList;
@@ -259,20 +259,20 @@ final class SimulatedDisk {
   }
 
   /// The table at the end of a sealed or recovered segment, from its footer or from its batches.
-  ProducerTable tableAt(SegmentId id, long endOffset) {
+  ProducerState tableAt(SegmentId id, long endOffset) {
     SegmentFile file = files.get(id);
     if (file == null) {
       throw new AssertionError("segment " + id + " is lost");
     }
     byte[] footer = file.footerTable;
     if (footer != null && file.sealedEnd != null && file.sealedEnd == endOffset) {
-      return ProducerTable.decode(footer);
+      return ProducerState.decode(footer);
     }
     return replay(file, endOffset);
   }
 
-  private static ProducerTable replay(SegmentFile file, long endOffset) {
-    ProducerTable table = ProducerTable.decode(file.tableAtBase);
+  private static ProducerState replay(SegmentFile file, long endOffset) {
+    ProducerState table = ProducerState.decode(file.tableAtBase);
     for (StoredBatch batch : file.batches) {
       if (batch.endOffset() <= endOffset) {
         table.replay(batch.info(), batch.baseOffset());

@@ -5,7 +5,7 @@ import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataInvariants;
 import io.floe.consensus.metadata.core.MetadataMachine;
-import io.floe.consensus.metadata.core.MetadataState;
+import io.floe.model.metadata.MetadataState;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -3,12 +3,8 @@ package io.floe.simulation;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.consensus.replication.core.AppendRefusal;
-import io.floe.consensus.replication.core.ProducerTable;
+import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEffects;
 import io.floe.consensus.replication.core.WriterEvent;
@@ -21,6 +17,10 @@ import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import io.floe.simulation.SimulatedDisk.SegmentFile;
 import io.floe.simulation.SimulatedDisk.StoredBatch;
 import java.util.ArrayList;
@@ -256,9 +256,9 @@ final class SimulatedNode implements SimulatedDisk.Listener {
   }
 
   private void open(SegmentRecord segment) {
-    ProducerTable table = tableAtBase(segment);
+    ProducerState table = tableAtBase(segment);
     if (bug == PlantedBug.PRODUCER_TABLE_MISSING && segment.baseOffset() > 0) {
-      table = new ProducerTable();
+      table = new ProducerState();
       table.replay(
           new BatchInfo(
               BatchHeader.SIZE_BYTES,
@@ -278,10 +278,10 @@ final class SimulatedNode implements SimulatedDisk.Listener {
   }
 
   /// From the footer of the segment before it, or replayed when a crash came before the footer.
-  private ProducerTable tableAtBase(SegmentRecord segment) {
+  private ProducerState tableAtBase(SegmentRecord segment) {
     PartitionRecord record = Objects.requireNonNull(metadata.state().partition(partition));
     if (record.chain().size() == 1) {
-      return new ProducerTable();
+      return new ProducerState();
     }
     SegmentRecord before = record.chain().get(record.chain().size() - 2);
     disk.seal(before.id(), segment.baseOffset());
@@ -453,7 +453,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
       writer =
           new WriterCore(
               withBase(segment, endOffset),
-              ProducerTable.decode(writer().encodeProducers()),
+              ProducerState.decode(writer().encodeProducers()),
               SETTINGS,
               this::trace);
       return;

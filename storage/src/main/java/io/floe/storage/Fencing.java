@@ -176,7 +176,7 @@ final class Fencing {
 
   private FenceAnswer fenced(FenceRequest request, StoreIncarnation incarnation)
       throws StoreException {
-    SegmentStanding standing = standing(request.spec().id());
+    ReplicaStatus standing = standing(request.spec().id());
     if (standing == null) {
       throw new StoreException(
           StoreException.Category.IO, "segment " + request.spec().id() + " went away");
@@ -192,7 +192,7 @@ final class Fencing {
   }
 
   /// Any thread.
-  @Nullable SegmentStanding standing(SegmentId id) {
+  @Nullable ReplicaStatus standing(SegmentId id) {
     SegmentTail tail = held.tail(id);
     RecoveredTail recovered = held.recovered(id);
     if (tail == null && recovered == null) {
@@ -203,7 +203,7 @@ final class Fencing {
     if (tail != null) {
       SegmentTail.Durable durable = tail.durable();
       Fence fence = tail.fence();
-      return new SegmentStanding(
+      return new ReplicaStatus(
           tail.spec(),
           durable.end(),
           durable.digest(),
@@ -216,7 +216,7 @@ final class Fencing {
       return null;
     }
     RecoveredSegment segment = recovered.segment();
-    return new SegmentStanding(
+    return new ReplicaStatus(
         segment.spec(),
         segment.endOffset(),
         segment.digest(),

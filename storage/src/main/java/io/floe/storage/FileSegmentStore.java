@@ -565,7 +565,7 @@ final class FileSegmentStore implements SegmentStore {
   }
 
   @Override
-  public @Nullable SegmentStanding standing(SegmentId segment) {
+  public @Nullable ReplicaStatus standing(SegmentId segment) {
     return fencing.standing(segment);
   }
 

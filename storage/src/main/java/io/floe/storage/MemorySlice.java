@@ -1,5 +1,6 @@
 package io.floe.storage;
 
+import io.floe.model.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;

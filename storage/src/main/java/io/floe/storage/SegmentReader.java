@@ -1,5 +1,6 @@
 package io.floe.storage;
 
+import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.ChainDigest;
 import java.io.IOException;

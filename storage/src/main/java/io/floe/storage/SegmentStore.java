@@ -83,7 +83,7 @@ public interface SegmentStore extends AutoCloseable {
   List<Fence> fences();
 
   /// How the store stands with a segment without a footer; null when it is sealed or not here.
-  @Nullable SegmentStanding standing(SegmentId segment);
+  @Nullable ReplicaStatus standing(SegmentId segment);
 
   /// Begins to copy a sealed segment into this store. Cheap: the file is made with the first bytes.
   ///

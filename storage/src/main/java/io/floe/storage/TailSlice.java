@@ -1,5 +1,7 @@
 package io.floe.storage;
 
+import io.floe.model.LogSlice;
+
 /// Whole batches from the memory of an open segment, durable or not, with the chain digests around
 /// them. Whoever gets one closes it, once.
 ///

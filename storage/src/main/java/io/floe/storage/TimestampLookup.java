@@ -1,5 +1,6 @@
 package io.floe.storage;
 
+import io.floe.model.LogSlice;
 import io.floe.model.batch.CodecUnavailableException;
 import io.floe.model.batch.TimestampSearch;
 import io.floe.storage.SegmentReads.Found;

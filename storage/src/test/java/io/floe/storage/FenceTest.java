@@ -568,7 +568,7 @@ class FenceTest {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
-      SegmentStanding standing = java.util.Objects.requireNonNull(store.standing(ID));
+      ReplicaStatus standing = java.util.Objects.requireNonNull(store.standing(ID));
       assertThat(standing.durableEnd()).isEqualTo(101);
       assertThat(standing.digest()).isEqualTo(log.segment().digest());
       assertThat(standing.fence()).isNull();
@@ -578,7 +578,7 @@ class FenceTest {
           .isEqualTo(new Fence(ID, 2));
     }
     try (FileSegmentStore store = open()) {
-      SegmentStanding standing = java.util.Objects.requireNonNull(store.standing(ID));
+      ReplicaStatus standing = java.util.Objects.requireNonNull(store.standing(ID));
       assertThat(standing.isOpen()).isFalse();
       assertThat(standing.durableEnd()).isEqualTo(101);
       assertThat(standing.fence()).isEqualTo(new Fence(ID, 2));

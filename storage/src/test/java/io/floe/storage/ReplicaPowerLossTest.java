@@ -2,6 +2,7 @@ package io.floe.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.ChainDigest;
@@ -522,7 +523,7 @@ class ReplicaPowerLossTest {
           // Half deleted: it may have any of its states.
           continue;
         }
-        SegmentStanding standing = store.standing(id);
+        ReplicaStatus standing = store.standing(id);
         long end;
         if (standing == null) {
           assertThat(model.sealAt).as(name + " is sealed").isGreaterThanOrEqualTo(0);
@@ -538,7 +539,7 @@ class ReplicaPowerLossTest {
       }
     }
 
-    private static long checkUnsealed(Model model, SegmentStanding standing, String name) {
+    private static long checkUnsealed(Model model, ReplicaStatus standing, String name) {
       long end = standing.durableEnd();
       assertThat(standing.damaged()).as(name + " damaged").isEmpty();
       assertThat(end).as(name + " end").isGreaterThanOrEqualTo(model.reported);

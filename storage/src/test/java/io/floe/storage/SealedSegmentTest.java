@@ -3,6 +3,7 @@ package io.floe.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.storage.io.channel.FileChannelIo;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.floe.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.ChainDigest;
@@ -372,7 +373,7 @@ class SegmentCopyTest {
       case DAMAGED_SEALED ->
           assertThat(read(store).length).as(name + " up to its damage").isBetween(1, 6_000);
       default -> {
-        SegmentStanding standing = java.util.Objects.requireNonNull(store.standing(ID));
+        ReplicaStatus standing = java.util.Objects.requireNonNull(store.standing(ID));
         assertThat(standing.durableEnd()).as(name).isEqualTo(105);
         assertThat(standing.damaged()).as(name).isEmpty();
         assertThat(standing.fence() != null).as(name).isEqualTo(old == Old.FENCED);

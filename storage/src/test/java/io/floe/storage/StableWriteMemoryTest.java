@@ -2,6 +2,7 @@ package io.floe.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.storage.io.AlignedMemory;
 import io.floe.storage.io.Completions;

@@ -39,7 +39,7 @@ final class Inbound implements ControlledFragmentHandler {
     TAKEN
   }
 
-  private static final int CONTROL_PAYLOAD_MAX = Greeting.BYTES_MAX + 256;
+  private static final int CONTROL_PAYLOAD_MAX = Handshake.BYTES_MAX + 256;
 
   private final Image image;
   private final int lane;
@@ -51,7 +51,7 @@ final class Inbound implements ControlledFragmentHandler {
   private final MessagePool pool;
 
   private final FrameHeader header = new FrameHeader();
-  private final byte[] tag = new byte[Seal.TAG_BYTES];
+  private final byte[] tag = new byte[FrameAuthenticator.TAG_BYTES];
   private byte[] scratch = new byte[512];
 
   private Frame frame = Frame.NONE;
@@ -72,7 +72,7 @@ final class Inbound implements ControlledFragmentHandler {
     this.lane = lane;
     this.receiver = receiver;
     this.mode = settings.authentication().mode();
-    this.tagBytes = mode == Authentication.Mode.NONE ? 0 : Seal.TAG_BYTES;
+    this.tagBytes = mode == Authentication.Mode.NONE ? 0 : FrameAuthenticator.TAG_BYTES;
     this.cluster = cluster;
     this.messageBytesMax = settings.messageBytesMax();
     this.pool = pool;
@@ -167,7 +167,7 @@ final class Inbound implements ControlledFragmentHandler {
       return true;
     }
     if (isGreeting) {
-      if (header.payloadBytes() > Greeting.BYTES_MAX) {
+      if (header.payloadBytes() > Handshake.BYTES_MAX) {
         receiver.onFrameRefused();
       } else {
         frame = Frame.TAKEN;
@@ -326,10 +326,11 @@ final class Inbound implements ControlledFragmentHandler {
     byte[] target = isOfMessage && message != null ? message.array() : scratch;
     int position = isOfMessage ? messageReceived : 0;
     return switch (of.in(lane)) {
-      case Seal.None _ -> true;
-      case Seal.Hmac hmac -> hmac.matches(header.bytes(), target, position, length, tag);
-      case Seal.Gcm gcm -> {
-        int sealed = length + Seal.TAG_BYTES;
+      case FrameAuthenticator.None _ -> true;
+      case FrameAuthenticator.Hmac hmac ->
+          hmac.matches(header.bytes(), target, position, length, tag);
+      case FrameAuthenticator.Gcm gcm -> {
+        int sealed = length + FrameAuthenticator.TAG_BYTES;
         if (isOfMessage) {
           yield gcm.open(header.bytes(), scratch, 0, sealed, target, position);
         }

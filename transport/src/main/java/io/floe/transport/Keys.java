@@ -33,11 +33,12 @@ final class Keys {
     return firstLong(sha256().digest(ascii(clusterId)));
   }
 
-  Seal greeting() {
+  FrameAuthenticator greeting() {
     // Greetings are not secret: GCM has no nonce yet that is sure to be new.
     return mode == Authentication.Mode.NONE
-        ? new Seal.None()
-        : new Seal.Hmac(derive(GREETING_SALT, clusterId, Seal.KEY_BYTES));
+        ? new FrameAuthenticator.None()
+        : new FrameAuthenticator.Hmac(
+            derive(GREETING_SALT, clusterId, FrameAuthenticator.KEY_BYTES));
   }
 
   /// What both ends of a session derive alike.
@@ -80,10 +81,10 @@ final class Keys {
       return id == 0 ? 1 : id;
     }
 
-    Seal seal(int senderNode, int lane) {
+    FrameAuthenticator seal(int senderNode, int lane) {
       byte[] info =
           ByteBuffer.allocate(8).put(ascii("key")).putInt(senderNode).put((byte) lane).array();
-      return Seal.of(mode, derive(transcript, info, Seal.KEY_BYTES));
+      return FrameAuthenticator.of(mode, derive(transcript, info, FrameAuthenticator.KEY_BYTES));
     }
   }
 

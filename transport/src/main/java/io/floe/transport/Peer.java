@@ -56,14 +56,14 @@ final class Peer {
   private static final int ALIVE_BYTES = 32;
 
   private static final long NO_REGISTRATION = -1;
-  private static final ByteBuffer NO_NONCE = ByteBuffer.allocate(Greeting.NONCE_BYTES);
+  private static final ByteBuffer NO_NONCE = ByteBuffer.allocate(Handshake.NONCE_BYTES);
 
   /// What the peers of one transport share.
   record Shared(
       TransportSettings settings,
       TransportListener listener,
       Keys keys,
-      Seal greetingSeal,
+      FrameAuthenticator greetingSeal,
       long cluster,
       SecureRandom random,
       SessionNumbers numbers,
@@ -406,8 +406,8 @@ final class Peer {
   }
 
   private void greet(long now) {
-    Greeting greeting =
-        new Greeting(
+    Handshake greeting =
+        new Handshake(
             node.value(),
             shared.settings().incarnation().value(),
             newestIncarnation,
@@ -427,7 +427,7 @@ final class Peer {
   }
 
   /// A greeting that is authentic and for this node.
-  void onGreeting(Greeting greeting) {
+  void onGreeting(Handshake greeting) {
     newestIncarnation = Math.max(newestIncarnation, greeting.incarnation());
     if (current != null && (current.id() == greeting.session() || current.isMadeBy(greeting))) {
       // The peer is content, or was when this left it. Not even answered: the answer would be
@@ -563,7 +563,7 @@ final class Peer {
   }
 
   private ByteBuffer newNonce() {
-    byte[] nonce = new byte[Greeting.NONCE_BYTES];
+    byte[] nonce = new byte[Handshake.NONCE_BYTES];
     shared.random().nextBytes(nonce);
     return ByteBuffer.wrap(nonce).asReadOnlyBuffer();
   }

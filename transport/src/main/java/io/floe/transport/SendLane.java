@@ -37,11 +37,11 @@ final class SendLane {
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
   private final FrameHeader header = new FrameHeader();
-  private final byte[] tag = new byte[Seal.TAG_BYTES];
+  private final byte[] tag = new byte[FrameAuthenticator.TAG_BYTES];
   private final DirectBufferVector headerVector =
       new DirectBufferVector(header.buffer(), 0, FrameHeader.BYTES);
   private final DirectBufferVector tagVector =
-      new DirectBufferVector(new UnsafeBuffer(tag), 0, Seal.TAG_BYTES);
+      new DirectBufferVector(new UnsafeBuffer(tag), 0, FrameAuthenticator.TAG_BYTES);
   private DirectBufferVector[] partVectors = new DirectBufferVector[0];
   private DirectBufferVector[][] vectorsByCount = new DirectBufferVector[0][];
   private byte[] scratch = NOTHING;
@@ -50,7 +50,7 @@ final class SendLane {
   // Written under the lock, the publication by the transport's thread only; read by that thread
   // without it, so that it never waits for a copy.
   private volatile @Nullable ExclusivePublication publication;
-  private volatile @Nullable Seal seal;
+  private volatile @Nullable FrameAuthenticator seal;
   private volatile boolean isBroken;
 
   /// A long message of which pieces are still to go.
@@ -80,7 +80,7 @@ final class SendLane {
       length += part.remaining();
     }
     synchronized (this) {
-      Seal by = seal;
+      FrameAuthenticator by = seal;
       ExclusivePublication to = publication;
       if (length > (by == null ? ownMessageBytesMax : messageBytesMax)) {
         return Offer.TOO_LARGE;
@@ -108,7 +108,11 @@ final class SendLane {
   }
 
   private Offer whole(
-      ExclusivePublication to, Seal by, int length, ByteBuffer first, ByteBuffer[] parts) {
+      ExclusivePublication to,
+      FrameAuthenticator by,
+      int length,
+      ByteBuffer first,
+      ByteBuffer[] parts) {
     Offer result = frame(FrameHeader.MESSAGE, to, by, length, length, first, parts);
     if (result == Offer.SENT) {
       messagesSent++;
@@ -136,7 +140,7 @@ final class SendLane {
   /// @return whether anything went
   synchronized boolean pump() {
     byte[] message = pieces;
-    Seal by = seal;
+    FrameAuthenticator by = seal;
     ExclusivePublication to = publication;
     if (message == null || by == null || to == null || isBroken) {
       return false;
@@ -162,7 +166,7 @@ final class SendLane {
 
   /// Sends a frame of the session itself, with the lane's next sequence.
   synchronized boolean control(int kind, ByteBuffer payload) {
-    Seal by = seal;
+    FrameAuthenticator by = seal;
     ExclusivePublication to = publication;
     int length = payload.remaining();
     return by != null
@@ -172,7 +176,8 @@ final class SendLane {
   }
 
   /// Sends a frame before the session is up, as its first, or outside any.
-  synchronized boolean outside(int kind, Seal by, long ofSession, ByteBuffer payload) {
+  synchronized boolean outside(
+      int kind, FrameAuthenticator by, long ofSession, ByteBuffer payload) {
     ExclusivePublication to = publication;
     if (to == null || isBroken) {
       return false;
@@ -185,7 +190,7 @@ final class SendLane {
   private Offer frame(
       int kind,
       ExclusivePublication to,
-      Seal by,
+      FrameAuthenticator by,
       int payload,
       int message,
       ByteBuffer first,
@@ -210,12 +215,16 @@ final class SendLane {
   }
 
   private long offerFrame(
-      ExclusivePublication to, Seal by, int payload, ByteBuffer first, ByteBuffer[] parts) {
+      ExclusivePublication to,
+      FrameAuthenticator by,
+      int payload,
+      ByteBuffer first,
+      ByteBuffer[] parts) {
     boolean isDone = false;
     try {
       long position;
-      if (by instanceof Seal.Gcm gcm) {
-        int length = FrameHeader.BYTES + payload + Seal.TAG_BYTES;
+      if (by instanceof FrameAuthenticator.Gcm gcm) {
+        int length = FrameHeader.BYTES + payload + FrameAuthenticator.TAG_BYTES;
         byte[] bytes = scratch(length);
         gcm.seal(header.bytes(), first, parts, bytes);
         int tries = 0;
@@ -239,13 +248,14 @@ final class SendLane {
     }
   }
 
-  private DirectBufferVector[] vectors(Seal by, ByteBuffer first, ByteBuffer[] parts) {
+  private DirectBufferVector[] vectors(
+      FrameAuthenticator by, ByteBuffer first, ByteBuffer[] parts) {
     int count = 0;
     count = addPart(count, first);
     for (ByteBuffer part : parts) {
       count = addPart(count, part);
     }
-    if (by instanceof Seal.Hmac hmac) {
+    if (by instanceof FrameAuthenticator.Hmac hmac) {
       hmac.begin(header.bytes());
       hmac.add(first);
       for (ByteBuffer part : parts) {
@@ -304,7 +314,7 @@ final class SendLane {
   }
 
   private static int frameBytesMax(ExclusivePublication publication) {
-    return publication.maxMessageLength() - FrameHeader.BYTES - Seal.TAG_BYTES;
+    return publication.maxMessageLength() - FrameHeader.BYTES - FrameAuthenticator.TAG_BYTES;
   }
 
   // The transport's thread.
@@ -329,7 +339,7 @@ final class SendLane {
   }
 
   /// Begins a session whose opening frame, with sequence 0, is in the log already.
-  synchronized void attach(Seal by, long toSession, int bytesMax) {
+  synchronized void attach(FrameAuthenticator by, long toSession, int bytesMax) {
     seal = by;
     session = toSession;
     nextSequence = 1;

@@ -25,8 +25,8 @@ final class Session {
   private final int messageBytesMax;
   private final long startNanos;
   private final long id;
-  private final Seal[] out = new Seal[Lane.COUNT];
-  private final Seal[] in = new Seal[Lane.COUNT];
+  private final FrameAuthenticator[] out = new FrameAuthenticator[Lane.COUNT];
+  private final FrameAuthenticator[] in = new FrameAuthenticator[Lane.COUNT];
   private final long[] expected = new long[Lane.COUNT];
   private final @Nullable Inbound[] bound = new Inbound[Lane.COUNT];
   private final boolean[] hasSentOpen = new boolean[Lane.COUNT];
@@ -41,7 +41,7 @@ final class Session {
       Keys keys,
       Keys.End own,
       Keys.End other,
-      Greeting greeting,
+      Handshake greeting,
       int messageBytesMax,
       long nowNanos) {
     this.peer = peer;
@@ -59,7 +59,7 @@ final class Session {
   }
 
   /// Whether a greeting is of the two that made this session.
-  boolean isMadeBy(Greeting greeting) {
+  boolean isMadeBy(Handshake greeting) {
     return greeting.nonce().equals(peerNonce) && greeting.echo().equals(ownNonce);
   }
 
@@ -106,11 +106,11 @@ final class Session {
     }
   }
 
-  Seal out(int lane) {
+  FrameAuthenticator out(int lane) {
     return out[lane];
   }
 
-  Seal in(int lane) {
+  FrameAuthenticator in(int lane) {
     return in[lane];
   }
 

@@ -488,13 +488,13 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   @Override
   public void onGreeting(FrameHeader header, byte[] payload, int length, byte[] tag) {
     int sender = header.sender();
-    if (shared.greetingSeal() instanceof Seal.Hmac hmac
+    if (shared.greetingSeal() instanceof FrameAuthenticator.Hmac hmac
         && !hmac.matches(header.bytes(), payload, 0, length, tag)) {
       framesRefused.incrementAndGet();
       refuse(sender, HandshakeRefusal.WRONG_KEY, "its greeting is not sealed with this node's key");
       return;
     }
-    Greeting greeting = Greeting.decode(payload, length);
+    Handshake greeting = Handshake.decode(payload, length);
     if (greeting == null) {
       refuse(sender, HandshakeRefusal.MALFORMED, "its greeting makes no sense");
       return;

@@ -61,8 +61,8 @@ class FramesTest {
 
   @Test
   void theGreetingHasTheseBytes() {
-    Greeting greeting =
-        new Greeting(
+    Handshake greeting =
+        new Handshake(
             3,
             7,
             9,
@@ -82,11 +82,11 @@ class FramesTest {
                 + "02".repeat(16)
                 + "0500000000000000"
                 + "026162");
-    assertThat(Greeting.decode(bytes, bytes.length)).isEqualTo(greeting);
+    assertThat(Handshake.decode(bytes, bytes.length)).isEqualTo(greeting);
     for (int length = 0; length < bytes.length; length++) {
-      assertThat(Greeting.decode(bytes, length)).isNull();
+      assertThat(Handshake.decode(bytes, length)).isNull();
     }
-    assertThat(Greeting.decode(Arrays.copyOf(bytes, bytes.length + 1), bytes.length + 1)).isNull();
+    assertThat(Handshake.decode(Arrays.copyOf(bytes, bytes.length + 1), bytes.length + 1)).isNull();
   }
 
   @Test
@@ -95,8 +95,9 @@ class FramesTest {
     byte[] payload = new byte[70];
     random.nextBytes(payload);
     byte[] header = header(1).bytes().clone();
-    byte[] tag = new byte[Seal.TAG_BYTES];
-    Seal.Hmac seal = (Seal.Hmac) Seal.of(Authentication.Mode.HMAC_SHA256, KEY);
+    byte[] tag = new byte[FrameAuthenticator.TAG_BYTES];
+    FrameAuthenticator.Hmac seal =
+        (FrameAuthenticator.Hmac) FrameAuthenticator.of(Authentication.Mode.HMAC_SHA256, KEY);
     seal.begin(header);
     seal.add(ByteBuffer.wrap(payload, 0, 30));
     seal.add(ByteBuffer.wrap(payload, 30, 40));
@@ -119,8 +120,9 @@ class FramesTest {
     byte[] payload = new byte[70];
     random.nextBytes(payload);
     byte[] header = header(1).bytes().clone();
-    byte[] frame = new byte[FrameHeader.BYTES + payload.length + Seal.TAG_BYTES];
-    Seal.Gcm seal = (Seal.Gcm) Seal.of(Authentication.Mode.AES_GCM, KEY);
+    byte[] frame = new byte[FrameHeader.BYTES + payload.length + FrameAuthenticator.TAG_BYTES];
+    FrameAuthenticator.Gcm seal =
+        (FrameAuthenticator.Gcm) FrameAuthenticator.of(Authentication.Mode.AES_GCM, KEY);
     ByteBuffer direct = ByteBuffer.allocateDirect(40).put(payload, 30, 40).flip();
     seal.seal(header, ByteBuffer.wrap(payload, 0, 30), new ByteBuffer[] {direct}, frame);
     assertThat(direct.remaining()).isEqualTo(40);
@@ -128,7 +130,8 @@ class FramesTest {
     assertThat(Arrays.copyOf(frame, FrameHeader.BYTES)).isEqualTo(header);
     assertThat(Arrays.copyOf(sealed, payload.length)).isNotEqualTo(payload);
     byte[] opened = new byte[payload.length];
-    Seal.Gcm other = (Seal.Gcm) Seal.of(Authentication.Mode.AES_GCM, KEY);
+    FrameAuthenticator.Gcm other =
+        (FrameAuthenticator.Gcm) FrameAuthenticator.of(Authentication.Mode.AES_GCM, KEY);
     assertThat(other.open(header, sealed, 0, sealed.length, opened, 0)).isTrue();
     assertThat(opened).isEqualTo(payload);
     for (byte[] part : new byte[][] {header, sealed}) {
@@ -143,8 +146,9 @@ class FramesTest {
 
   @Test
   void gcmNeverUsesANonceTwice() {
-    Seal.Gcm seal = (Seal.Gcm) Seal.of(Authentication.Mode.AES_GCM, KEY);
-    byte[] frame = new byte[FrameHeader.BYTES + Seal.TAG_BYTES];
+    FrameAuthenticator.Gcm seal =
+        (FrameAuthenticator.Gcm) FrameAuthenticator.of(Authentication.Mode.AES_GCM, KEY);
+    byte[] frame = new byte[FrameHeader.BYTES + FrameAuthenticator.TAG_BYTES];
     Set<String> nonces = new HashSet<>();
     for (int i = 0; i < 1_000; i++) {
       // The same sequence, as after a refused offer.
@@ -196,9 +200,9 @@ class FramesTest {
     return new Keys.End(node, incarnation, ByteBuffer.wrap(filled(16, nonce)));
   }
 
-  private static String tag(Seal seal) {
-    byte[] tag = new byte[Seal.TAG_BYTES];
-    Seal.Hmac hmac = (Seal.Hmac) seal;
+  private static String tag(FrameAuthenticator seal) {
+    byte[] tag = new byte[FrameAuthenticator.TAG_BYTES];
+    FrameAuthenticator.Hmac hmac = (FrameAuthenticator.Hmac) seal;
     hmac.begin(new byte[FrameHeader.BYTES]);
     hmac.end(tag);
     return HexFormat.of().formatHex(tag);

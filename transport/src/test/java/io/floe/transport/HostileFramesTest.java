@@ -243,7 +243,7 @@ class HostileFramesTest {
       byte[] greeting =
           Arrays.copyOf(
               header(FrameHeader.GREETING, 0, mode, 1, 0, cluster),
-              FrameHeader.BYTES + Seal.TAG_BYTES);
+              FrameHeader.BYTES + FrameAuthenticator.TAG_BYTES);
       Attacker.send(control, greeting);
       Station.await("the report", () -> !b.refused.isEmpty());
       assertThat(b.refused.getFirst().reason()).isEqualTo(HandshakeRefusal.WRONG_KEY);

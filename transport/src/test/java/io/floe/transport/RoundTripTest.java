@@ -25,9 +25,10 @@ class RoundTripTest {
       Station.connect(a, b);
       Random random = new Random(42);
       int mtu = 16_384;
-      int overhead = FrameHeader.BYTES + (mode == Authentication.Mode.NONE ? 0 : Seal.TAG_BYTES);
+      int overhead =
+          FrameHeader.BYTES + (mode == Authentication.Mode.NONE ? 0 : FrameAuthenticator.TAG_BYTES);
       int oneFragment = mtu - 32 - overhead;
-      int oneFrame = (1 << 20) / 8 - FrameHeader.BYTES - Seal.TAG_BYTES;
+      int oneFrame = (1 << 20) / 8 - FrameHeader.BYTES - FrameAuthenticator.TAG_BYTES;
       int[] lengths = {
         0,
         1,

@@ -2,7 +2,7 @@ package io.floe.actors.metadata;
 
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.metadata.core.MetadataState;
+import io.floe.model.metadata.MetadataState;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;

@@ -1,23 +1,21 @@
 package io.floe.actors.metadata;
 
-import io.floe.actors.log.ClusterChange;
-import io.floe.actors.log.ClusterReply;
-import io.floe.actors.log.ClusterView;
 import io.floe.actors.metadata.MetadataProtocol.LogCommand;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.node.HostPort;
+import io.floe.api.admin.ClusterChange;
+import io.floe.api.admin.ClusterReply;
+import io.floe.api.admin.ClusterView;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.NodeRecord;
 import io.floe.consensus.metadata.core.Refusal;
-import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.consensus.metadata.replica.Bootstrap;
 import io.floe.consensus.metadata.replica.ClusterId;
 import io.floe.consensus.metadata.replica.GroupPolicy;
 import io.floe.consensus.metadata.replica.ReplicatedMetadata;
-import io.floe.consensus.placement.ClusterSight;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.WipedNodes;
 import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.Entry;
@@ -36,6 +34,8 @@ import io.floe.consensus.raft.core.RaftRole;
 import io.floe.consensus.raft.sessions.SessionCommand;
 import io.floe.consensus.raft.sessions.SessionResult;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.ReplicaId;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,7 +97,7 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
   private final ClusterIdentity identity;
   private final ActorRef<Notice> node;
   private final Consumer<Boolean> isAnswering;
-  private final Supplier<@Nullable ClusterSight> sight;
+  private final Supplier<@Nullable LivenessView> sight;
   private final WipedNodes wiped;
   private final ActorRef<LogCommand> log;
   private final Peers peers;
@@ -160,7 +160,7 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
       ClusterIdentity identity,
       ActorRef<Notice> node,
       Consumer<Boolean> isAnswering,
-      Supplier<@Nullable ClusterSight> sight) {
+      Supplier<@Nullable LivenessView> sight) {
     super(context);
     this.isAnswering = isAnswering;
     this.sight = sight;
@@ -191,7 +191,7 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
       ClusterIdentity identity,
       ActorRef<Notice> node,
       Consumer<Boolean> isAnswering,
-      Supplier<@Nullable ClusterSight> sight) {
+      Supplier<@Nullable LivenessView> sight) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(

@@ -1,13 +1,12 @@
 package io.floe.actors.metadata;
 
-import io.floe.actors.log.ClusterChange;
-import io.floe.actors.log.ClusterReply;
-import io.floe.actors.log.ClusterView;
 import io.floe.actors.node.HostPort;
+import io.floe.api.admin.ClusterChange;
+import io.floe.api.admin.ClusterReply;
+import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.metadata.core.MetadataState;
 import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.metadata.replica.Bootstrap;
 import io.floe.consensus.raft.core.DurableEvent;
@@ -15,6 +14,7 @@ import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataState;
 import java.util.List;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;

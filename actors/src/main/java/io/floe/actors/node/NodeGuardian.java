@@ -1,6 +1,5 @@
 package io.floe.actors.node;
 
-import io.floe.actors.log.ClusterReply;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataNode;
@@ -8,36 +7,37 @@ import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.actors.metadata.MetadataSettings;
-import io.floe.actors.partition.CopiedPartitions;
 import io.floe.actors.partition.Footers;
 import io.floe.actors.partition.PartitionDirectory;
 import io.floe.actors.partition.PartitionShared;
 import io.floe.actors.partition.Partitions;
+import io.floe.actors.partition.ReplicaPartitions;
 import io.floe.actors.partition.Retention;
-import io.floe.actors.partition.StandingExchange;
+import io.floe.actors.partition.StatusExchange;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ReadableEnds;
 import io.floe.actors.replication.Replication;
 import io.floe.actors.replication.ScrubSettings;
+import io.floe.api.admin.ClusterReply;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
 import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.metadata.core.MetadataLimits;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
 import io.floe.consensus.metadata.core.Refusal;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.WriterId;
-import io.floe.consensus.placement.ClusterSight;
-import io.floe.consensus.placement.ClusterStanding;
-import io.floe.consensus.replication.core.LeftOvers;
+import io.floe.consensus.placement.ClusterStatus;
+import io.floe.consensus.placement.LivenessView;
+import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataLimits;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.WriterId;
 import io.floe.storage.OffsetRange;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.SegmentStore;
@@ -171,14 +171,14 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
 
   private @Nullable WriterId self;
   private MetadataCommand.@Nullable RegisterNode registration;
-  private @Nullable LeftOvers leftOvers;
+  private @Nullable StartupRecovery leftOvers;
   private @Nullable Footers footers;
   private @Nullable Partitions partitions;
   private @Nullable NodeLog log;
   private @Nullable Replication replication;
-  private final AtomicReference<@Nullable ClusterSight> sight = new AtomicReference<>();
-  private final AtomicReference<ClusterStanding> standing =
-      new AtomicReference<>(ClusterStanding.UNKNOWN);
+  private final AtomicReference<@Nullable LivenessView> sight = new AtomicReference<>();
+  private final AtomicReference<ClusterStatus> standing =
+      new AtomicReference<>(ClusterStatus.UNKNOWN);
   private final AtomicBoolean isMetadataAnswering = new AtomicBoolean(true);
   private MetadataState metadata = MetadataState.EMPTY;
 
@@ -533,8 +533,8 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   }
 
   private Behavior<Command> planLeftOvers(WriterId writer) {
-    LeftOvers plan =
-        LeftOvers.plan(
+    StartupRecovery plan =
+        StartupRecovery.plan(
             metadata,
             writer,
             replica(),
@@ -562,8 +562,8 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   }
 
   /// The store's verdict in the words of the core.
-  private static LeftOvers.Recovered judged(RecoveredSegment segment) {
-    return new LeftOvers.Recovered(
+  private static StartupRecovery.Recovered judged(RecoveredSegment segment) {
+    return new StartupRecovery.Recovered(
         segment.spec().id(),
         segment.endOffset(),
         segment.digest(),
@@ -571,8 +571,8 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
         segment.damaged().stream().map(NodeGuardian::offsets).toList());
   }
 
-  private static LeftOvers.Offsets offsets(OffsetRange range) {
-    return new LeftOvers.Offsets(range.from(), range.to());
+  private static StartupRecovery.Offsets offsets(OffsetRange range) {
+    return new StartupRecovery.Offsets(range.from(), range.to());
   }
 
   private void sealNext(WriterId writer) {
@@ -585,7 +585,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   }
 
   private void serve(WriterId writer) {
-    LeftOvers plan = Objects.requireNonNull(leftOvers);
+    StartupRecovery plan = Objects.requireNonNull(leftOvers);
     ActorRef<Command> node = getContext().getSelf();
     Consumer<Throwable> onFailed = cause -> node.tell(new Fatal(cause));
     Executor mayBlock =
@@ -633,7 +633,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
                           }
                         })));
     ReadableEnds readable = new ReadableEnds();
-    CopiedPartitions copies = new CopiedPartitions(shared, readable);
+    ReplicaPartitions copies = new ReplicaPartitions(shared, readable);
     Partitions here =
         new Partitions(shared, parts.directory(), copies, this::spawnWatched, metadata);
     partitions = here;
@@ -684,7 +684,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
             (partition, segment, reason) -> writers.roll(partition, segment, reason, null)),
         "retention");
     spawnWatched(
-        StandingExchange.create(
+        StatusExchange.create(
             shared, parts.directory(), plane.calls(), served::metadata, standing::set),
         "standing");
     publishLive();
@@ -745,10 +745,10 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   private void step(PartitionHandOver handOver) {
     // Without the metadata group nothing moves: then no other node is seen.
     Set<NodeId> reachable = isMetadataAnswering.get() ? members.reachableNodes() : Set.of();
-    ClusterSight seen = sight.get();
+    LivenessView seen = sight.get();
     // A process that Pekko reaches may not be the registered one: a wiped node that waits, say.
-    ClusterSight now =
-        seen == null ? ClusterSight.of(metadata, reachable) : seen.with(metadata).among(reachable);
+    LivenessView now =
+        seen == null ? LivenessView.of(metadata, reachable) : seen.with(metadata).among(reachable);
     if (!handOver.step(now, System.nanoTime())) {
       getContext()
           .scheduleOnce(HAND_OVER_LOOK, getContext().getSelf(), new Run(() -> step(handOver)));

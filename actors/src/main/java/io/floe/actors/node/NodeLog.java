@@ -1,27 +1,27 @@
 package io.floe.actors.node;
 
-import io.floe.actors.group.Groups;
-import io.floe.actors.log.ClusterChange;
-import io.floe.actors.log.ClusterReply;
-import io.floe.actors.log.ClusterView;
 import io.floe.actors.log.LogService;
-import io.floe.actors.log.PartitionCopy;
-import io.floe.actors.log.PartitionLog;
-import io.floe.actors.log.PeerCalls;
-import io.floe.actors.log.StoreUsage;
-import io.floe.actors.log.TrimResult;
-import io.floe.actors.log.Upkeep;
 import io.floe.actors.metadata.MetadataProtocol;
-import io.floe.actors.partition.CopiedPartitions;
 import io.floe.actors.partition.PartitionDirectory;
+import io.floe.actors.partition.ReplicaPartitions;
+import io.floe.api.admin.ClusterChange;
+import io.floe.api.admin.ClusterReply;
+import io.floe.api.admin.ClusterView;
+import io.floe.api.admin.StoreUsage;
+import io.floe.api.admin.TrimResult;
+import io.floe.api.admin.Upkeep;
+import io.floe.api.group.Groups;
+import io.floe.api.log.PartitionLog;
+import io.floe.api.log.PartitionReplica;
+import io.floe.api.peer.PeerRpc;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.placement.ClusterSight;
-import io.floe.consensus.placement.ClusterStanding;
+import io.floe.consensus.placement.ClusterStatus;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
 import io.floe.storage.SegmentStore;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -55,16 +55,16 @@ final class NodeLog implements LogService {
 
   private final NodeId nodeId;
   private final PartitionDirectory partitions;
-  private final CopiedPartitions copies;
+  private final ReplicaPartitions copies;
   private final SegmentStore store;
   private final List<Runnable> metadataWakes = new CopyOnWriteArrayList<>();
   private final ActorRef<MetadataProtocol> metadataLog;
   private final Scheduler scheduler;
-  private final Supplier<@Nullable ClusterSight> sight;
-  private final Supplier<ClusterStanding> standing;
+  private final Supplier<@Nullable LivenessView> sight;
+  private final Supplier<ClusterStatus> standing;
   private final ProducerIds producerIds;
   private final RecordDeletions deletions;
-  private final PeerCalls peers;
+  private final PeerRpc peers;
   private final Upkeep upkeep;
   private final Function<NodeId, @Nullable HostPort> nativeAddresses;
 
@@ -76,13 +76,13 @@ final class NodeLog implements LogService {
       NodeId nodeId,
       MetadataState metadata,
       PartitionDirectory partitions,
-      CopiedPartitions copies,
+      ReplicaPartitions copies,
       SegmentStore store,
       ActorRef<MetadataProtocol> metadataLog,
       Scheduler scheduler,
-      Supplier<@Nullable ClusterSight> sight,
-      Supplier<ClusterStanding> standing,
-      PeerCalls peers,
+      Supplier<@Nullable LivenessView> sight,
+      Supplier<ClusterStatus> standing,
+      PeerRpc peers,
       Upkeep upkeep,
       Function<NodeId, @Nullable HostPort> nativeAddresses) {
     this.peers = peers;
@@ -123,12 +123,12 @@ final class NodeLog implements LogService {
       return true;
     }
     // A process that Pekko reaches may not be the registered one: a wiped node that waits, say.
-    ClusterSight seen = sight.get();
+    LivenessView seen = sight.get();
     return seen == null ? live.contains(node) : seen.isLive(node);
   }
 
   @Override
-  public ClusterStanding standing() {
+  public ClusterStatus standing() {
     return standing.get();
   }
 
@@ -173,7 +173,7 @@ final class NodeLog implements LogService {
 
   /// First segments go to nodes that are up and have room, as far as their number allows.
   private MetadataCommand avoidingTheUnfit(MetadataCommand command) {
-    ClusterSight seen = sight.get();
+    LivenessView seen = sight.get();
     List<NodeId> down =
         metadata.nodes().stream().map(NodeRecord::id).filter(node -> !isLive(node)).toList();
     // While some are down the others are needed, whatever they have room for.
@@ -269,7 +269,7 @@ final class NodeLog implements LogService {
   }
 
   @Override
-  public PeerCalls peers() {
+  public PeerRpc peers() {
     return peers;
   }
 
@@ -289,7 +289,7 @@ final class NodeLog implements LogService {
   }
 
   @Override
-  public @Nullable PartitionCopy copy(PartitionId id) {
+  public @Nullable PartitionReplica copy(PartitionId id) {
     return copies.get(id);
   }
 

@@ -1,11 +1,11 @@
 package io.floe.actors.node;
 
 import io.floe.actors.partition.Partitions;
-import io.floe.consensus.metadata.core.WriterId;
-import io.floe.consensus.placement.ClusterSight;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.StopPlan;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.WriterId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ final class PartitionHandOver {
   /// One look at what is left.
   ///
   /// @return whether it is over: nothing is left that somebody else can take, or the time is up
-  boolean step(ClusterSight now, long nowNanos) {
+  boolean step(LivenessView now, long nowNanos) {
     List<StopPlan.Move> left = StopPlan.of(now, self);
     for (StopPlan.Move move : left) {
       if (!move.segment().equals(asked.put(move.partition(), move.segment()))) {

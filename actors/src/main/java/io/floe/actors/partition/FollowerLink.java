@@ -1,17 +1,17 @@
 package io.floe.actors.partition;
 
 import io.floe.actors.replication.DataPlane;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
 import io.floe.consensus.replication.core.FollowerEffects;
 import io.floe.consensus.replication.core.FollowerEvent;
 import io.floe.consensus.replication.core.FollowerSender;
 import io.floe.consensus.replication.core.FollowerSettings;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.message.ReplicationMessage;
+import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
-import io.floe.storage.LogSlice;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.StoreException;

@@ -1,10 +1,10 @@
 package io.floe.actors.partition;
 
 import io.floe.actors.replication.Finishing;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.replication.core.LeftOvers;
-import io.floe.consensus.replication.core.ProducerTable;
+import io.floe.consensus.replication.core.ProducerState;
+import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.ReplicaId;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
@@ -39,7 +39,7 @@ public final class Footers implements Finishing {
   private final Executor mayBlock;
   private final Executor later;
   private final Consumer<Throwable> onFatal;
-  private final ProducerTables tables;
+  private final ProducerStates tables;
   private volatile boolean isStopped;
 
   /// When the last copy that was to be finished has been read. One after another: all headers of a
@@ -54,17 +54,17 @@ public final class Footers implements Finishing {
   public Footers(
       SegmentStore store,
       ReplicaId self,
-      OtherTables others,
+      PeerProducerStates others,
       Executor mayBlock,
       Consumer<Throwable> onFatal) {
     this.store = store;
     this.mayBlock = mayBlock;
     this.later = CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS, mayBlock);
     this.onFatal = onFatal;
-    this.tables = new ProducerTables(store, self, others, mayBlock);
+    this.tables = new ProducerStates(store, self, others, mayBlock);
   }
 
-  ProducerTables tables() {
+  ProducerStates tables() {
     return tables;
   }
 
@@ -125,7 +125,7 @@ public final class Footers implements Finishing {
 
   /// A copy that a fence began and a sealer filled has no table at its base in the store, and after
   /// a restart of the node nowhere.
-  private ProducerTable tableAtEnd(SegmentId segment, long endOffset, byte @Nullable [] tableAtBase)
+  private ProducerState tableAtEnd(SegmentId segment, long endOffset, byte @Nullable [] tableAtBase)
       throws StoreException, Differs {
     try {
       return tables.atEnd(segment, endOffset, tableAtBase);
@@ -167,7 +167,7 @@ public final class Footers implements Finishing {
   }
 
   /// Deletes what no partition lists, and writes the footers that are missing.
-  public void settle(LeftOvers leftOvers) {
+  public void settle(StartupRecovery leftOvers) {
     leftOvers.toDelete().forEach(this::delete);
     if (!leftOvers.toFinish().isEmpty()) {
       Map<SegmentId, byte[]> tablesAtBase = new HashMap<>();
@@ -179,12 +179,12 @@ public final class Footers implements Finishing {
           .forEach(
               finish ->
                   tables.add(finish, Objects.requireNonNull(tablesAtBase.get(finish.segment()))));
-      Iterator<LeftOvers.Finish> left = leftOvers.toFinish().iterator();
+      Iterator<StartupRecovery.Finish> left = leftOvers.toFinish().iterator();
       mayBlock.execute(() -> finishNext(left, leftOvers.toFinish().size()));
     }
   }
 
-  private void finishNext(Iterator<LeftOvers.Finish> left, int count) {
+  private void finishNext(Iterator<StartupRecovery.Finish> left, int count) {
     if (isStopped) {
       return;
     }
@@ -192,7 +192,7 @@ public final class Footers implements Finishing {
       LOG.atInfo().addKeyValue("segments", count).log("left-over segments have their footers");
       return;
     }
-    LeftOvers.Finish finish = left.next();
+    StartupRecovery.Finish finish = left.next();
     SegmentId segment = finish.segment();
     var _ =
         tableAtEnd(finish)
@@ -212,7 +212,7 @@ public final class Footers implements Finishing {
                 mayBlock);
   }
 
-  private CompletionStage<ProducerTable> tableAtEnd(LeftOvers.Finish finish) {
+  private CompletionStage<ProducerState> tableAtEnd(StartupRecovery.Finish finish) {
     try {
       return CompletableFuture.completedFuture(tables.atEnd(finish.chain(), finish.index()));
     } catch (StoreException e) {

@@ -1,6 +1,6 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.log.AppendResult;
+import io.floe.api.log.AppendResult;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;

@@ -1,6 +1,6 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.log.PartitionLog;
+import io.floe.api.log.PartitionLog;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -52,7 +52,7 @@ final class HighWatermarkWaits {
       }
       count = waiting.size();
     }
-    woken.forEach(wait -> EdgeCallback.run(wait.wake));
+    woken.forEach(wait -> ListenerCallback.run(wait.wake));
   }
 
   final class Waiting implements PartitionLog.Wait {

@@ -1,14 +1,14 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.log.AppendResult;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.replication.core.ProducerTable;
+import io.floe.api.log.AppendResult;
+import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -71,7 +71,7 @@ sealed interface PartitionCommand {
   /// The producer table at the open segment's base was read, or cannot be.
   ///
   /// @param segment that was the open one when the look-up began
-  record TableLoaded(SegmentId segment, @Nullable ProducerTable table, @Nullable Throwable failure)
+  record TableLoaded(SegmentId segment, @Nullable ProducerState table, @Nullable Throwable failure)
       implements PartitionCommand {}
 
   /// The metadata log changed this partition.
@@ -109,7 +109,7 @@ sealed interface PartitionCommand {
   /// @param writer who is to write it, or null for whoever is best
   /// @param exchange of a copy, when the writer stays; or null
   record Roll(
-      SegmentId segment, String reason, @Nullable NodeId writer, @Nullable CopyExchange exchange)
+      SegmentId segment, String reason, @Nullable NodeId writer, @Nullable ReplicaExchange exchange)
       implements PartitionCommand {}
 
   /// The writer is about to propose a roll that gives the next segment to another node; comes

@@ -1,7 +1,7 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.log.PartitionLog;
-import io.floe.consensus.placement.LateCopies;
+import io.floe.api.log.PartitionLog;
+import io.floe.consensus.placement.LaggingReplicas;
 import io.floe.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,8 +23,8 @@ public final class PartitionDirectory {
   }
 
   /// Copies that lack some of what is written here now.
-  List<LateCopies.Behind> behind() {
-    List<LateCopies.Behind> behind = new ArrayList<>();
+  List<LaggingReplicas.Behind> behind() {
+    List<LaggingReplicas.Behind> behind = new ArrayList<>();
     served.values().forEach(partition -> partition.addBehind(behind));
     return behind;
   }

@@ -1,14 +1,14 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.log.AppendResult;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.replication.core.ProducerTable;
+import io.floe.api.log.AppendResult;
+import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterTrace;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -154,7 +154,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
 
   private Behavior<PartitionCommand> onTableLoaded(PartitionCommand.TableLoaded loaded) {
     isLoading = false;
-    ProducerTable table = loaded.table();
+    ProducerState table = loaded.table();
     SegmentRecord segment = served.record().last();
     boolean wasTrimmed = !served.record().chain().get(0).id().equals(loadedFor);
     if (!segment.id().equals(loaded.segment()) || (table == null && wasTrimmed)) {

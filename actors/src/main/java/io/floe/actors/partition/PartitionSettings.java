@@ -1,8 +1,8 @@
 package io.floe.actors.partition;
 
-import io.floe.consensus.metadata.core.TopicConfig;
-import io.floe.consensus.metadata.core.TopicConfigs;
-import io.floe.consensus.metadata.core.TopicRecord;
+import io.floe.model.metadata.TopicConfig;
+import io.floe.model.metadata.TopicConfigs;
+import io.floe.model.metadata.TopicRecord;
 import java.time.Duration;
 
 /// What a topic's configuration means for the writer of one of its partitions.

@@ -2,12 +2,12 @@ package io.floe.actors.partition;
 
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.replication.DataPlane;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.WriterId;
-import io.floe.consensus.placement.ClusterSight;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.WriterId;
 import io.floe.storage.SegmentStore;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -45,13 +45,13 @@ public record PartitionShared(
     Consumer<Throwable> onFatal,
     Duration diskStallMax,
     @Nullable DataPlane plane,
-    Supplier<@Nullable ClusterSight> sight,
+    Supplier<@Nullable LivenessView> sight,
     BooleanSupplier isMetadataAnswering,
     Executor mayBlock,
     BiConsumer<PartitionId, SegmentId> onWriterFenced,
     Consumer<SegmentId> onDamaged) {
 
-  ProducerTables tables() {
+  ProducerStates tables() {
     return footers.tables();
   }
 }

@@ -4,13 +4,13 @@ import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.RemoteReads;
 import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,7 +32,7 @@ public final class Partitions {
 
   private final PartitionShared shared;
   private final PartitionDirectory directory;
-  private final CopiedPartitions copies;
+  private final ReplicaPartitions copies;
   private final Spawner spawner;
   private final Map<PartitionId, ActorRef<PartitionCommand>> routers = new TreeMap<>();
   private MetadataState metadata;
@@ -43,7 +43,7 @@ public final class Partitions {
   public Partitions(
       PartitionShared shared,
       PartitionDirectory directory,
-      CopiedPartitions copies,
+      ReplicaPartitions copies,
       Spawner spawner,
       MetadataState metadata) {
     this.shared = shared;
@@ -157,7 +157,7 @@ public final class Partitions {
 
   /// Asks for a planned roll that gives the copy of `from` to `to`.
   public void exchange(PartitionId id, SegmentId segment, String reason, NodeId from, NodeId to) {
-    tell(id, new PartitionCommand.Roll(segment, reason, null, new CopyExchange(from, to)));
+    tell(id, new PartitionCommand.Roll(segment, reason, null, new ReplicaExchange(from, to)));
   }
 
   private void delete(@Nullable TopicRecord topic) {

@@ -1,6 +1,6 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.log.AppendResult;
+import io.floe.api.log.AppendResult;
 import io.floe.consensus.replication.core.AppendRefusal;
 import io.floe.model.PartitionId;
 

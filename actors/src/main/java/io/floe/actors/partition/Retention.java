@@ -5,10 +5,11 @@ import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.TrimItem;
-import io.floe.consensus.metadata.core.MetadataLimits;
-import io.floe.consensus.metadata.core.MetadataState;
+import io.floe.model.ClockSteps;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataLimits;
+import io.floe.model.metadata.MetadataState;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
   }
 
   /// All partitions were looked at.
-  private record Looked(@Nullable List<RetentionLook.Step> steps, @Nullable Throwable failure)
+  private record Looked(@Nullable List<RetentionCheck.Step> steps, @Nullable Throwable failure)
       implements Command {
     private Looked {
       steps = steps == null ? null : List.copyOf(steps);
@@ -64,7 +65,7 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
   private final Rolls rolls;
   private final LongSupplier clockMillis;
   private final ClockSteps clockSteps;
-  private final RetentionLook look;
+  private final RetentionCheck look;
   private final Deque<List<TrimItem>> proposals = new ArrayDeque<>();
   private final Supplier<MetadataState> state;
   private boolean isBusy;
@@ -85,7 +86,7 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
     this.rolls = rolls;
     this.clockMillis = clockMillis;
     this.clockSteps = new ClockSteps(clockMillis.getAsLong(), System.nanoTime());
-    this.look = new RetentionLook(shared, directory, clockMillis);
+    this.look = new RetentionCheck(shared, directory, clockMillis);
     timers.startTimerWithFixedDelay(Tick.TICK, interval);
   }
 
@@ -137,7 +138,7 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
     }
     isBusy = true;
     MetadataState seen = state.get();
-    long ageMillis = clockSteps.isDoubted() ? RetentionLook.CLOCK_IN_DOUBT : nowMillis;
+    long ageMillis = clockSteps.isDoubted() ? RetentionCheck.CLOCK_IN_DOUBT : nowMillis;
     getContext()
         .pipeToSelf(
             CompletableFuture.supplyAsync(() -> look.at(seen, ageMillis), shared.mayBlock()),
@@ -145,7 +146,7 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
   }
 
   private void onLooked(Looked looked) {
-    List<RetentionLook.Step> steps = looked.steps();
+    List<RetentionCheck.Step> steps = looked.steps();
     if (steps == null) {
       isBusy = false;
       getContext()
@@ -157,7 +158,7 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
     }
     List<TrimItem> items = new ArrayList<>();
     long tableBytes = 0;
-    for (RetentionLook.Step step : steps) {
+    for (RetentionCheck.Step step : steps) {
       SegmentId roll = step.roll();
       if (roll != null) {
         rolls.roll(step.partition(), roll, "retention: " + step.why());

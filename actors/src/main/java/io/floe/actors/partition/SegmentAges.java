@@ -1,14 +1,14 @@
 package io.floe.actors.partition;
 
 import io.floe.actors.replication.OtherReplicas;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.retention.SegmentFacts;
+import io.floe.consensus.retention.SegmentStatus;
+import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.CodecUnavailableException;
 import io.floe.model.batch.TimestampRange;
-import io.floe.storage.LogSlice;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.StoreException;
 import java.io.IOException;
@@ -137,7 +137,7 @@ final class SegmentAges {
   }
 
   /// Facts about a sealed segment of the chain, or null while no replica can tell.
-  @Nullable SegmentFacts facts(List<SegmentRecord> chain, SegmentRecord segment) {
+  @Nullable SegmentStatus facts(List<SegmentRecord> chain, SegmentRecord segment) {
     if (!(segment.state() instanceof SegmentState.Sealed sealed)) {
       return null;
     }
@@ -153,7 +153,7 @@ final class SegmentAges {
     if (!known.isLocal && segment.equals(chain.getFirst())) {
       writtenMillis = Math.min(writtenMillis, nextLocalSealMillis(chain));
     }
-    return new SegmentFacts(summary.sizeBytes(), summary.maxTimestamp(), writtenMillis);
+    return new SegmentStatus(summary.sizeBytes(), summary.maxTimestamp(), writtenMillis);
   }
 
   private boolean loadLocal(SegmentRecord segment, Known known) {

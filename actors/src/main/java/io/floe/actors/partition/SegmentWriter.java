@@ -1,19 +1,15 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.log.AppendResult;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.WriterInbox;
+import io.floe.api.log.AppendResult;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.metadata.core.PartitionRecord;
 import io.floe.consensus.metadata.core.Refusal;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.placement.ClusterSight;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.NextPlacement;
 import io.floe.consensus.placement.NextSegment;
 import io.floe.consensus.placement.SealTriggers;
@@ -30,6 +26,10 @@ import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import io.floe.storage.DurabilityListener;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.SegmentSpec;
@@ -113,7 +113,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   private PartitionSettings settings;
   private long nextToken;
 
-  private final ReturnedCopies returned = new ReturnedCopies();
+  private final RestartedReplicas returned = new RestartedReplicas();
 
   /// When the first record came, as long as the segment can still be too old.
   private long agingSinceNanos;
@@ -127,7 +127,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   private boolean wasBusy = true;
   private boolean wasMetadataAnswering = true;
   private @Nullable NodeId nextWriter;
-  private @Nullable CopyExchange nextExchange;
+  private @Nullable ReplicaExchange nextExchange;
   private long rollRefusedNanos = System.nanoTime() - ROLL_RETRY.toNanos();
 
   /// There was no room for the last append.
@@ -333,7 +333,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       isDiskFull = true;
       diskFullNanos = now;
     }
-    ClusterSight sight = shared.sight().get();
+    LivenessView sight = shared.sight().get();
     NodeId here = shared.self().node();
     if (sight == null
         || !shared.isMetadataAnswering().getAsBoolean()
@@ -531,7 +531,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
 
   /// Where the next segment goes; null when it cannot be opened now.
   private @Nullable NextSegment placement(List<ReplicaId> holders) {
-    ClusterSight sight = shared.sight().get();
+    LivenessView sight = shared.sight().get();
     if (sight == null) {
       return null;
     }
@@ -542,7 +542,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     }
     SuccessorPlanner planner = new SuccessorPlanner(sight.sparing(slow).withUnable(unable));
     NodeId wanted = nextWriter;
-    CopyExchange exchange = nextExchange;
+    ReplicaExchange exchange = nextExchange;
     NextPlacement next =
         wanted != null
             ? planner.onHandOver(served.id(), wanted)
@@ -556,7 +556,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   /// back. Not those that are down: they are taken back as soon as they return.
   private void spare(List<ReplicaId> replicas) {
     DataPlane plane = shared.plane();
-    ClusterSight sight = shared.sight().get();
+    LivenessView sight = shared.sight().get();
     List<ReplicaId> idle = core.idle();
     for (ReplicaId replica : replicas) {
       if (plane != null && sight != null && sight.isLive(replica.node())) {
@@ -613,7 +613,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
 
   /// The next live node in id order writes the next segment; without one this node goes on.
   private void rotate() {
-    ClusterSight sight = shared.sight().get();
+    LivenessView sight = shared.sight().get();
     nextWriter = sight == null ? null : WriterTurn.after(sight, served.id(), shared.self().node());
     router.tell(new PartitionCommand.HandingOver(nextWriter));
   }
@@ -856,7 +856,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     @Override
     public void quorumStalled(long sinceNanos) {
       List<ReplicaId> idle = core.idle();
-      ClusterSight sight = shared.sight().get();
+      LivenessView sight = shared.sight().get();
       if (!idle.isEmpty()
           && sight != null
           && !isOvertaken()

@@ -73,7 +73,7 @@ sealed interface SegmentWriterCommand
   ///
   /// @param writer who is to write it, or null for whoever is best
   /// @param exchange of a copy, when the writer stays; or null
-  record Roll(String reason, @Nullable NodeId writer, @Nullable CopyExchange exchange)
+  record Roll(String reason, @Nullable NodeId writer, @Nullable ReplicaExchange exchange)
       implements Own {}
 
   /// Someone else seals the segment, or did: nothing more is written.

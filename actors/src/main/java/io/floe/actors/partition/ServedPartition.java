@@ -1,20 +1,20 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.log.AppendResult;
-import io.floe.actors.log.LogRead;
-import io.floe.actors.log.LogReadException;
-import io.floe.actors.log.PartitionLog;
 import io.floe.actors.replication.RemoteReads;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.placement.LateCopies;
+import io.floe.api.log.AppendResult;
+import io.floe.api.log.LogRead;
+import io.floe.api.log.LogReadException;
+import io.floe.api.log.PartitionLog;
+import io.floe.consensus.placement.LaggingReplicas;
+import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
-import io.floe.storage.LogSlice;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.StoreException;
 import java.nio.ByteBuffer;
@@ -183,7 +183,7 @@ final class ServedPartition implements PartitionLog {
   private record ReplicaProgress(SegmentRecord segment, AtomicLongArray ends) {}
 
   /// Adds the copies of the open segment that lack some of what was written here.
-  void addBehind(List<LateCopies.Behind> behind) {
+  void addBehind(List<LaggingReplicas.Behind> behind) {
     ReplicaProgress known = progress;
     if (known == null) {
       return;
@@ -194,7 +194,8 @@ final class ServedPartition implements PartitionLog {
       long durable = known.ends().get(i);
       if (durable < end && segment.id().equals(record.last().id())) {
         behind.add(
-            new LateCopies.Behind(segment.id(), segment.replicas().get(i).node(), durable, end));
+            new LaggingReplicas.Behind(
+                segment.id(), segment.replicas().get(i).node(), durable, end));
       }
     }
   }
@@ -340,7 +341,7 @@ final class ServedPartition implements PartitionLog {
     public void taken() {
       Runnable first = onTaken.getAndSet(null);
       if (first != null) {
-        EdgeCallback.run(first);
+        ListenerCallback.run(first);
       }
     }
 
@@ -359,7 +360,7 @@ final class ServedPartition implements PartitionLog {
       if (unanswered.remove(this)) {
         pendingBytes.addAndGet(-sizeBytes);
         taken();
-        EdgeCallback.run(() -> onResult.accept(result));
+        ListenerCallback.run(() -> onResult.accept(result));
       }
     }
 
@@ -522,7 +523,7 @@ final class ServedPartition implements PartitionLog {
     long from = afterGap(record.chain(), offset);
     HighWatermarkWaits.Waiting wait = waits.add(from, wake);
     if ((readableEnd() > from || isGone || isMoved || isStopped) && wait.remove()) {
-      EdgeCallback.run(wake);
+      ListenerCallback.run(wake);
     }
     return wait;
   }

@@ -2,11 +2,11 @@ package io.floe.actors.replication;
 
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.FetchRefused;
+import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
-import io.floe.storage.LogSlice;
+import io.floe.storage.ReplicaStatus;
 import io.floe.storage.SegmentReads;
-import io.floe.storage.SegmentStanding;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.transport.Offer;
@@ -156,7 +156,7 @@ final class BulkServer {
   /// How far the asker may read: all that is durable for a copy, what is committed for a reader. A
   /// sealed copy ends where it ends.
   private long endOf(ReplicationMessage.Fetch fetch) {
-    SegmentStanding standing = store.standing(fetch.segment());
+    ReplicaStatus standing = store.standing(fetch.segment());
     if (standing == null) {
       return Long.MAX_VALUE;
     }

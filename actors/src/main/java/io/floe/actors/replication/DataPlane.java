@@ -1,8 +1,8 @@
 package io.floe.actors.replication;
 
-import io.floe.actors.log.PeerCalls;
-import io.floe.actors.log.PeerService;
-import io.floe.consensus.placement.SparedNodes;
+import io.floe.api.peer.PeerRpc;
+import io.floe.api.peer.PeerService;
+import io.floe.consensus.placement.DeprioritizedNodes;
 import io.floe.consensus.replication.message.MalformedMessage;
 import io.floe.consensus.replication.message.ReplicationCodec;
 import io.floe.consensus.replication.message.ReplicationMessage;
@@ -47,7 +47,7 @@ public final class DataPlane implements AutoCloseable {
   private final Map<SegmentId, ReplicaInbox> replicas = new ConcurrentHashMap<>();
   private final Map<NodeId, Boolean> sessions = new ConcurrentHashMap<>();
   private final Fetches fetches = new Fetches();
-  private final SparedNodes spared = new SparedNodes();
+  private final DeprioritizedNodes spared = new DeprioritizedNodes();
   private final PlaneCalls calls;
   private final NodeId self;
   private final Consumer<Throwable> onFailed;
@@ -138,7 +138,7 @@ public final class DataPlane implements AutoCloseable {
   }
 
   /// Calls between the edges of nodes.
-  public PeerCalls calls() {
+  public PeerRpc calls() {
     return calls;
   }
 
@@ -172,12 +172,12 @@ public final class DataPlane implements AutoCloseable {
   }
 
   /// Whom this node gives nothing new to write, as they or its own writers said.
-  public SparedNodes spared() {
+  public DeprioritizedNodes spared() {
     return spared;
   }
 
   /// Says to all nodes, this one included, that its disk is full. Holds for
-  /// [SparedNodes#UNABLE_NANOS].
+  /// [DeprioritizedNodes#UNABLE_NANOS].
   void tellFull() {
     spared.full(self, System.nanoTime());
     for (NodeId node : sessions.keySet()) {

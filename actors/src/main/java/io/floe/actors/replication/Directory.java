@@ -1,13 +1,13 @@
 package io.floe.actors.replication;
 
 import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.TopicRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.floe.actors.replication;
 
-import io.floe.consensus.replication.core.ProducerTable;
+import io.floe.consensus.replication.core.ProducerState;
 import io.floe.model.SegmentId;
 import java.io.Serial;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +25,7 @@ public interface Finishing {
 
   /// The producer table where no record lies below, in its stored form.
   static byte[] emptyTable(long offset) {
-    ProducerTable table = new ProducerTable();
+    ProducerState table = new ProducerState();
     table.passOver(offset);
     return table.encode();
   }

@@ -1,13 +1,13 @@
 package io.floe.actors.replication;
 
-import io.floe.actors.log.ClusterReply;
-import io.floe.actors.log.CopyReport;
-import io.floe.actors.log.Upkeep;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
+import io.floe.api.admin.ClusterReply;
+import io.floe.api.admin.Upkeep;
+import io.floe.api.admin.VerificationReport;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand.GiveUpSegments;
-import io.floe.consensus.placement.ClusterSight;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.LostSegments;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -32,7 +32,7 @@ final class NodeUpkeep implements Upkeep {
   private final ActorRef<SealOffice.Command> seals;
   private final Replication.Writers writers;
   private final ActorRef<MetadataProtocol> metadataLog;
-  private final AtomicReference<@Nullable ClusterSight> sight;
+  private final AtomicReference<@Nullable LivenessView> sight;
   private final Scheduler scheduler;
 
   NodeUpkeep(
@@ -40,7 +40,7 @@ final class NodeUpkeep implements Upkeep {
       ActorRef<SealOffice.Command> seals,
       Replication.Writers writers,
       ActorRef<MetadataProtocol> metadataLog,
-      AtomicReference<@Nullable ClusterSight> sight,
+      AtomicReference<@Nullable LivenessView> sight,
       Scheduler scheduler) {
     this.scrubs = scrubs;
     this.seals = seals;
@@ -51,13 +51,13 @@ final class NodeUpkeep implements Upkeep {
   }
 
   @Override
-  public CompletionStage<CopyReport> verifyCopies(String token, @Nullable TopicId topic) {
+  public CompletionStage<VerificationReport> verifyCopies(String token, @Nullable TopicId topic) {
     return AskPattern.ask(
         scrubs, replyTo -> new Scrubbing.Verify(token, topic, replyTo), PATIENCE, scheduler);
   }
 
   @Override
-  public CompletionStage<List<CopyReport>> copyReports() {
+  public CompletionStage<List<VerificationReport>> copyReports() {
     return AskPattern.<Scrubbing.Command, Scrubbing.ReportsAnswer>ask(
             scrubs, Scrubbing.Reports::new, PATIENCE, scheduler)
         .thenApply(Scrubbing.ReportsAnswer::reports);
@@ -80,7 +80,7 @@ final class NodeUpkeep implements Upkeep {
   @Override
   public CompletionStage<ClusterReply> giveUp(
       PartitionId partition, Set<NodeId> lost, String reason) {
-    ClusterSight now = sight.get();
+    LivenessView now = sight.get();
     if (now == null) {
       return CompletableFuture.completedStage(new ClusterReply(false, "this node is starting"));
     }

@@ -1,7 +1,7 @@
 package io.floe.actors.replication;
 
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.storage.LogSlice;
+import io.floe.model.LogSlice;
+import io.floe.model.metadata.SegmentRecord;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.StoreException;
 import org.jspecify.annotations.Nullable;

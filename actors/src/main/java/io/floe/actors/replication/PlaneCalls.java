@@ -1,8 +1,8 @@
 package io.floe.actors.replication;
 
-import io.floe.actors.log.PeerCallException;
-import io.floe.actors.log.PeerCalls;
-import io.floe.actors.log.PeerService;
+import io.floe.api.peer.PeerRpc;
+import io.floe.api.peer.PeerRpcException;
+import io.floe.api.peer.PeerService;
 import io.floe.model.NodeId;
 import io.floe.transport.Offer;
 import io.floe.transport.Received;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// Big-endian. The first byte tells it from a replication message, which begins with its version.
 ///
 /// Thread-safety: any thread.
-final class PlaneCalls implements PeerCalls {
+final class PlaneCalls implements PeerRpc {
   static final byte FIRST_BYTE = (byte) 0xC0;
 
   private static final Logger LOG = LoggerFactory.getLogger(PlaneCalls.class);
@@ -74,7 +74,7 @@ final class PlaneCalls implements PeerCalls {
     if (openCount.incrementAndGet() > OPEN_MAX) {
       openCount.decrementAndGet();
       return CompletableFuture.failedStage(
-          new PeerCallException("more than " + OPEN_MAX + " calls to other nodes are open", true));
+          new PeerRpcException("more than " + OPEN_MAX + " calls to other nodes are open", true));
     }
     long id = nextId.getAndIncrement();
     CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
@@ -94,9 +94,9 @@ final class PlaneCalls implements PeerCalls {
         .orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS)
         .exceptionally(
             failure -> {
-              throw failure instanceof PeerCallException known
+              throw failure instanceof PeerRpcException known
                   ? known
-                  : new PeerCallException("no answer from node " + node + " in time", false);
+                  : new PeerRpcException("no answer from node " + node + " in time", false);
             });
   }
 
@@ -126,7 +126,7 @@ final class PlaneCalls implements PeerCalls {
           wire.whenWritable(to, lane, () -> send(to, kind, service, id, bytes, waiting));
       case NOT_CONNECTED, TOO_LARGE, CLOSED ->
           waiting.completeExceptionally(
-              new PeerCallException("nothing goes to node " + to + ": " + offer, true));
+              new PeerRpcException("nothing goes to node " + to + ": " + offer, true));
     }
   }
 
@@ -198,7 +198,7 @@ final class PlaneCalls implements PeerCalls {
     Open call = open.get(id);
     if (call != null && call.node.equals(from)) {
       call.answer.completeExceptionally(
-          new PeerCallException("node " + from + " takes no such calls now", true));
+          new PeerRpcException("node " + from + " takes no such calls now", true));
     }
   }
 
@@ -209,7 +209,7 @@ final class PlaneCalls implements PeerCalls {
         .forEach(
             call ->
                 call.answer.completeExceptionally(
-                    new PeerCallException("the session with node " + node + " was lost", false)));
+                    new PeerRpcException("the session with node " + node + " was lost", false)));
   }
 
   void close() {
@@ -217,6 +217,6 @@ final class PlaneCalls implements PeerCalls {
         .forEach(
             call ->
                 call.answer.completeExceptionally(
-                    new PeerCallException("the data plane is closed", false)));
+                    new PeerRpcException("the data plane is closed", false)));
   }
 }

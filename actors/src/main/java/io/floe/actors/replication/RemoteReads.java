@@ -1,14 +1,14 @@
 package io.floe.actors.replication;
 
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.consensus.replication.message.ReplicationMessage;
+import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.CodecUnavailableException;
 import io.floe.model.batch.TimestampSearch;
-import io.floe.storage.LogSlice;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.SegmentReads.Found;
 import io.floe.storage.StoreException;

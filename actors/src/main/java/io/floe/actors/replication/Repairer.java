@@ -5,22 +5,22 @@ import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.consensus.placement.BalancePlan;
-import io.floe.consensus.placement.ClusterSight;
-import io.floe.consensus.placement.CopyJob;
 import io.floe.consensus.placement.IdleTargets;
+import io.floe.consensus.placement.LivenessView;
+import io.floe.consensus.placement.RepairJob;
 import io.floe.consensus.placement.RepairPlan;
 import io.floe.consensus.placement.RollWanted;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
 import io.floe.storage.ScrubResult;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -86,11 +86,11 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   private static final long ROLL_NANOS = 10_000_000_000L;
 
   private final Replication.Parts parts;
-  private final AtomicReference<@Nullable ClusterSight> sight;
+  private final AtomicReference<@Nullable LivenessView> sight;
   private final Replication.Writers rolls;
   private final Consumer<SegmentId> onInstalled;
   private final BooleanSupplier hasRoom;
-  private final Map<SegmentId, CopyTask> tasks = new HashMap<>();
+  private final Map<SegmentId, RepairTask> tasks = new HashMap<>();
 
   /// The segments of the tasks, for other threads.
   private final Set<SegmentId> copying;
@@ -111,7 +111,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   private final IdleTargets targets = new IdleTargets();
 
   /// What the last plan wants copied here, the most urgent first.
-  private final Deque<CopyJob> due = new ArrayDeque<>();
+  private final Deque<RepairJob> due = new ArrayDeque<>();
 
   /// What the last plan wants removed although nothing is wrong with it.
   private final Deque<MetadataCommand.ReplaceReplica> surplus = new ArrayDeque<>();
@@ -143,7 +143,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
       TimerScheduler<Command> timers,
       Replication.Parts parts,
       MetadataState state,
-      AtomicReference<@Nullable ClusterSight> sight,
+      AtomicReference<@Nullable LivenessView> sight,
       Replication.Writers rolls,
       Set<SegmentId> copying,
       Consumer<SegmentId> onInstalled,
@@ -165,7 +165,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   static Behavior<Command> create(
       Replication.Parts parts,
       MetadataState state,
-      AtomicReference<@Nullable ClusterSight> sight,
+      AtomicReference<@Nullable LivenessView> sight,
       Replication.Writers rolls,
       Set<SegmentId> copying,
       Consumer<SegmentId> onInstalled,
@@ -205,7 +205,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     isStateNew = true;
     for (MetadataEvent event : applied.events()) {
       if (event instanceof MetadataEvent.ReplicaReplaced replaced) {
-        CopyTask task = tasks.get(replaced.segment());
+        RepairTask task = tasks.get(replaced.segment());
         if (task != null) {
           task.stateChanged();
         }
@@ -216,13 +216,13 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
       } else if (event instanceof MetadataEvent.TopicDeleted
           || event instanceof MetadataEvent.SegmentsGivenUp
           || event instanceof MetadataEvent.PartitionsTrimmed) {
-        List.copyOf(tasks.values()).forEach(CopyTask::stateChanged);
+        List.copyOf(tasks.values()).forEach(RepairTask::stateChanged);
       }
     }
   }
 
   private void onTick() {
-    ClusterSight now = sight.get();
+    LivenessView now = sight.get();
     if (now == null) {
       return;
     }
@@ -251,7 +251,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     }
   }
 
-  private void plan(ClusterSight now, boolean isCalm) {
+  private void plan(LivenessView now, boolean isCalm) {
     placeWanted();
     RepairPlan ofAll =
         RepairPlan.plan(
@@ -271,7 +271,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     }
   }
 
-  private void balance(ClusterSight now) {
+  private void balance(LivenessView now) {
     for (BalancePlan.Move move :
         BalancePlan.plan(now, BalancePlan.Settings.AUTOMATIC).of(parts.self().node())) {
       if (rolledAt.putIfAbsent(move.segment(), System.nanoTime()) == null) {
@@ -333,7 +333,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
 
   /// @param found null when the store could not look, as at a copy that has no footer yet
   private void verified(MetadataCommand.ReplaceReplica command, @Nullable ScrubResult found) {
-    ClusterSight now = sight.get();
+    LivenessView now = sight.get();
     boolean isSound =
         found instanceof ScrubResult.Healthy healthy
             && healthy.endOffset() == command.endOffset()
@@ -356,7 +356,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     shed();
   }
 
-  private void beginCopies(ClusterSight now) {
+  private void beginCopies(LivenessView now) {
     completeOwn(now);
     while (tasks.size() < COPIES_MAX && !due.isEmpty() && hadRoom) {
       copy(due.remove());
@@ -380,7 +380,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     newlyWanted.clear();
   }
 
-  private void completeOwn(ClusterSight now) {
+  private void completeOwn(LivenessView now) {
     Iterator<Map.Entry<SegmentId, PartitionId>> all = wanted.entrySet().iterator();
     while (all.hasNext() && tasks.size() < COPIES_MAX) {
       Map.Entry<SegmentId, PartitionId> each = all.next();
@@ -408,7 +408,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     }
   }
 
-  private void copy(CopyJob job) {
+  private void copy(RepairJob job) {
     Place place = find(job.partition(), job.segment());
     // The plan may be older than the end of this segment's last copy, here or elsewhere.
     if (place != null
@@ -448,8 +448,8 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
         .addKeyValue("segment", id)
         .addKeyValue("sources", sources)
         .log("copying a segment");
-    CopyTask task =
-        new CopyTask(
+    RepairTask task =
+        new RepairTask(
             parts,
             SegmentDescription.of(place.partition(), place.record()),
             sealed,
@@ -473,7 +473,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   }
 
   /// One copy's way to the rest.
-  private final class TaskHost implements CopyTask.Host {
+  private final class TaskHost implements RepairTask.Host {
     private final PartitionId partition;
     private final SegmentId segment;
 
@@ -528,7 +528,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
         failures.merge(segment, 1, Integer::sum);
         deferredUntil.put(segment, System.nanoTime() + DEFER_NANOS);
       }
-      ClusterSight now = sight.get();
+      LivenessView now = sight.get();
       if (now != null) {
         // A plan looks at every segment: many small copies must not wait for one each.
         beginCopies(now.with(state));

@@ -2,12 +2,7 @@ package io.floe.actors.replication;
 
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.TopicRecord;
-import io.floe.consensus.replication.core.replica.CopyRules;
+import io.floe.consensus.replication.core.replica.ReplicaDisposition;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.FenceRefused;
@@ -15,7 +10,12 @@ import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
-import io.floe.storage.SegmentStanding;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.storage.ReplicaStatus;
 import io.floe.transport.Received;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -155,7 +155,7 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
     SegmentId id = arrived.message().segment();
     if (directory.isPast(id)) {
       ReplicationMessage answer =
-          CopyRules.answerForPast(arrived.message(), shared.self().incarnation());
+          ReplicaDisposition.answerForPast(arrived.message(), shared.self().incarnation());
       if (answer != null) {
         shared.plane().send(arrived.from(), answer);
       }
@@ -342,7 +342,7 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
     boolean isEmpty = item.sealed().endOffset() == record.baseOffset();
     ActorRef<ReplicaCommand> actor = actors.get(id);
     if (actor == null) {
-      SegmentStanding standing = shared.store().standing(id);
+      ReplicaStatus standing = shared.store().standing(id);
       if (standing == null) {
         if (isFinal && !isEmpty) {
           node.repairWanted(id);
@@ -359,14 +359,14 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
             : new ReplicaCommand.SealedApplied(
                 item.sealed().endOffset(),
                 item.sealed().digest(),
-                CopyRules.disposition(
+                ReplicaDisposition.disposition(
                     item.sealed(), shared.self(), wished(before, item.partition()))));
   }
 
   /// A writer that did not hear that its own roll was applied leaves its copy as it is.
   private void onWriterEnded(WriterEnded ended) {
     SegmentId id = ended.segment();
-    SegmentStanding standing = shared.store().standing(id);
+    ReplicaStatus standing = shared.store().standing(id);
     if (standing == null || actors.containsKey(id) || !directory.isPast(id)) {
       return; // Finished, or whoever seals it will see to that.
     }
@@ -385,7 +385,7 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
           new ReplicaCommand.SealedApplied(
               sealed.endOffset(),
               sealed.digest(),
-              CopyRules.disposition(
+              ReplicaDisposition.disposition(
                   sealed, shared.self(), wished(directory.state(), ended.partition()))));
     }
   }
@@ -435,7 +435,7 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
     if (isTakenAway
         || (isHeld
             && !node.isCopying(id)
-            && CopyRules.isSuperfluous(
+            && ReplicaDisposition.isSuperfluous(
                 sealed, shared.self(), wished(state, replaced.partition())))) {
       remove(id);
     }

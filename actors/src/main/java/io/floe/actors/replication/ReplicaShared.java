@@ -1,7 +1,7 @@
 package io.floe.actors.replication;
 
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.WriterId;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.WriterId;
 import io.floe.storage.SegmentStore;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -1,18 +1,18 @@
 package io.floe.actors.replication;
 
-import io.floe.actors.log.Upkeep;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.api.admin.Upkeep;
 import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.WriterId;
-import io.floe.consensus.placement.ClusterSight;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.WriterId;
 import io.floe.storage.SegmentStore;
 import io.floe.transport.DataAddress;
 import io.floe.transport.Received;
@@ -88,7 +88,7 @@ public final class Replication {
   private final ActorRef<Scrubbing.Command> scrubs;
   private final Writers writers;
   private final ActorRef<MetadataProtocol> metadataLog;
-  private final AtomicReference<@Nullable ClusterSight> sight;
+  private final AtomicReference<@Nullable LivenessView> sight;
   private final Set<NodeId> peers = new HashSet<>();
 
   /// Begins.
@@ -99,7 +99,7 @@ public final class Replication {
       Writers writers,
       MetadataState state,
       Set<NodeId> reachable,
-      AtomicReference<@Nullable ClusterSight> sight,
+      AtomicReference<@Nullable LivenessView> sight,
       Spawner spawner) {
     this.writers = writers;
     this.sight = sight;

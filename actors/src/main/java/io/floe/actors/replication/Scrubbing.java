@@ -1,19 +1,19 @@
 package io.floe.actors.replication;
 
-import io.floe.actors.log.CopyCheck;
-import io.floe.actors.log.CopyReport;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.TopicRecord;
-import io.floe.consensus.metadata.core.WriterId;
-import io.floe.consensus.placement.ClusterSight;
+import io.floe.api.admin.ReplicaCheck;
+import io.floe.api.admin.VerificationReport;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.ScrubSchedule;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.model.metadata.WriterId;
 import io.floe.storage.ScrubResult;
 import io.floe.storage.SegmentStore;
 import java.io.IOException;
@@ -52,13 +52,13 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
   public sealed interface Command {}
 
   /// An operator wants all copies of a topic verified, or of all topics.
-  public record Verify(String token, @Nullable TopicId topic, ActorRef<CopyReport> replyTo)
+  public record Verify(String token, @Nullable TopicId topic, ActorRef<VerificationReport> replyTo)
       implements Command {}
 
   public record Reports(ActorRef<ReportsAnswer> replyTo) implements Command {}
 
   /// Of the newest requests of operators, the oldest first.
-  public record ReportsAnswer(List<CopyReport> reports) {
+  public record ReportsAnswer(List<VerificationReport> reports) {
     public ReportsAnswer {
       reports = List.copyOf(reports);
     }
@@ -102,7 +102,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
   private final ScrubSettings settings;
   private final ScrubMemory memory;
   private final Executor mayBlock;
-  private final AtomicReference<@Nullable ClusterSight> sight;
+  private final AtomicReference<@Nullable LivenessView> sight;
   private final Consumer<SegmentId> onBad;
   private final Rolls rolls;
   private final ScrubSchedule schedule;
@@ -114,7 +114,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
   /// Without a footer at the last look.
   private final Set<SegmentId> unfinished = new TreeSet<>();
 
-  private SortedMap<SegmentId, CopyVerdicts.Listed> listed = new TreeMap<>();
+  private SortedMap<SegmentId, ReplicaVerdicts.Listed> listed = new TreeMap<>();
   private @Nullable MetadataState seen;
   private @Nullable SegmentId looking;
   private @Nullable Run lookingFor;
@@ -129,7 +129,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
     private final List<SegmentId> left;
     private final int total;
     private final int openSegments;
-    private final List<CopyCheck> found = new ArrayList<>();
+    private final List<ReplicaCheck> found = new ArrayList<>();
     private int foundCount;
     private int checked;
     private long checkedBytes;
@@ -141,19 +141,19 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
       this.openSegments = openSegments;
     }
 
-    void add(CopyCheck check, long sizeBytes) {
+    void add(ReplicaCheck check, long sizeBytes) {
       checked++;
       checkedBytes += sizeBytes;
       if (!check.isHealthy()) {
         foundCount++;
-        if (found.size() < CopyReport.FOUND_MAX) {
+        if (found.size() < VerificationReport.FOUND_MAX) {
           found.add(check);
         }
       }
     }
 
-    CopyReport report() {
-      return new CopyReport(
+    VerificationReport report() {
+      return new VerificationReport(
           token, checked == total, total, checked, checkedBytes, openSegments, found, foundCount);
     }
   }
@@ -162,7 +162,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Replication.Parts parts,
-      AtomicReference<@Nullable ClusterSight> sight,
+      AtomicReference<@Nullable LivenessView> sight,
       Consumer<SegmentId> onBad,
       Rolls rolls) {
     super(context);
@@ -196,7 +196,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
   /// @param onBad a copy here is to be made anew
   static Behavior<Command> create(
       Replication.Parts parts,
-      AtomicReference<@Nullable ClusterSight> sight,
+      AtomicReference<@Nullable LivenessView> sight,
       Consumer<SegmentId> onBad,
       Rolls rolls) {
     return Behaviors.setup(
@@ -237,7 +237,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
 
   /// Follows the metadata, when it has changed. Looks at every segment of the cluster.
   private void follow() {
-    ClusterSight now = sight.get();
+    LivenessView now = sight.get();
     if (now == null) {
       return;
     }
@@ -263,13 +263,13 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
     }
   }
 
-  private SortedMap<SegmentId, CopyVerdicts.Listed> listedHere(MetadataState state) {
-    TreeMap<SegmentId, CopyVerdicts.Listed> here = new TreeMap<>();
+  private SortedMap<SegmentId, ReplicaVerdicts.Listed> listedHere(MetadataState state) {
+    TreeMap<SegmentId, ReplicaVerdicts.Listed> here = new TreeMap<>();
     for (TopicRecord topic : state.topics()) {
       for (PartitionRecord partition : topic.partitions()) {
         PartitionId id = new PartitionId(topic.id(), partition.index());
         for (SegmentRecord segment : partition.chain()) {
-          CopyVerdicts.Listed copy = listedHere(id, segment);
+          ReplicaVerdicts.Listed copy = listedHere(id, segment);
           if (copy != null) {
             here.put(segment.id(), copy);
           }
@@ -279,16 +279,16 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
     return here;
   }
 
-  private CopyVerdicts.@Nullable Listed listedHere(PartitionId id, SegmentRecord segment) {
+  private ReplicaVerdicts.@Nullable Listed listedHere(PartitionId id, SegmentRecord segment) {
     return segment.state() instanceof SegmentState.Sealed sealed && sealed.replicas().contains(self)
-        ? new CopyVerdicts.Listed(id, segment.id(), segment.baseOffset(), sealed)
+        ? new ReplicaVerdicts.Listed(id, segment.id(), segment.baseOffset(), sealed)
         : null;
   }
 
   /// A copy as the metadata lists it now, without a look at all others; null when it went away.
-  private CopyVerdicts.@Nullable Listed listedNow(SegmentId id) {
-    CopyVerdicts.Listed before = listed.get(id);
-    ClusterSight now = sight.get();
+  private ReplicaVerdicts.@Nullable Listed listedNow(SegmentId id) {
+    ReplicaVerdicts.Listed before = listed.get(id);
+    LivenessView now = sight.get();
     if (before == null || now == null) {
       return null;
     }
@@ -308,7 +308,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
     if (known == null) {
       follow();
       List<SegmentId> segments = new ArrayList<>();
-      for (CopyVerdicts.Listed each : listed.values()) {
+      for (ReplicaVerdicts.Listed each : listed.values()) {
         if (asked.topic() == null || each.partition().topic().equals(asked.topic())) {
           segments.add(each.segment());
         }
@@ -367,7 +367,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
   private record Place(PartitionId partition, SegmentRecord record) {}
 
   private @Nullable Place unsealed(SegmentId segment) {
-    ClusterSight now = sight.get();
+    LivenessView now = sight.get();
     if (now != null) {
       for (TopicRecord topic : now.metadata().topics()) {
         for (PartitionRecord partition : topic.partitions()) {
@@ -423,7 +423,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
     looking = null;
     lookingFor = null;
     SegmentId segment = looked.segment();
-    CopyVerdicts.Listed meant = listedNow(segment);
+    ReplicaVerdicts.Listed meant = listedNow(segment);
     if (meant == null) {
       // It went away meanwhile; nothing is wrong with that. The next tick forgets it.
       schedule.failed(segment, System.currentTimeMillis());
@@ -431,8 +431,8 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
         run.checked++;
       }
     } else {
-      CopyCheck check =
-          CopyVerdicts.of(
+      ReplicaCheck check =
+          ReplicaVerdicts.of(
               meant,
               looked.result(),
               looked.result() != null || store.segments().contains(segment),
@@ -446,7 +446,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
     lookOn();
   }
 
-  private void judge(CopyVerdicts.Listed meant, CopyCheck check) {
+  private void judge(ReplicaVerdicts.Listed meant, ReplicaCheck check) {
     long now = System.currentTimeMillis();
     SegmentId segment = meant.segment();
     boolean isStillUnfinished = unfinished.remove(segment);
@@ -481,7 +481,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
     isChanged = true;
   }
 
-  private void heal(CopyVerdicts.Listed meant, CopyCheck check) {
+  private void heal(ReplicaVerdicts.Listed meant, ReplicaCheck check) {
     boolean isOnly = meant.sealed().replicas().size() == 1;
     var entry = isOnly ? getContext().getLog().atError() : getContext().getLog().atWarn();
     entry

@@ -1,25 +1,18 @@
 package io.floe.actors.replication;
 
-import io.floe.actors.log.ClusterReply;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
+import io.floe.api.admin.ClusterReply;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSealItem;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
 import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.metadata.core.MetadataLimits;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
 import io.floe.consensus.metadata.core.Refusal;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.consensus.placement.ArmedSeals;
-import io.floe.consensus.placement.ClusterSight;
 import io.floe.consensus.placement.Liveness;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.NextPlacement;
 import io.floe.consensus.placement.SealTrigger;
 import io.floe.consensus.placement.SealTriggers;
@@ -38,6 +31,13 @@ import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataLimits;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -131,7 +131,7 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
   private final TimerScheduler<Command> timers;
   private final Directory directory;
   private final Liveness liveness;
-  private final AtomicReference<@Nullable ClusterSight> published;
+  private final AtomicReference<@Nullable LivenessView> published;
   private final SplittableRandom random = new SplittableRandom();
   private final Map<SegmentId, Seal> seals = new LinkedHashMap<>();
   private final ArmedSeals armed;
@@ -151,7 +151,7 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
       MetadataState state,
       Set<NodeId> reachable,
       Duration goneAfter,
-      AtomicReference<@Nullable ClusterSight> published) {
+      AtomicReference<@Nullable LivenessView> published) {
     super(context);
     context.setLoggerName(SealOffice.class);
     this.published = published;
@@ -175,7 +175,7 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
       MetadataState state,
       Set<NodeId> reachable,
       Duration goneAfter,
-      AtomicReference<@Nullable ClusterSight> published) {
+      AtomicReference<@Nullable LivenessView> published) {
     published.set(
         new Liveness(self, reachable, goneAfter.toNanos()).with(state, System.nanoTime()));
     return Behaviors.setup(
@@ -251,7 +251,7 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
     new ArrayList<>(seals.values()).forEach(seal -> seal.step(new SealerEvent.Lost(lost(seal))));
   }
 
-  private ClusterSight now() {
+  private LivenessView now() {
     long nanos = System.nanoTime();
     return liveness
         .with(directory.state(), nanos)
@@ -260,7 +260,7 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
   }
 
   private List<ReplicaId> alive() {
-    ClusterSight now = now();
+    LivenessView now = now();
     List<ReplicaId> alive = new ArrayList<>();
     for (NodeRecord node : directory.state().nodes()) {
       if (now.isLive(node.id())) {
@@ -272,7 +272,7 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
 
   /// Stores that will never answer: their nodes are registered with others, or not at all.
   private List<ReplicaId> lost(Seal seal) {
-    ClusterSight now = now();
+    LivenessView now = now();
     return seal.segment.replicas().stream().filter(replica -> !now.isRegistered(replica)).toList();
   }
 
@@ -280,7 +280,7 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
     long now = System.nanoTime();
     plane.tick();
     planner = null;
-    ClusterSight last = published.get();
+    LivenessView last = published.get();
     if (last != null
         && (!last.spared().equals(plane.spared().at(now))
             || !last.unable().equals(plane.spared().unable(now)))) {
@@ -311,7 +311,7 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
   private void plan(long nowNanos) {
     isPlanWanted = false;
     plannedNanos = nowNanos;
-    ClusterSight now = now();
+    LivenessView now = now();
     published.set(now);
     armed.plan(now, seals::containsKey, nowNanos);
   }
@@ -371,7 +371,7 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
           false, "a reason has 1 to " + MetadataLimits.REASON_LENGTH_MAX + " characters");
     }
     SegmentRecord record = found.last();
-    ClusterSight now = now();
+    LivenessView now = now();
     int good = now.goodOf(record.replicas());
     boolean isWritten =
         record.state() instanceof SegmentState.Open
@@ -580,7 +580,7 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
     if (record == null || refusal.reason() != Refusal.Reason.UNKNOWN_NODE) {
       return SealerEvent.Cause.PRECONDITION;
     }
-    ClusterSight now = now();
+    LivenessView now = now();
     boolean areFinalKnown =
         finalReplicas.stream()
             .allMatch(replica -> record.replicas().contains(replica) || now.isRegistered(replica));

@@ -16,8 +16,8 @@ import io.floe.storage.DurabilityListener;
 import io.floe.storage.FenceAnswer;
 import io.floe.storage.FenceRequest;
 import io.floe.storage.OpenSegment;
+import io.floe.storage.ReplicaStatus;
 import io.floe.storage.SegmentSpec;
-import io.floe.storage.SegmentStanding;
 import io.floe.storage.StoreException;
 import io.floe.transport.Received;
 import java.nio.ByteBuffer;
@@ -473,7 +473,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
 
     @Override
     public void prepare(NodeId source) {
-      SegmentStanding standing = shared.store().standing(segment.id());
+      ReplicaStatus standing = shared.store().standing(segment.id());
       if (segment.baseOffset() == 0) {
         onSelf(new ReplicaCommand.TableFetched(Finishing.emptyTable(0)));
       } else if (standing != null && standing.durableEnd() > segment.baseOffset()) {

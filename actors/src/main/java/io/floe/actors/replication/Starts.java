@@ -5,7 +5,7 @@ import io.floe.consensus.replication.message.OffsetRange;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.batch.ChainDigest;
 import io.floe.storage.Fence;
-import io.floe.storage.SegmentStanding;
+import io.floe.storage.ReplicaStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ final class Starts {
   private Starts() {}
 
   /// @param standing null when the store holds no unsealed copy
-  static ReplicaStart of(SegmentDescription segment, @Nullable SegmentStanding standing) {
+  static ReplicaStart of(SegmentDescription segment, @Nullable ReplicaStatus standing) {
     if (standing == null) {
       return ReplicaStart.absent(segment);
     }

@@ -2,15 +2,15 @@ package io.floe.actors.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.ClusterChange;
-import io.floe.actors.log.ClusterReply;
-import io.floe.actors.log.ClusterView;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
+import io.floe.api.admin.ClusterChange;
+import io.floe.api.admin.ClusterReply;
+import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataState;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,20 +1,20 @@
 package io.floe.actors.metadata;
 
 import com.typesafe.config.ConfigFactory;
-import io.floe.actors.log.ClusterView;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeConfig;
+import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.RaftSettings;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,7 +2,7 @@ package io.floe.actors.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.ClusterView;
+import io.floe.api.admin.ClusterView;
 import io.floe.storage.io.faulty.SimulatedDisk;
 import java.nio.file.Path;
 import java.time.Duration;

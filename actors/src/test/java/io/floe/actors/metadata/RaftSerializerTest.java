@@ -3,10 +3,10 @@ package io.floe.actors.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.actors.log.ClusterChange;
-import io.floe.actors.log.ClusterReply;
-import io.floe.actors.log.ClusterView;
 import io.floe.actors.node.HostPort;
+import io.floe.api.admin.ClusterChange;
+import io.floe.api.admin.ClusterReply;
+import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.replica.Bootstrap;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;

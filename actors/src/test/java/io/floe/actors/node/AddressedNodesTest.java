@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.ConfigFactory;
-import io.floe.actors.log.PartitionLog;
+import io.floe.api.log.PartitionLog;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;

@@ -3,8 +3,8 @@ package io.floe.actors.node;
 import static io.floe.actors.node.ThreeNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.AppendResult;
-import io.floe.actors.log.PartitionLog;
+import io.floe.api.log.AppendResult;
+import io.floe.api.log.PartitionLog;
 import io.floe.model.PartitionId;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static io.floe.actors.node.ThreeNodes.eventually;
 import static io.floe.actors.node.ThreeNodes.othersThan;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.PartitionLog;
+import io.floe.api.log.PartitionLog;
 import io.floe.model.PartitionId;
 import io.floe.storage.io.faulty.PowerLoss;
 import java.nio.file.Path;

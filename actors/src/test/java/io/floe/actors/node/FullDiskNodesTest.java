@@ -3,8 +3,8 @@ package io.floe.actors.node;
 import static io.floe.actors.node.ThreeNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.consensus.metadata.core.SegmentRecord;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.SegmentRecord;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.io.StorageIos;

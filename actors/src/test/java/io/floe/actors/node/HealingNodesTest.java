@@ -3,18 +3,18 @@ package io.floe.actors.node;
 import static io.floe.actors.node.ThreeNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.ClusterReply;
-import io.floe.actors.log.CopyCheck;
-import io.floe.actors.log.CopyReport;
-import io.floe.actors.log.LogRead;
-import io.floe.actors.log.PartitionLog;
-import io.floe.actors.log.Upkeep;
-import io.floe.consensus.metadata.core.ForcedGap;
-import io.floe.consensus.metadata.core.MetadataLimits;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
+import io.floe.api.admin.ClusterReply;
+import io.floe.api.admin.ReplicaCheck;
+import io.floe.api.admin.Upkeep;
+import io.floe.api.admin.VerificationReport;
+import io.floe.api.log.LogRead;
+import io.floe.api.log.PartitionLog;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.MetadataLimits;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,7 +62,7 @@ class HealingNodesTest {
     return Objects.requireNonNull(cluster.nodes.get(node)).log().upkeep();
   }
 
-  private CopyReport verified(int node, String token) throws Exception {
+  private VerificationReport verified(int node, String token) throws Exception {
     upkeep(node).verifyCopies(token, null).toCompletableFuture().get(60, TimeUnit.SECONDS);
     return eventually(
         () ->
@@ -97,14 +97,14 @@ class HealingNodesTest {
     // One that was opened while a busy machine held the victim up has no copy there.
     eventually(() -> cluster.last(partition).replicas().size() == 3 ? first : null);
     cluster.flip(victim, first.id());
-    CopyReport report = verified(victim, "damaged");
+    VerificationReport report = verified(victim, "damaged");
     assertThat(report.total()).isPositive().isEqualTo(report.checked());
     assertThat(report.checkedBytes()).isPositive();
     assertThat(report.openSegments()).isEqualTo(1);
     assertThat(report.found())
-        .extracting(CopyCheck::segment, CopyCheck::verdict)
+        .extracting(ReplicaCheck::segment, ReplicaCheck::verdict)
         .containsExactly(
-            org.assertj.core.groups.Tuple.tuple(first.id(), CopyCheck.Verdict.DAMAGED));
+            org.assertj.core.groups.Tuple.tuple(first.id(), ReplicaCheck.Verdict.DAMAGED));
     assertThat(report.found().getFirst().problem()).contains("offsets [0, ");
     eventually(() -> cluster.areEqual(victim, sound, first.id()) ? first : null);
     // A look that met the copy while it was replaced could not verify it.
@@ -113,7 +113,7 @@ class HealingNodesTest {
     assertThat(verified(victim, "again").checked()).as("asked for once").isPositive();
   }
 
-  private CopyReport verifiedNow(int node) {
+  private VerificationReport verifiedNow(int node) {
     try {
       return verified(node, "v" + System.nanoTime());
     } catch (Exception e) {
@@ -133,11 +133,11 @@ class HealingNodesTest {
     cluster.stop(victim);
     Files.delete(file);
     cluster.restart(victim, QUIET);
-    CopyReport report = verified(victim, "lost");
+    VerificationReport report = verified(victim, "lost");
     assertThat(report.checked()).as("verified right after the start").isPositive();
     // Startup also notices the missing file, and on a slow machine its repair can finish first.
     if (!cluster.areEqual(victim, sound, first.id())) {
-      assertThat(report.found()).extracting(CopyCheck::segment).contains(first.id());
+      assertThat(report.found()).extracting(ReplicaCheck::segment).contains(first.id());
     }
     eventually(() -> cluster.areEqual(victim, sound, first.id()) ? first : null);
   }

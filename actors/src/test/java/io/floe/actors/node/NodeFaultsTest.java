@@ -7,8 +7,8 @@ import static io.floe.actors.node.TestNode.recordsOf;
 import static io.floe.actors.node.TestNode.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.AppendResult;
-import io.floe.actors.log.PartitionLog;
+import io.floe.api.log.AppendResult;
+import io.floe.api.log.PartitionLog;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;

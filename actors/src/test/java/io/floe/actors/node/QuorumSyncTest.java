@@ -4,14 +4,14 @@ import static io.floe.actors.node.ThreeNodes.eventually;
 import static io.floe.actors.node.ThreeNodes.othersThan;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.AppendResult;
-import io.floe.actors.log.PartitionLog;
+import io.floe.api.log.AppendResult;
+import io.floe.api.log.PartitionLog;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.SegmentRecord;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
-import io.floe.storage.SegmentStanding;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.storage.ReplicaStatus;
 import io.floe.storage.SegmentStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -163,7 +163,7 @@ class QuorumSyncTest {
     SegmentStore store = Objects.requireNonNull(STORES.get(node));
     eventually(
         () -> {
-          SegmentStanding standing = store.standing(segment.id());
+          ReplicaStatus standing = store.standing(segment.id());
           return standing != null && standing.durableEnd() >= endOffset ? standing : null;
         });
   }

@@ -6,14 +6,14 @@ import static io.floe.actors.node.TestNode.submit;
 import static io.floe.actors.node.ThreeNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.PartitionLog;
+import io.floe.api.log.PartitionLog;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.SegmentRecord;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.Compression;
+import io.floe.model.metadata.SegmentRecord;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;

@@ -8,7 +8,7 @@ import static io.floe.actors.node.TestNode.topic;
 import static io.floe.actors.node.ThreeNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.PartitionLog;
+import io.floe.api.log.PartitionLog;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchBuilder;

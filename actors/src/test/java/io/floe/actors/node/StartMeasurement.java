@@ -1,6 +1,6 @@
 package io.floe.actors.node;
 
-import io.floe.actors.log.AppendResult;
+import io.floe.api.log.AppendResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.TopicId;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.floe.actors.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.consensus.metadata.core.SegmentRecord;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.SegmentRecord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

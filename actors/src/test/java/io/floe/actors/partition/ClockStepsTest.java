@@ -2,6 +2,7 @@ package io.floe.actors.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.model.ClockSteps;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

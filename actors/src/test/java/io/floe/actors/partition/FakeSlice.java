@@ -1,6 +1,6 @@
 package io.floe.actors.partition;
 
-import io.floe.storage.LogSlice;
+import io.floe.model.LogSlice;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 

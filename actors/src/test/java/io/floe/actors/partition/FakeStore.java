@@ -1,20 +1,20 @@
 package io.floe.actors.partition;
 
-import io.floe.consensus.replication.core.ProducerTable;
+import io.floe.consensus.replication.core.ProducerState;
+import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.storage.DurabilityListener;
 import io.floe.storage.Fence;
 import io.floe.storage.FenceAnswer;
 import io.floe.storage.FenceRequest;
-import io.floe.storage.LogSlice;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.RecoveredSegment;
+import io.floe.storage.ReplicaStatus;
 import io.floe.storage.ScrubResult;
 import io.floe.storage.SegmentCopy;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.SegmentSpec;
-import io.floe.storage.SegmentStanding;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.TailSlice;
@@ -300,7 +300,7 @@ final class FakeStore implements SegmentStore {
 
   @Override
   public CompletionStage<byte[]> producerTable(SegmentId segment) {
-    ProducerTable table = new ProducerTable();
+    ProducerState table = new ProducerState();
     table.passOver(5);
     return CompletableFuture.completedFuture(table.encode());
   }
@@ -326,7 +326,7 @@ final class FakeStore implements SegmentStore {
   }
 
   @Override
-  public @Nullable SegmentStanding standing(SegmentId segment) {
+  public @Nullable ReplicaStatus standing(SegmentId segment) {
     return null;
   }
 

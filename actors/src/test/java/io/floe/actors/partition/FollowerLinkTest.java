@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ReplicationRig;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.consensus.replication.core.FollowerEvent;
 import io.floe.consensus.replication.core.FollowerSettings;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.StoreException;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.actors.replication.Finishing;
-import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -13,11 +12,12 @@ import io.floe.model.TopicId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.Compression;
+import io.floe.model.metadata.ReplicaId;
 import io.floe.storage.DurabilityListener;
 import io.floe.storage.FenceRequest;
 import io.floe.storage.OpenSegment;
+import io.floe.storage.ReplicaStatus;
 import io.floe.storage.SegmentSpec;
-import io.floe.storage.SegmentStanding;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
@@ -53,7 +53,7 @@ class FootersTest {
       fill(store);
     }
     try (SegmentStore store = SegmentStore.open(StoreSettings.of(dir))) {
-      SegmentStanding standing = Objects.requireNonNull(store.standing(SPEC.id()));
+      ReplicaStatus standing = Objects.requireNonNull(store.standing(SPEC.id()));
       assertThat(standing.durableEnd()).isEqualTo(101);
       CompletableFuture<Throwable> fatal = new CompletableFuture<>();
       Footers footers =

@@ -4,13 +4,11 @@ import static io.floe.actors.partition.PartitionRig.acked;
 import static io.floe.actors.partition.PartitionRig.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.AppendResult;
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.api.log.AppendResult;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.Refusal;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.WriterId;
-import io.floe.consensus.replication.core.ProducerTable;
+import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEffects;
 import io.floe.consensus.replication.core.WriterEvent;
@@ -19,6 +17,8 @@ import io.floe.consensus.replication.core.WriterTrace;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.WriterId;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.StoreException;
 import java.nio.ByteBuffer;
@@ -166,7 +166,7 @@ class PartitionRouterTest {
   private static WriterCore sealedAfterOneRecord(PartitionRig rig) {
     SegmentRecord segment = rig.record().last();
     WriterCore core =
-        new WriterCore(segment, new ProducerTable(), WriterSettings.DEFAULT, WriterTrace.NONE);
+        new WriterCore(segment, new ProducerState(), WriterSettings.DEFAULT, WriterTrace.NONE);
     WriterEffects nobody =
         (WriterEffects)
             java.lang.reflect.Proxy.newProxyInstance(

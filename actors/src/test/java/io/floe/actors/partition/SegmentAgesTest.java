@@ -3,11 +3,8 @@ package io.floe.actors.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.replication.OtherReplicas;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.WriterId;
-import io.floe.consensus.retention.SegmentFacts;
+import io.floe.consensus.retention.SegmentStatus;
+import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
@@ -15,7 +12,10 @@ import io.floe.model.StoreIncarnation;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.Compression;
-import io.floe.storage.LogSlice;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.WriterId;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.StoreException;
 import java.lang.reflect.Proxy;
@@ -110,7 +110,7 @@ class SegmentAgesTest {
   }
 
   private long writtenMillis(SegmentRecord segment) {
-    SegmentFacts facts = ages.facts(List.of(segment), segment);
+    SegmentStatus facts = ages.facts(List.of(segment), segment);
     return Objects.requireNonNull(facts).writtenMillis();
   }
 
@@ -140,7 +140,7 @@ class SegmentAgesTest {
     assertThat(writtenMillis(sealed(1))).as("without one, when it was first seen").isEqualTo(1_000);
     local.put(new SegmentId(3), new SegmentReads.Summary(1, 1, 300));
     assertThat(ages.facts(List.of(sealed(1), sealed(2), sealed(3)), sealed(1)))
-        .isEqualTo(new SegmentFacts(1, Long.MAX_VALUE, 300));
+        .isEqualTo(new SegmentStatus(1, Long.MAX_VALUE, 300));
   }
 
   @Test

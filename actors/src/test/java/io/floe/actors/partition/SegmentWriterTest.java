@@ -4,9 +4,9 @@ import static io.floe.actors.partition.PartitionRig.acked;
 import static io.floe.actors.partition.PartitionRig.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.AppendResult;
 import io.floe.actors.metadata.MetadataProtocol;
-import io.floe.consensus.replication.core.ProducerTable;
+import io.floe.api.log.AppendResult;
+import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.consensus.replication.core.WriterTrace;
@@ -43,7 +43,7 @@ class SegmentWriterTest {
         SegmentWriter.create(
             rig.shared,
             rig.served,
-            new WriterCore(rig.record().last(), new ProducerTable(), settings, WriterTrace.NONE),
+            new WriterCore(rig.record().last(), new ProducerState(), settings, WriterTrace.NONE),
             false,
             new PartitionSettings(segmentBytes, PartitionRig.AGE),
             router.getRef()));
@@ -106,7 +106,7 @@ class SegmentWriterTest {
                 rig.served,
                 new WriterCore(
                     rig.record().last(),
-                    new ProducerTable(),
+                    new ProducerState(),
                     WriterSettings.DEFAULT,
                     WriterTrace.NONE),
                 false,
@@ -154,7 +154,7 @@ class SegmentWriterTest {
                 rig.served,
                 new WriterCore(
                     rig.record().last(),
-                    new ProducerTable(),
+                    new ProducerState(),
                     WriterSettings.DEFAULT,
                     WriterTrace.NONE),
                 false,

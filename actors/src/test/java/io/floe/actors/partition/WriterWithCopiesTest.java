@@ -5,19 +5,16 @@ import static io.floe.actors.replication.ReplicationRig.after;
 import static io.floe.actors.replication.ReplicationRig.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.AppendResult;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ReplicationRig;
+import io.floe.api.log.AppendResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.placement.ClusterSight;
-import io.floe.consensus.placement.ClusterStanding;
+import io.floe.consensus.placement.ClusterStatus;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.FollowerEvent;
-import io.floe.consensus.replication.core.ProducerTable;
+import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.consensus.replication.core.WriterTrace;
@@ -27,6 +24,9 @@ import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
 import io.floe.storage.OpenSegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -85,7 +85,7 @@ class WriterWithCopiesTest {
   }
 
   /// A partition with an open segment on the first nodes; all nodes live.
-  private ClusterSight cluster(int nodes, int copies) {
+  private LivenessView cluster(int nodes, int copies) {
     MetadataState state = after(MetadataState.EMPTY, new MetadataCommand.FoundCluster("c"));
     state = after(state, new MetadataCommand.RegisterNode(SELF));
     state =
@@ -116,10 +116,10 @@ class WriterWithCopiesTest {
                         SELF.writer(),
                         replicas,
                         copies / 2 + 1))));
-    return ClusterSight.of(state, live);
+    return LivenessView.of(state, live);
   }
 
-  private PartitionShared shared(ClusterSight sight, WriterSettings settings) {
+  private PartitionShared shared(LivenessView sight, WriterSettings settings) {
     return new PartitionShared(
         store,
         new Footers(
@@ -143,11 +143,11 @@ class WriterWithCopiesTest {
         damaged -> {});
   }
 
-  private ActorRef<SegmentWriterCommand> writer(ClusterSight sight, WriterSettings settings) {
+  private ActorRef<SegmentWriterCommand> writer(LivenessView sight, WriterSettings settings) {
     PartitionRecord record = Objects.requireNonNull(sight.metadata().partition(id));
     segment = record.last().id();
     PartitionShared shared = shared(sight, settings);
-    ProducerTable table = new ProducerTable();
+    ProducerState table = new ProducerState();
     table.passOver(BASE);
     ActorRef<SegmentWriterCommand> writer =
         KIT.spawn(
@@ -256,7 +256,7 @@ class WriterWithCopiesTest {
 
   @Test
   void aWriterWithAFullDiskRollsToAnotherNode() {
-    ClusterSight sight = cluster(3, 3).withUnable(List.of(SELF.id()));
+    LivenessView sight = cluster(3, 3).withUnable(List.of(SELF.id()));
     ActorRef<SegmentWriterCommand> writer = writer(sight, WriterSettings.DEFAULT);
     store.space(OpenSegment.Space.NO_SPACE);
     CompletableFuture<AppendResult> waits = append(writer, "a");
@@ -269,7 +269,7 @@ class WriterWithCopiesTest {
 
   @Test
   void aWriterWithAFullDiskRefusesWhereTooFewOthersHaveRoom() throws Exception {
-    ClusterSight sight = cluster(3, 3).withUnable(List.of(SELF.id(), node(2).id()));
+    LivenessView sight = cluster(3, 3).withUnable(List.of(SELF.id(), node(2).id()));
     ActorRef<SegmentWriterCommand> writer = writer(sight, WriterSettings.DEFAULT);
     store.space(OpenSegment.Space.NO_SPACE);
     PartitionRig.refused(append(writer, "a"), AppendResult.Reason.NO_SPACE);
@@ -284,12 +284,12 @@ class WriterWithCopiesTest {
 
   @Test
   void aFullDiskIsReportedAlsoWhenAllPartitionsHaveLeftIt() throws Exception {
-    ClusterSight sight = cluster(1, 1);
+    LivenessView sight = cluster(1, 1);
     plane.spared().full(SELF.id(), System.nanoTime());
-    CompletableFuture<ClusterStanding> said = new CompletableFuture<>();
-    ActorRef<StandingExchange.Command> exchange =
+    CompletableFuture<ClusterStatus> said = new CompletableFuture<>();
+    ActorRef<StatusExchange.Command> exchange =
         KIT.spawn(
-            StandingExchange.create(
+            StatusExchange.create(
                 shared(sight, WriterSettings.DEFAULT),
                 new PartitionDirectory(),
                 plane.calls(),

@@ -2,9 +2,9 @@ package io.floe.actors.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.PeerCallException;
-import io.floe.actors.log.PeerCalls;
-import io.floe.actors.log.PeerService;
+import io.floe.api.peer.PeerRpc;
+import io.floe.api.peer.PeerRpcException;
+import io.floe.api.peer.PeerService;
 import io.floe.model.NodeId;
 import io.floe.transport.Offer;
 import io.floe.transport.Received;
@@ -114,17 +114,17 @@ class PlaneCallsTest {
     return from.call(to, PeerService.WALRUS, bytes(text), patience).toCompletableFuture();
   }
 
-  private static PeerCallException failure(CompletableFuture<ByteBuffer> call) throws Exception {
+  private static PeerRpcException failure(CompletableFuture<ByteBuffer> call) throws Exception {
     try {
       throw new AssertionError("answered: " + text(call.get(60, TimeUnit.SECONDS)));
     } catch (ExecutionException e) {
-      return (PeerCallException) Objects.requireNonNull(e.getCause());
+      return (PeerRpcException) Objects.requireNonNull(e.getCause());
     }
   }
 
   @Test
   void anAnswerComesBackToItsCall() throws Exception {
-    List<PeerCalls.Reply> replies = new ArrayList<>();
+    List<PeerRpc.Reply> replies = new ArrayList<>();
     List<String> requests = new ArrayList<>();
     two.serve(
         PeerService.WALRUS,
@@ -198,10 +198,10 @@ class PlaneCallsTest {
 
   @Test
   void neitherSideTakesMoreThanItMay() throws Exception {
-    List<PeerCalls.Reply> replies = new ArrayList<>();
+    List<PeerRpc.Reply> replies = new ArrayList<>();
     two.serve(PeerService.WALRUS, (from, request, reply) -> replies.add(reply));
     List<CompletableFuture<ByteBuffer>> open = new ArrayList<>();
-    for (int i = 0; i < PeerCalls.OPEN_MAX; i++) {
+    for (int i = 0; i < PeerRpc.OPEN_MAX; i++) {
       open.add(call(one, TWO, "a", PATIENCE));
     }
     assertThat(failure(call(one, TWO, "b", PATIENCE)).isUndone()).isTrue();

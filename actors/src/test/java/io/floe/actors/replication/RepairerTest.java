@@ -9,13 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.placement.ClusterSight;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.SegmentRecord;
 import io.floe.storage.ScrubResult;
 import io.floe.storage.SegmentCopy;
 import io.floe.storage.SegmentSpec;
@@ -118,7 +118,7 @@ class RepairerTest {
         Repairer.create(
             parts,
             state,
-            new AtomicReference<>(ClusterSight.of(state, List.of(SELF.id(), OTHER.id()))),
+            new AtomicReference<>(LivenessView.of(state, List.of(SELF.id(), OTHER.id()))),
             fake(Replication.Writers.class, (method, arguments) -> null),
             copying,
             segment -> {},

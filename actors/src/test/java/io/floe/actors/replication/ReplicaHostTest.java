@@ -7,16 +7,16 @@ import static io.floe.actors.replication.ReplicationRig.sealedOn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.ReplicaId;
 import io.floe.storage.OffsetRange;
+import io.floe.storage.ReplicaStatus;
 import io.floe.storage.SegmentSpec;
-import io.floe.storage.SegmentStanding;
 import io.floe.storage.SegmentStore;
 import java.nio.file.Path;
 import java.util.List;
@@ -95,8 +95,8 @@ class ReplicaHostTest {
     MetadataState state = sealedOn(SELF, topic, 1, 1);
     PartitionId partition = new PartitionId(topic, 0);
     SegmentId segment = first(state, 0);
-    SegmentStanding standing =
-        new SegmentStanding(
+    ReplicaStatus standing =
+        new ReplicaStatus(
             new SegmentSpec(segment, partition, 0, 1, false),
             5,
             0,

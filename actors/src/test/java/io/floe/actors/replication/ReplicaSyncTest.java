@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.partition.Footers;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Disposition;
 import io.floe.consensus.replication.message.ReplicationMessage.Acks;
 import io.floe.consensus.replication.message.ReplicationMessage.Append;
@@ -29,6 +28,7 @@ import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.ChainDigest;
 import io.floe.model.batch.Compression;
+import io.floe.model.metadata.SegmentState;
 import io.floe.storage.BatchRun;
 import io.floe.storage.DurabilityListener;
 import io.floe.storage.OpenSegment;
@@ -210,8 +210,8 @@ class ReplicaSyncTest {
   void repairedReplicaIsProposedAfterItsSync() throws Exception {
     BlockingQueue<MetadataCommand> proposed = new LinkedBlockingQueue<>();
     ActorRef<Runnable> repairer = KIT.spawn(runner());
-    CopyTask task =
-        new CopyTask(
+    RepairTask task =
+        new RepairTask(
             parts(),
             segment,
             new SegmentState.Sealed(1, digest, List.of(OTHER.replica()), false),
@@ -219,7 +219,7 @@ class ReplicaSyncTest {
             2,
             List.of(OTHER.id()),
             fake(
-                CopyTask.Host.class,
+                RepairTask.Host.class,
                 (method, arguments) -> {
                   switch (method) {
                     case "later" -> repairer.tell((Runnable) arguments[0]);

@@ -5,8 +5,8 @@ import static io.floe.actors.replication.ReplicationRig.fake;
 import static io.floe.actors.replication.ReplicationRig.sealedOn;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.CopyReport;
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.api.admin.VerificationReport;
 import io.floe.model.TopicId;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreSettings;
@@ -63,7 +63,7 @@ class ReplicationStartTest {
               new AtomicReference<>(),
               onlyTheScrubber);
 
-      CopyReport report =
+      VerificationReport report =
           replication
               .upkeep(kit.scheduler())
               .verifyCopies("early", null)

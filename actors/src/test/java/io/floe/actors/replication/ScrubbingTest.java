@@ -7,13 +7,13 @@ import static io.floe.actors.replication.ReplicationRig.sealedOn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.placement.ClusterSight;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
 import io.floe.storage.ScrubResult;
 import io.floe.storage.SegmentStore;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ class ScrubbingTest {
   private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
   private final TestProbe<Scrubbing.ReportsAnswer> reports = kit.createTestProbe();
   private final BlockingQueue<Look> looks = new LinkedBlockingQueue<>();
-  private final AtomicReference<@Nullable ClusterSight> sight = new AtomicReference<>();
+  private final AtomicReference<@Nullable LivenessView> sight = new AtomicReference<>();
   private final TopicId topic = new TopicId(UUID.randomUUID());
   private final PartitionId partition = new PartitionId(topic, 0);
   @TempDir Path dir;
@@ -94,7 +94,7 @@ class ScrubbingTest {
   }
 
   private void sees(MetadataState state) {
-    sight.set(ClusterSight.of(state, List.of(SELF.id())));
+    sight.set(LivenessView.of(state, List.of(SELF.id())));
   }
 
   private Look next() throws InterruptedException {

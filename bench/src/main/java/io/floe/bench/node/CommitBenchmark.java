@@ -9,7 +9,7 @@ import io.floe.bench.report.Ratio.Direction;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.RoundLog;
 import io.floe.bench.report.Series;
-import io.floe.consensus.metadata.core.TopicNames;
+import io.floe.model.metadata.TopicNames;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

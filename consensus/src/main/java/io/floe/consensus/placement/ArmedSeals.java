@@ -46,7 +46,7 @@ public final class ArmedSeals {
   /// Plans anew. O(partitions).
   ///
   /// @param isSealing segments whose seal this node is working on
-  public void plan(ClusterSight sight, Predicate<SegmentId> isSealing, long nowNanos) {
+  public void plan(LivenessView sight, Predicate<SegmentId> isSealing, long nowNanos) {
     Set<SegmentId> wanted = new TreeSet<>();
     for (SealTrigger trigger : SealTriggers.plan(sight, self, settings, isSealing)) {
       if (isSealing.test(trigger.segment())) {
@@ -85,7 +85,7 @@ public final class ArmedSeals {
   /// Takes out the seals that are to be begun now.
   ///
   /// @param heardHere whom this node hears on the data plane
-  public List<SealTrigger> takeDue(ClusterSight sight, Set<NodeId> heardHere, long nowNanos) {
+  public List<SealTrigger> takeDue(LivenessView sight, Set<NodeId> heardHere, long nowNanos) {
     heard.put(self, heardHere);
     isWaitingForOthers = false;
     List<SealTrigger> due = new ArrayList<>();

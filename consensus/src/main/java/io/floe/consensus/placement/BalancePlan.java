@@ -78,7 +78,7 @@ public record BalancePlan(
   }
 
   /// Plans. O(partitions + moves × partitions of a node).
-  public static BalancePlan plan(ClusterSight sight, Settings settings) {
+  public static BalancePlan plan(LivenessView sight, Settings settings) {
     return new BalancePlanner(sight, settings).plan();
   }
 

@@ -1,17 +1,17 @@
 package io.floe.consensus.placement;
 
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
 import io.floe.consensus.metadata.core.RackSpread;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.TopicNames;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicNames;
+import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// A leader moves only to a live replica of its segment, which has the data at hand. A new node is
 /// in no replica set: it gets copies first, and leaders when it has them.
 final class BalancePlanner {
-  private final ClusterSight sight;
+  private final LivenessView sight;
   private final MetadataState metadata;
   private final BalancePlan.Settings settings;
   private final SuccessorPlanner successors;
@@ -47,7 +47,7 @@ final class BalancePlanner {
   /// @param isPinned whether its writer stays unless its node drains: the partition is internal
   private record Led(PartitionId id, SegmentRecord last, boolean isPinned) {}
 
-  BalancePlanner(ClusterSight sight, BalancePlan.Settings settings) {
+  BalancePlanner(LivenessView sight, BalancePlan.Settings settings) {
     this.sight = sight;
     this.settings = settings;
     metadata = sight.metadata();

@@ -1,15 +1,15 @@
 package io.floe.consensus.placement;
 
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeLoad;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeLoad;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -24,8 +24,8 @@ import java.util.TreeSet;
 ///
 /// Findings that are the same for many partitions are one finding.
 public final class Doctor {
-  private final ClusterSight sight;
-  private final ClusterStanding standing;
+  private final LivenessView sight;
+  private final ClusterStatus standing;
   private final MetadataState metadata;
   private final SuccessorPlanner successors;
   private final long rackCount;
@@ -50,7 +50,7 @@ public final class Doctor {
     }
   }
 
-  private Doctor(ClusterSight sight, ClusterStanding standing) {
+  private Doctor(LivenessView sight, ClusterStatus standing) {
     this.sight = sight;
     this.standing = standing;
     metadata = sight.metadata();
@@ -75,7 +75,7 @@ public final class Doctor {
   /// @param voters nodes that keep the metadata; empty when not known
   /// @param standing what the nodes say of themselves
   public static Diagnosis examine(
-      ClusterSight sight, Collection<NodeId> voters, ClusterStanding standing) {
+      LivenessView sight, Collection<NodeId> voters, ClusterStatus standing) {
     Doctor doctor = new Doctor(sight, standing);
     doctor.safeToStop(new TreeSet<>(voters));
     doctor.nodes();

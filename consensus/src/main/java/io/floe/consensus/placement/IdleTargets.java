@@ -26,7 +26,7 @@ public final class IdleTargets {
   private final Map<NodeId, Long> idleUntil = new TreeMap<>();
 
   /// Takes the copies of a new plan, for all nodes.
-  public void planned(List<CopyJob> copies, long nowNanos) {
+  public void planned(List<RepairJob> copies, long nowNanos) {
     TreeSet<NodeId> targets = new TreeSet<>();
     copies.forEach(job -> targets.add(job.target().node()));
     waitingSince.keySet().retainAll(targets);

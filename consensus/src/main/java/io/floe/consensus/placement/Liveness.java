@@ -1,8 +1,8 @@
 package io.floe.consensus.placement;
 
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -89,7 +89,7 @@ public final class Liveness {
   }
 
   /// With the metadata, for the planners.
-  public ClusterSight with(MetadataState state, long nowNanos) {
+  public LivenessView with(MetadataState state, long nowNanos) {
     TreeSet<NodeId> live = new TreeSet<>();
     TreeSet<NodeId> gone = new TreeSet<>();
     for (NodeRecord node : state.nodes()) {
@@ -105,6 +105,6 @@ public final class Liveness {
         gone.add(id);
       }
     }
-    return new ClusterSight(state, live, gone);
+    return new LivenessView(state, live, gone);
   }
 }

@@ -1,13 +1,13 @@
 package io.floe.consensus.placement;
 
 import io.floe.consensus.metadata.core.MetadataCommand.GiveUpSegments;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class LostSegments {
   ///
   /// @param nodes whose stores are gone; what a live one has is kept all the same
   public static List<GiveUpSegments> of(
-      ClusterSight sight, PartitionId id, Set<NodeId> nodes, String reason) {
+      LivenessView sight, PartitionId id, Set<NodeId> nodes, String reason) {
     PartitionRecord partition = sight.metadata().partition(id);
     List<GiveUpSegments> runs = new ArrayList<>();
     if (partition == null) {
@@ -54,7 +54,7 @@ public final class LostSegments {
     return runs; // The last segment is never sealed, so that no run is left.
   }
 
-  private static boolean isLost(ClusterSight sight, ReplicaId replica, Set<NodeId> nodes) {
+  private static boolean isLost(LivenessView sight, ReplicaId replica, Set<NodeId> nodes) {
     return !sight.isGood(replica)
         && (!sight.isRegistered(replica) || nodes.contains(replica.node()));
   }

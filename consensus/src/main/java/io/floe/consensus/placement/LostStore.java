@@ -1,15 +1,15 @@
 package io.floe.consensus.placement;
 
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeLoad;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeLoad;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /// would take the loss of this one for the word that nothing is missing. So the store is kept until
 /// that seal is done.
 final class LostStore {
-  private final ClusterSight sight;
+  private final LivenessView sight;
   private final ReplicaId store;
   private final Set<NodeId> wiped;
 
@@ -44,7 +44,7 @@ final class LostStore {
   /// Partitions with a seal that nothing but a doubt may hold up.
   private final TreeSet<PartitionId> doubted = new TreeSet<>();
 
-  private LostStore(ClusterSight sight, ReplicaId store, Set<NodeId> wiped) {
+  private LostStore(LivenessView sight, ReplicaId store, Set<NodeId> wiped) {
     this.sight = sight;
     this.store = store;
     this.wiped = wiped;
@@ -55,7 +55,7 @@ final class LostStore {
   ///
   /// @param wiped nodes that lost theirs, too, though they are still registered with them
   /// @return which records need it and what to do, for people; empty when it can be spared
-  static String needs(ClusterSight sight, NodeId node, Set<NodeId> wiped) {
+  static String needs(LivenessView sight, NodeId node, Set<NodeId> wiped) {
     MetadataState metadata = sight.metadata();
     NodeRecord known = metadata.node(node);
     if (known == null || metadata.load(node).equals(NodeLoad.NONE)) {

@@ -3,10 +3,10 @@ package io.floe.consensus.placement;
 import io.floe.consensus.metadata.core.MetadataCommand.AlterTopicConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.MetadataCommand.CreateTopic;
-import io.floe.consensus.metadata.core.MetadataState;
 import io.floe.consensus.metadata.core.Refusal;
-import io.floe.consensus.metadata.core.TopicConfigs;
-import io.floe.consensus.metadata.core.TopicRecord;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.TopicConfigs;
+import io.floe.model.metadata.TopicRecord;
 import org.jspecify.annotations.Nullable;
 
 /// Refuses an explicit replication factor that would be lowered below `min.insync.replicas`.

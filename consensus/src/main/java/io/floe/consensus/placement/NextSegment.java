@@ -1,10 +1,10 @@
 package io.floe.consensus.placement;
 
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.WriterId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.WriterId;
 import java.util.List;
 
 /// The successor of a segment: who writes it, where it is, and how many must ack.

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 /// @param removals of copies that the segment does not need any more, most often of stores that are
 ///   lost or drain while enough others hold it
 /// @param rolls open segments that should get a successor, most urgent first, bounded per writer
-public record RepairPlan(List<CopyJob> copies, List<Removal> removals, List<RollWanted> rolls) {
+public record RepairPlan(List<RepairJob> copies, List<Removal> removals, List<RollWanted> rolls) {
   public RepairPlan {
     copies = List.copyOf(copies);
     removals = List.copyOf(removals);
@@ -62,7 +62,7 @@ public record RepairPlan(List<CopyJob> copies, List<Removal> removals, List<Roll
 
   /// Plans as if every node took the copies that it is to take.
   public static RepairPlan plan(
-      ClusterSight sight, Bounds bounds, Predicate<SegmentId> isDeferred) {
+      LivenessView sight, Bounds bounds, Predicate<SegmentId> isDeferred) {
     return plan(sight, bounds, isDeferred, node -> false);
   }
 
@@ -72,7 +72,7 @@ public record RepairPlan(List<CopyJob> copies, List<Removal> removals, List<Roll
   ///   one that cannot succeed would keep the others waiting
   /// @param isIdle nodes that take a copy only when no other one can, see [IdleTargets]
   public static RepairPlan plan(
-      ClusterSight sight,
+      LivenessView sight,
       Bounds bounds,
       Predicate<SegmentId> isDeferred,
       Predicate<NodeId> isIdle) {

@@ -2,17 +2,17 @@ package io.floe.consensus.placement;
 
 import io.floe.consensus.metadata.core.Draw;
 import io.floe.consensus.metadata.core.MetadataCommand.ReplaceReplica;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
 import io.floe.consensus.metadata.core.RackSpread;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,19 +28,19 @@ import org.jspecify.annotations.Nullable;
 /// segment gets a copy when fewer stay than the topic wishes. Targets are drawn by segment and
 /// node, not by load: so they stay the same while others finish.
 final class RepairPlanner {
-  private final ClusterSight sight;
+  private final LivenessView sight;
   private final MetadataState metadata;
   private final RepairPlan.Bounds bounds;
   private final Predicate<SegmentId> isDeferred;
   private final Predicate<NodeId> isIdle;
   private final List<NodeRecord> takers;
   private final int rackCount;
-  private final List<CopyJob> copies = new ArrayList<>();
+  private final List<RepairJob> copies = new ArrayList<>();
   private final List<RepairPlan.Removal> removals = new ArrayList<>();
   private final List<RollWanted> rolls = new ArrayList<>();
 
   RepairPlanner(
-      ClusterSight sight,
+      LivenessView sight,
       RepairPlan.Bounds bounds,
       Predicate<SegmentId> isDeferred,
       Predicate<NodeId> isIdle) {
@@ -70,7 +70,7 @@ final class RepairPlanner {
   }
 
   /// Whether a copy counts for the wish.
-  static boolean stays(ClusterSight sight, ReplicaId replica) {
+  static boolean stays(LivenessView sight, ReplicaId replica) {
     return !sight.isLost(replica) && !sight.isDraining(replica.node());
   }
 
@@ -124,7 +124,7 @@ final class RepairPlanner {
       remove = Collections.max(staying, Comparator.comparingLong(r -> draw(segment, r.node())));
     }
     copies.add(
-        new CopyJob(
+        new RepairJob(
             id,
             segment.id(),
             segment.baseOffset(),
@@ -138,14 +138,14 @@ final class RepairPlanner {
             reason(remove, isForRack)));
   }
 
-  private CopyJob.Reason reason(@Nullable ReplicaId remove, boolean isForRack) {
+  private RepairJob.Reason reason(@Nullable ReplicaId remove, boolean isForRack) {
     if (isForRack) {
-      return CopyJob.Reason.ONE_RACK;
+      return RepairJob.Reason.ONE_RACK;
     }
     if (remove == null) {
-      return CopyJob.Reason.TOO_FEW_COPIES;
+      return RepairJob.Reason.TOO_FEW_COPIES;
     }
-    return sight.isLost(remove) ? CopyJob.Reason.REPLICA_LOST : CopyJob.Reason.DRAINING;
+    return sight.isLost(remove) ? RepairJob.Reason.REPLICA_LOST : RepairJob.Reason.DRAINING;
   }
 
   private List<NodeRecord> nodesOf(List<ReplicaId> replicas) {
@@ -335,15 +335,15 @@ final class RepairPlanner {
     return Draw.of(segment.id().value(), node.value());
   }
 
-  private List<CopyJob> boundedCopies() {
+  private List<RepairJob> boundedCopies() {
     copies.sort(
-        Comparator.comparingInt(CopyJob::goodCopies)
+        Comparator.comparingInt(RepairJob::goodCopies)
             .thenComparing(job -> job.reason())
-            .thenComparing(CopyJob::segment));
+            .thenComparing(RepairJob::segment));
     TreeMap<NodeId, Integer> byTarget = new TreeMap<>();
     TreeMap<NodeId, Integer> bySource = new TreeMap<>();
-    List<CopyJob> bounded = new ArrayList<>();
-    for (CopyJob job : copies) {
+    List<RepairJob> bounded = new ArrayList<>();
+    for (RepairJob job : copies) {
       ReplicaId source =
           job.sources().stream()
               .filter(
@@ -360,11 +360,11 @@ final class RepairPlanner {
     return bounded;
   }
 
-  private static CopyJob withFirst(CopyJob job, ReplicaId source) {
+  private static RepairJob withFirst(RepairJob job, ReplicaId source) {
     List<ReplicaId> sources = new ArrayList<>(job.sources());
     sources.remove(source);
     sources.addFirst(source);
-    return new CopyJob(
+    return new RepairJob(
         job.partition(),
         job.segment(),
         job.baseOffset(),

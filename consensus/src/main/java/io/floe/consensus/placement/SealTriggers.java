@@ -2,17 +2,17 @@ package io.floe.consensus.placement;
 
 import io.floe.consensus.metadata.core.Draw;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeals;
-import io.floe.consensus.metadata.core.MetadataLimits;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataLimits;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -39,7 +39,7 @@ public final class SealTriggers {
   /// Further in the order than this nobody waits for a turn.
   private static final int TURNS_MAX = 8;
 
-  private final ClusterSight sight;
+  private final LivenessView sight;
   private final NodeId self;
   private final Settings settings;
   private final Predicate<SegmentId> isSealing;
@@ -61,7 +61,7 @@ public final class SealTriggers {
   }
 
   private SealTriggers(
-      ClusterSight sight, NodeId self, Settings settings, Predicate<SegmentId> isSealing) {
+      LivenessView sight, NodeId self, Settings settings, Predicate<SegmentId> isSealing) {
     this.sight = sight;
     this.self = self;
     this.settings = settings;
@@ -73,7 +73,7 @@ public final class SealTriggers {
   /// @param isSealing segments whose seal this node is working on
   /// @return in partition order
   public static List<SealTrigger> plan(
-      ClusterSight sight, NodeId self, Settings settings, Predicate<SegmentId> isSealing) {
+      LivenessView sight, NodeId self, Settings settings, Predicate<SegmentId> isSealing) {
     SealTriggers planner = new SealTriggers(sight, self, settings, isSealing);
     MetadataState metadata = sight.metadata();
     SuccessorPlanner successors = new SuccessorPlanner(sight);
@@ -100,7 +100,7 @@ public final class SealTriggers {
   /// @param heard whom each node hears on the data plane, this one among them; a node that did not
   ///   say is not in it, and does not agree
   public static boolean isAgreed(
-      ClusterSight sight, NodeId self, SealTrigger due, Map<NodeId, Set<NodeId>> heard) {
+      LivenessView sight, NodeId self, SealTrigger due, Map<NodeId, Set<NodeId>> heard) {
     PartitionRecord partition = sight.metadata().partition(due.partition());
     NodeId lost = partition == null ? null : takenForDown(partition.last(), due.reason());
     if (partition == null || lost == null || heard.getOrDefault(self, Set.of()).contains(lost)) {
@@ -121,7 +121,7 @@ public final class SealTriggers {
   ///
   /// @param idle copies of the partition's last segment that take nothing, though they may live
   public static boolean isQuorumElsewhere(
-      ClusterSight sight, PartitionId id, Collection<ReplicaId> idle) {
+      LivenessView sight, PartitionId id, Collection<ReplicaId> idle) {
     MetadataState metadata = sight.metadata();
     TopicRecord topic = metadata.topic(id.topic());
     PartitionRecord partition = metadata.partition(id);

@@ -1,13 +1,13 @@
 package io.floe.consensus.placement;
 
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.TopicRecord;
-import io.floe.consensus.metadata.core.WriterId;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.model.metadata.WriterId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -25,13 +25,13 @@ public final class StopPlan {
 
   /// What can be given away. Left out are the partitions that nobody else can write: those with no
   /// other live copy, and those that would have too few.
-  public static List<Move> of(ClusterSight now, WriterId stopping) {
+  public static List<Move> of(LivenessView now, WriterId stopping) {
     MetadataState metadata = now.metadata();
     TreeSet<NodeId> others = new TreeSet<>(now.live());
     others.remove(stopping.node());
     SuccessorPlanner planner =
         new SuccessorPlanner(
-            ClusterSight.of(metadata, others).sparing(now.spared()).withUnable(now.unable()));
+            LivenessView.of(metadata, others).sparing(now.spared()).withUnable(now.unable()));
     List<Move> moves = new ArrayList<>();
     for (TopicRecord topic : metadata.topics()) {
       for (PartitionRecord partition : topic.partitions()) {

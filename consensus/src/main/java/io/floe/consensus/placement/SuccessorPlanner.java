@@ -1,16 +1,16 @@
 package io.floe.consensus.placement;
 
 import io.floe.consensus.metadata.core.Draw;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeLoad;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
 import io.floe.consensus.metadata.core.RackSpread;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeLoad;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -27,18 +27,18 @@ import org.jspecify.annotations.Nullable;
 /// - The ack quorum is the topic's, lowered only to the number of registered nodes that do not
 ///   drain.
 /// - Only live nodes; those that drain, and after them those that are to be spared
-///   ([ClusterSight#spared]), only to reach the ack quorum; last of all those that take nothing.
+///   ([LivenessView#spared]), only to reach the ack quorum; last of all those that take nothing.
 /// - Racks first, then the stores of the segment before, then those with the fewest open copies.
 ///
 /// Thread-safety: none; make one for each batch of decisions.
 public final class SuccessorPlanner {
-  private final ClusterSight sight;
+  private final LivenessView sight;
   private final MetadataState metadata;
 
   /// Leaders and open copies that this planner placed.
   private final TreeMap<NodeId, int[]> placed = new TreeMap<>();
 
-  public SuccessorPlanner(ClusterSight sight) {
+  public SuccessorPlanner(LivenessView sight) {
     this.sight = sight;
     metadata = sight.metadata();
   }

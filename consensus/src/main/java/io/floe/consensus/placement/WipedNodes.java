@@ -1,8 +1,8 @@
 package io.floe.consensus.placement;
 
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.ReplicaId;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +61,7 @@ public final class WipedNodes {
   /// @return what it waits for and what people can do; empty when the former member is to be
   ///   removed
   public String asked(
-      ReplicaId asker, String dataHost, @Nullable ClusterSight sight, long nowNanos) {
+      ReplicaId asker, String dataHost, @Nullable LivenessView sight, long nowNanos) {
     NodeId node = asker.node();
     String who = "node " + node + " is a member of the cluster with another store";
     if (patienceNanos <= 0) {

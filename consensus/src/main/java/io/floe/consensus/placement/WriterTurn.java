@@ -15,7 +15,7 @@ public final class WriterTurn {
   /// The node, or null when the writer has to go on itself.
   ///
   /// @param writer of the segment that ends
-  public static @Nullable NodeId after(ClusterSight sight, PartitionId partition, NodeId writer) {
+  public static @Nullable NodeId after(LivenessView sight, PartitionId partition, NodeId writer) {
     List<NodeId> turns = new ArrayList<>(sight.live().tailSet(writer));
     turns.addAll(sight.live().headSet(writer));
     for (NodeId node : turns) {

@@ -1,8 +1,8 @@
 package io.floe.consensus.retention;
 
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +61,7 @@ public record RetentionPlan(
   public interface SealedSegments {
 
     /// Null while no replica can tell: then the segment stays.
-    @Nullable SegmentFacts facts(SegmentRecord segment);
+    @Nullable SegmentStatus facts(SegmentRecord segment);
 
     /// Largest timestamp of the records themselves; empty when one has none or they cannot be read
     /// now. Reads the whole segment: asked for only when the answer decides.
@@ -153,7 +153,7 @@ public record RetentionPlan(
     }
 
     private boolean isExpired(SegmentRecord segment) {
-      SegmentFacts known = segments.facts(segment);
+      SegmentStatus known = segments.facts(segment);
       if (known == null || !looksExpired(known.maxTimestamp(), known.writtenMillis())) {
         return false;
       }
@@ -186,7 +186,7 @@ public record RetentionPlan(
     }
 
     private long sizeBytes(SegmentRecord segment) {
-      SegmentFacts known = segments.facts(segment);
+      SegmentStatus known = segments.facts(segment);
       return known == null ? 0 : known.sizeBytes();
     }
   }

@@ -1,7 +1,7 @@
 package io.floe.consensus.retention;
 
-import io.floe.consensus.metadata.core.TopicConfigs;
-import io.floe.consensus.metadata.core.TopicRecord;
+import io.floe.model.metadata.TopicConfigs;
+import io.floe.model.metadata.TopicRecord;
 import java.util.List;
 
 /// How long a topic's records are kept, by Kafka's settings.

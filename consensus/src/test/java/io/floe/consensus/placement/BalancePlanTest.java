@@ -5,10 +5,10 @@ import static io.floe.consensus.placement.PlacementCluster.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.metadata.core.MetadataCommand.SetDraining;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.TopicNames;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.TopicNames;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -154,7 +154,7 @@ class BalancePlanTest {
     assertThat(plan.of(node(2))).hasSize(10);
   }
 
-  private static BalancePlan.Move drained(ClusterSight sight) {
+  private static BalancePlan.Move drained(LivenessView sight) {
     return BalancePlan.plan(sight, BY_HAND).moves().stream()
         .filter(move -> move.reason() == BalancePlan.Reason.DRAINING)
         .findFirst()
@@ -170,7 +170,7 @@ class BalancePlanTest {
     List<NodeId> first = List.of(node(copies.get(1)));
     List<NodeId> second = List.of(node(copies.get(2)));
     cluster.apply(new SetDraining(writer, true));
-    ClusterSight sight = cluster.sight();
+    LivenessView sight = cluster.sight();
     assertThat(drained(sight.sparing(first)).to()).isEqualTo(second.getFirst());
     assertThat(drained(sight.sparing(second).withUnable(first)).to())
         .as("rather a slow disk than a full one")

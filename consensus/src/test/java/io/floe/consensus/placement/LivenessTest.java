@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataMachine;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

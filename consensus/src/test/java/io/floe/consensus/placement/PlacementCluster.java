@@ -8,19 +8,19 @@ import io.floe.consensus.metadata.core.MetadataCommand.CreateTopic;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpen;
 import io.floe.consensus.metadata.core.MetadataInvariants;
 import io.floe.consensus.metadata.core.MetadataMachine;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
 import io.floe.consensus.metadata.core.Refusal;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -137,16 +137,16 @@ final class PlacementCluster {
     return new NodeId(id);
   }
 
-  ClusterSight sight() {
-    return new ClusterSight(state, live, gone);
+  LivenessView sight() {
+    return new LivenessView(state, live, gone);
   }
 
   /// Every node names all that is late: of a segment only its writer's word counts.
-  ClusterStanding standing() {
-    ClusterStanding standing = ClusterStanding.UNKNOWN;
+  ClusterStatus standing() {
+    ClusterStatus standing = ClusterStatus.UNKNOWN;
     for (NodeId node : live) {
       if (!silent.contains(node)) {
-        standing = standing.with(node, new NodeStanding(full.get(node), late), 0);
+        standing = standing.with(node, new NodeStatus(full.get(node), late), 0);
       }
     }
     return standing;

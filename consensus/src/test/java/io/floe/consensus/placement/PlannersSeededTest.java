@@ -7,16 +7,16 @@ import io.floe.consensus.metadata.core.MetadataCommand.BeginSeals;
 import io.floe.consensus.metadata.core.MetadataCommand.SetDraining;
 import io.floe.consensus.metadata.core.MetadataCommand.UnregisterNode;
 import io.floe.consensus.metadata.core.MetadataInvariants;
-import io.floe.consensus.metadata.core.NodeLoad;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.NodeLoad;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -217,7 +217,7 @@ class PlannersSeededTest {
     /// Without a node that was safe to stop, its segments go on, or can be sealed, with copies that
     /// have everything.
     private void checkWhole(SegmentRecord last, int stopped) {
-      ClusterSight sight = cluster.sight();
+      LivenessView sight = cluster.sight();
       int whole = 0;
       boolean isConcerned = false;
       for (ReplicaId copy : last.replicas()) {
@@ -249,7 +249,7 @@ class PlannersSeededTest {
     }
 
     private boolean isWritten(SegmentRecord last) {
-      ClusterSight sight = cluster.sight();
+      LivenessView sight = cluster.sight();
       return last.state() instanceof SegmentState.Open
           && sight.isWriterRegistered(last)
           && sight.isLive(last.writer().node())
@@ -436,7 +436,7 @@ class PlannersSeededTest {
       boolean isBusy = false;
       RepairPlan plan = RepairPlan.plan(cluster.sight(), BOUNDS, _ -> false);
       TreeSet<SegmentId> touched = new TreeSet<>();
-      for (CopyJob job : plan.copies()) {
+      for (RepairJob job : plan.copies()) {
         assertThat(touched.add(job.segment())).isTrue();
         List<ReplicaId> holders = whole.getOrDefault(job.segment(), new ArrayList<>());
         assertThat(holders).as("sources of %s", job).containsAll(job.sources());
@@ -531,7 +531,7 @@ class PlannersSeededTest {
     }
 
     private void checkAtRest() {
-      ClusterSight sight = cluster.sight();
+      LivenessView sight = cluster.sight();
       forEach(
           (topic, id, partition) -> {
             int wish = topic.copies(cluster.state.takerCount());

@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpen;
 import io.floe.consensus.metadata.core.MetadataCommand.SetDraining;
 import io.floe.consensus.metadata.core.MetadataCommand.UnregisterNode;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -27,7 +27,7 @@ class RepairPlanTest {
     return RepairPlan.plan(cluster.sight(), WIDE, _ -> false);
   }
 
-  private static CopyJob only(RepairPlan plan) {
+  private static RepairJob only(RepairPlan plan) {
     assertThat(plan.copies()).hasSize(1);
     return plan.copies().getFirst();
   }
@@ -60,7 +60,7 @@ class RepairPlanTest {
     cluster.topic(1, 1, 3);
     cluster.live.add(node(2));
     assertThat(plan(cluster).rolls()).hasSize(1);
-    ClusterSight sparing = cluster.sight().sparing(List.of(node(2)));
+    LivenessView sparing = cluster.sight().sparing(List.of(node(2)));
     assertThat(RepairPlan.plan(sparing, WIDE, _ -> false).rolls()).isEmpty();
   }
 
@@ -77,8 +77,8 @@ class RepairPlanTest {
   void wipedStoreGetsItsCopyBackFromAnother() {
     PlacementCluster cluster = sealed(3);
     cluster.register(1, 999, 1, null);
-    CopyJob job = only(plan(cluster));
-    assertThat(job.reason()).isEqualTo(CopyJob.Reason.REPLICA_LOST);
+    RepairJob job = only(plan(cluster));
+    assertThat(job.reason()).isEqualTo(RepairJob.Reason.REPLICA_LOST);
     assertThat(job.target()).isEqualTo(cluster.record(1).replica());
     assertThat(job.remove()).isEqualTo(finals(cluster, P, 0).get(1));
     assertThat(job.sources())
@@ -97,7 +97,7 @@ class RepairPlanTest {
     PlacementCluster cluster = sealed(4);
     cluster.stop(2);
     cluster.gone.add(node(2));
-    CopyJob job = only(plan(cluster));
+    RepairJob job = only(plan(cluster));
     assertThat(job.target().node()).isEqualTo(node(3));
     assertThat(job.remove()).isEqualTo(finals(cluster, P, 0).get(2));
     PlacementCluster full = sealed(3);
@@ -114,8 +114,8 @@ class RepairPlanTest {
     List<ReplicaId> replicas = cluster.last(P).replicas();
     NextPlacement next = new SuccessorPlanner(cluster.sight()).onRoll(P, replicas);
     cluster.seal(P, next, 10, replicas.subList(0, 2));
-    CopyJob job = only(plan(cluster));
-    assertThat(job.reason()).isEqualTo(CopyJob.Reason.TOO_FEW_COPIES);
+    RepairJob job = only(plan(cluster));
+    assertThat(job.reason()).isEqualTo(RepairJob.Reason.TOO_FEW_COPIES);
     assertThat(job.target()).as("it has most of it").isEqualTo(replicas.get(2));
     assertThat(job.remove()).isNull();
     cluster.apply(job.command());
@@ -134,11 +134,11 @@ class RepairPlanTest {
     RepairPlan plan =
         RepairPlan.plan(cluster.sight(), new RepairPlan.Bounds(3, 4, 100, 10), _ -> false);
     assertThat(plan.copies()).isNotEmpty();
-    assertThat(plan.copies()).isSortedAccordingTo(Comparator.comparingInt(CopyJob::goodCopies));
+    assertThat(plan.copies()).isSortedAccordingTo(Comparator.comparingInt(RepairJob::goodCopies));
     assertThat(plan.copies().getFirst().goodCopies()).isEqualTo(1);
     TreeMap<NodeId, Integer> targets = new TreeMap<>();
     TreeMap<NodeId, Integer> sources = new TreeMap<>();
-    for (CopyJob job : plan.copies()) {
+    for (RepairJob job : plan.copies()) {
       targets.merge(job.target().node(), 1, Integer::sum);
       sources.merge(job.sources().getFirst().node(), 1, Integer::sum);
     }
@@ -158,7 +158,7 @@ class RepairPlanTest {
     RepairPlan.Bounds one = new RepairPlan.Bounds(1, 1, 1, 1);
     SegmentId first =
         RepairPlan.plan(cluster.sight(), one, _ -> false).copies().getFirst().segment();
-    CopyJob second = RepairPlan.plan(cluster.sight(), one, first::equals).copies().getFirst();
+    RepairJob second = RepairPlan.plan(cluster.sight(), one, first::equals).copies().getFirst();
     assertThat(second.segment()).isNotEqualTo(first);
   }
 
@@ -173,10 +173,10 @@ class RepairPlanTest {
     for (int minute = 0; minute < 30; minute++) {
       long nowNanos = minute * 60_000_000_000L;
       targets.tick(nowNanos);
-      List<CopyJob> copies =
+      List<RepairJob> copies =
           RepairPlan.plan(cluster.sight(), WIDE, _ -> false, targets::isIdle).copies();
       targets.planned(copies, nowNanos);
-      for (CopyJob job : copies) {
+      for (RepairJob job : copies) {
         if (!job.target().node().equals(full)) {
           cluster.apply(job.command());
         }
@@ -193,7 +193,7 @@ class RepairPlanTest {
     PlacementCluster cluster = sealed(5);
     cluster.stop(2);
     cluster.gone.add(node(2));
-    CopyJob job = only(plan(cluster));
+    RepairJob job = only(plan(cluster));
     IdleTargets targets = new IdleTargets();
     for (int minute = 0; minute < 30; minute++) {
       long nowNanos = minute * 60_000_000_000L;
@@ -213,13 +213,13 @@ class RepairPlanTest {
     NextPlacement next = new SuccessorPlanner(cluster.sight()).onRoll(P, replicas);
     cluster.seal(P, next, 10, replicas.subList(0, 2));
     cluster.live.add(node(4));
-    CopyJob third = only(RepairPlan.plan(cluster.sight(), WIDE, _ -> false, node(4)::equals));
+    RepairJob third = only(RepairPlan.plan(cluster.sight(), WIDE, _ -> false, node(4)::equals));
     assertThat(third.target()).isEqualTo(replicas.get(2));
     assertThat(third.remove()).isNull();
     cluster.apply(third.command());
-    CopyJob spread = only(RepairPlan.plan(cluster.sight(), WIDE, _ -> false, node(4)::equals));
+    RepairJob spread = only(RepairPlan.plan(cluster.sight(), WIDE, _ -> false, node(4)::equals));
     assertThat(spread.target().node()).isEqualTo(node(4));
-    assertThat(spread.reason()).isEqualTo(CopyJob.Reason.ONE_RACK);
+    assertThat(spread.reason()).isEqualTo(RepairJob.Reason.ONE_RACK);
   }
 
   @Test
@@ -235,7 +235,7 @@ class RepairPlanTest {
     plan(cluster).copies().forEach(job -> targets.put(job.segment(), job.target()));
     assertThat(targets.values().stream().distinct().count()).isEqualTo(5);
     while (!plan(cluster).copies().isEmpty()) {
-      for (CopyJob job : plan(cluster).copies()) {
+      for (RepairJob job : plan(cluster).copies()) {
         assertThat(job.target()).isEqualTo(targets.get(job.segment()));
       }
       cluster.apply(plan(cluster).copies().getFirst().command());
@@ -260,8 +260,8 @@ class RepairPlanTest {
   void drainedNodeIsEmptiedAndNeverBeforeOthersHoldItsCopies() {
     PlacementCluster cluster = sealed(4);
     cluster.apply(new SetDraining(node(1), true));
-    CopyJob job = only(plan(cluster));
-    assertThat(job.reason()).isEqualTo(CopyJob.Reason.DRAINING);
+    RepairJob job = only(plan(cluster));
+    assertThat(job.reason()).isEqualTo(RepairJob.Reason.DRAINING);
     assertThat(job.target().node()).isEqualTo(node(3));
     assertThat(job.remove()).isEqualTo(cluster.record(1).replica());
     assertThat(job.sources()).as("it can still be read").contains(cluster.record(1).replica());
@@ -372,7 +372,7 @@ class RepairPlanTest {
     int writer = cluster.writerOf(P);
     cluster.roll(P, 10);
     cluster.copies(1, 3);
-    assertThat(only(plan(cluster)).reason()).isEqualTo(CopyJob.Reason.TOO_FEW_COPIES);
+    assertThat(only(plan(cluster)).reason()).isEqualTo(RepairJob.Reason.TOO_FEW_COPIES);
     assertThat(plan(cluster).rolls())
         .extracting(RollWanted::why)
         .containsExactly(RollWanted.Why.MORE_COPIES);

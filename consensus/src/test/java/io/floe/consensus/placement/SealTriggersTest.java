@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeals;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -62,11 +62,11 @@ class SealTriggersTest {
         .as("the writer's own disk hangs as well")
         .isFalse();
     int third = 3 - cluster.nodesOf(P).get(0) - cluster.nodesOf(P).get(1);
-    ClusterSight slow = cluster.sight().sparing(List.of(node(third)));
+    LivenessView slow = cluster.sight().sparing(List.of(node(third)));
     assertThat(SealTriggers.isQuorumElsewhere(slow, P, follower))
         .as("the third node could not keep up a while ago")
         .isTrue();
-    ClusterSight full = cluster.sight().withUnable(List.of(node(third)));
+    LivenessView full = cluster.sight().withUnable(List.of(node(third)));
     assertThat(SealTriggers.isQuorumElsewhere(full, P, follower))
         .as("the third disk is full, too")
         .isFalse();
@@ -251,7 +251,7 @@ class SealTriggersTest {
     List<SealTrigger> begun = new ArrayList<>();
     heard.forEach(
         (self, live) -> {
-          ClusterSight sight = ClusterSight.of(cluster.state, live);
+          LivenessView sight = LivenessView.of(cluster.state, live);
           Map<NodeId, Set<NodeId>> told = new HashMap<>(heard);
           told.keySet().retainAll(live);
           for (SealTrigger trigger : SealTriggers.plan(sight, self, SETTINGS, _ -> false)) {

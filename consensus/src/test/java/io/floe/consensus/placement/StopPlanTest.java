@@ -45,7 +45,7 @@ class StopPlanTest {
     PlacementCluster cluster = PlacementCluster.of(4);
     cluster.topic(1, 24, 3);
     cluster.stop(3);
-    ClusterSight now = cluster.sight().among(List.of(node(0), node(1), node(2), node(3)));
+    LivenessView now = cluster.sight().among(List.of(node(0), node(1), node(2), node(3)));
     assertThat(StopPlan.of(now, cluster.record(0).writer()))
         .extracting(StopPlan.Move::writer)
         .isNotEmpty()

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.SetDraining;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -137,7 +137,7 @@ class SuccessorPlannerTest {
     List<Integer> copies = cluster.nodesOf(P);
     int slow = copies.getLast();
     int full = 3 - copies.getFirst() - slow;
-    ClusterSight sight =
+    LivenessView sight =
         cluster.sight().sparing(List.of(node(slow))).withUnable(List.of(node(full)));
     NextSegment next = next(new SuccessorPlanner(sight).onRoll(P, cluster.last(P).replicas()));
     assertThat(nodes(next))
@@ -161,7 +161,7 @@ class SuccessorPlannerTest {
   private static NextSegment onRollWithFull(PlacementCluster cluster, Integer... full) {
     List<NodeId> nodes = Stream.of(full).map(PlacementCluster::node).toList();
     // All others are slow.
-    ClusterSight sight = cluster.sight().sparing(cluster.live).withUnable(nodes);
+    LivenessView sight = cluster.sight().sparing(cluster.live).withUnable(nodes);
     return next(new SuccessorPlanner(sight).onRoll(P, cluster.last(P).replicas()));
   }
 
@@ -201,7 +201,7 @@ class SuccessorPlannerTest {
     PlacementCluster cluster = PlacementCluster.of(2);
     cluster.topic(1, 1, 1);
     int full = cluster.writerOf(P);
-    ClusterSight sight =
+    LivenessView sight =
         cluster.sight().sparing(List.of(node(1 - full))).withUnable(List.of(node(full)));
     NextSegment next = next(new SuccessorPlanner(sight).onRoll(P, cluster.last(P).replicas()));
     assertThat(nodes(next)).containsExactly(full, 1 - full);

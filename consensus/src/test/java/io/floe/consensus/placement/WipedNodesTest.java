@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.SetDraining;
-import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.model.PartitionId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.ReplicaId;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

@@ -2,16 +2,16 @@ package io.floe.consensus.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.WriterId;
 import io.floe.consensus.retention.RetentionPlan.Why;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.WriterId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ class RetentionPlanTest {
   private static final ReplicaId REPLICA = new ReplicaId(new NodeId(1), new StoreIncarnation(1));
   private static final WriterId WRITER = new WriterId(new NodeId(1), new ProcessIncarnation(1));
 
-  private final Map<Long, SegmentFacts> facts = new TreeMap<>();
+  private final Map<Long, SegmentStatus> facts = new TreeMap<>();
   private long logStart;
 
   /// What the records of any segment say when they are read, and how often they were.
@@ -44,10 +44,10 @@ class RetentionPlanTest {
   }
 
   /// A chain of sealed segments with these facts (null for unknown), and an open one.
-  private PartitionRecord chain(@Nullable SegmentFacts... sealed) {
+  private PartitionRecord chain(@Nullable SegmentStatus... sealed) {
     List<SegmentRecord> chain = new ArrayList<>();
     for (int i = 0; i <= sealed.length; i++) {
-      SegmentFacts known = i < sealed.length ? sealed[i] : null;
+      SegmentStatus known = i < sealed.length ? sealed[i] : null;
       if (known != null) {
         facts.put((long) i + 1, known);
       }
@@ -66,8 +66,8 @@ class RetentionPlanTest {
     return new PartitionRecord(0, logStart, TreePVector.from(chain));
   }
 
-  private static SegmentFacts segment(long sizeBytes, long maxTimestamp) {
-    return new SegmentFacts(sizeBytes, maxTimestamp, maxTimestamp);
+  private static SegmentStatus segment(long sizeBytes, long maxTimestamp) {
+    return new SegmentStatus(sizeBytes, maxTimestamp, maxTimestamp);
   }
 
   private record Open(long highWatermark, long sizeBytes, long maxTimestamp, long writtenMillis)
@@ -85,7 +85,7 @@ class RetentionPlanTest {
         open,
         new RetentionPlan.SealedSegments() {
           @Override
-          public @Nullable SegmentFacts facts(SegmentRecord segment) {
+          public @Nullable SegmentStatus facts(SegmentRecord segment) {
             return facts.get(segment.id().value());
           }
 
@@ -125,7 +125,7 @@ class RetentionPlanTest {
 
   /// Whether one sealed segment expires under a retention period of 50 ms.
   private boolean expires(long maxTimestamp, long writtenMillis, long now) {
-    PartitionRecord chain = chain(new SegmentFacts(1, maxTimestamp, writtenMillis));
+    PartitionRecord chain = chain(new SegmentStatus(1, maxTimestamp, writtenMillis));
     return plan(chain, byTime(50), now, open(10, 0, -1)).isTrim();
   }
 

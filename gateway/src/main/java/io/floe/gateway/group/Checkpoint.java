@@ -1,7 +1,7 @@
 package io.floe.gateway.group;
 
-import io.floe.actors.log.LogRead;
-import io.floe.actors.log.PartitionLog;
+import io.floe.api.log.LogRead;
+import io.floe.api.log.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,19 +1,19 @@
 package io.floe.gateway.group;
 
 import io.floe.actors.log.LogService;
-import io.floe.actors.log.PartitionLog;
+import io.floe.api.log.PartitionLog;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.TopicNames;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.gateway.walrus.GroupCursorStore;
 import io.floe.gateway.walrus.WriterSide;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicNames;
+import io.floe.model.metadata.TopicRecord;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -111,7 +111,7 @@ public final class ConsumerGroups implements AutoCloseable {
   private final MetadataImages images = new MetadataImages();
 
   /// Tenures that ended and may still have appends on their way to the log.
-  private final Map<Integer, Tenure> unsettled = new HashMap<>();
+  private final Map<Integer, CoordinatorLeadership> unsettled = new HashMap<>();
 
   private boolean isRetryDue;
 
@@ -476,7 +476,7 @@ public final class ConsumerGroups implements AutoCloseable {
       now = null;
     }
     if (now == null && isWriter && served != null) {
-      Tenure before = unsettled.get(index);
+      CoordinatorLeadership before = unsettled.get(index);
       if (before != null && !before.isSettled()) {
         // What it still has in the log's hands could come behind what is loaded now.
         followLater();
@@ -489,7 +489,7 @@ public final class ConsumerGroups implements AutoCloseable {
   }
 
   private void resign(int index, String why) {
-    Tenure ended = offsets.resign(index);
+    CoordinatorLeadership ended = offsets.resign(index);
     if (ended != null) {
       unsettled.put(index, ended);
     }

@@ -1,8 +1,8 @@
 package io.floe.gateway.group;
 
 import com.typesafe.config.Config;
-import io.floe.actors.group.GroupsProvider;
 import io.floe.actors.log.LogService;
+import io.floe.api.spi.GroupsProvider;
 
 /// Lets nodes that know nothing of this module have its [ConsumerGroups]. Named in
 /// `META-INF/services`.

@@ -1,6 +1,6 @@
 package io.floe.gateway.group;
 
-import io.floe.actors.partition.ClockSteps;
+import io.floe.model.ClockSteps;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;

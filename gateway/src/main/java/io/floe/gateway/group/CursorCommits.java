@@ -1,7 +1,7 @@
 package io.floe.gateway.group;
 
-import io.floe.consensus.metadata.core.MetadataState;
 import io.floe.gateway.walrus.GroupCursorStore;
+import io.floe.model.metadata.MetadataState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.floe.gateway.group;
 
 import io.floe.actors.log.LogService;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.gateway.walrus.GroupCursorStore;
 import io.floe.gateway.walrus.WriterSide;
+import io.floe.model.metadata.TopicRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.floe.gateway.group;
 
-import io.floe.consensus.metadata.core.MetadataState;
+import io.floe.model.metadata.MetadataState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.floe.gateway.group;
 
-import io.floe.actors.group.GroupError;
-import io.floe.actors.group.GroupException;
-import io.floe.actors.log.PeerCalls;
+import io.floe.api.group.GroupError;
+import io.floe.api.group.GroupException;
+import io.floe.api.peer.PeerRpc;
 import io.floe.model.NodeId;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -127,7 +127,7 @@ final class GroupQuestions {
   }
 
   /// Answers another node. Never blocks.
-  void answer(NodeId from, ByteBuffer question, PeerCalls.Reply reply) {
+  void answer(NodeId from, ByteBuffer question, PeerRpc.Reply reply) {
     CompletableFuture<ByteBuffer> answer;
     try {
       answer = answerOf(question);

@@ -1,8 +1,8 @@
 package io.floe.gateway.group;
 
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.TopicRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.floe.gateway.group;
 
-import io.floe.actors.log.LogRead;
 import io.floe.actors.log.LogService;
-import io.floe.actors.log.PartitionLog;
-import io.floe.actors.log.TrimResult;
+import io.floe.api.admin.TrimResult;
+import io.floe.api.log.LogRead;
+import io.floe.api.log.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The partitions of the internal topic as Kafka's coordinator runtime wants them: loaded when this
-/// node becomes the coordinator, appended to by a [Tenure] from then on.
+/// node becomes the coordinator, appended to by a [CoordinatorLeadership] from then on.
 ///
 /// A partition is *elected* first ([#elect]); its tenure begins when the runtime loads it, so that
 /// what the runtime still has in hand from an earlier one cannot be written in a later one.
@@ -54,7 +54,8 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
   private final LogConfig config = new LogConfig(Map.of());
   private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
   private final ConcurrentHashMap<Integer, Elected> elected = new ConcurrentHashMap<>();
-  private final ConcurrentHashMap<Integer, Tenure> tenures = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Integer, CoordinatorLeadership> tenures =
+      new ConcurrentHashMap<>();
 
   /// How many loads of a partition have begun.
   private final Map<Integer, Integer> loads = new ConcurrentHashMap<>();
@@ -113,9 +114,9 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
   /// Ends the tenure, if there is one.
   ///
   /// @return the tenure that ended: nobody may be elected before it has settled
-  @Nullable Tenure resign(int partition) {
+  @Nullable CoordinatorLeadership resign(int partition) {
     elected.remove(partition);
-    Tenure ended = tenures.remove(partition);
+    CoordinatorLeadership ended = tenures.remove(partition);
     if (ended != null) {
       ended.end();
     }
@@ -203,8 +204,8 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
     awaitQuiet(as.log());
     long end = as.log().highWatermark();
     Loaded loaded = replay(name, as.log(), startOf(as.log()), end, playback);
-    Tenure tenure =
-        new Tenure(
+    CoordinatorLeadership tenure =
+        new CoordinatorLeadership(
             name,
             as.log(),
             as.epoch(),
@@ -401,7 +402,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
 
   @Override
   public void close() {
-    tenures.values().forEach(Tenure::end);
+    tenures.values().forEach(CoordinatorLeadership::end);
     tenures.clear();
   }
 
@@ -409,7 +410,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
 
   @Override
   public void registerListener(TopicPartition name, Listener listener) {
-    Tenure tenure = tenures.get(name.partition());
+    CoordinatorLeadership tenure = tenures.get(name.partition());
     if (tenure != null) {
       tenure.listen(listener);
     }
@@ -417,7 +418,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
 
   @Override
   public void deregisterListener(TopicPartition name, Listener listener) {
-    Tenure tenure = tenures.get(name.partition());
+    CoordinatorLeadership tenure = tenures.get(name.partition());
     if (tenure != null) {
       tenure.forget(listener);
     }
@@ -431,7 +432,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
   @Override
   public long append(
       TopicPartition name, VerificationGuard guard, MemoryRecords records, short version) {
-    Tenure tenure = tenures.get(name.partition());
+    CoordinatorLeadership tenure = tenures.get(name.partition());
     if (tenure == null) {
       // What a former coordinator still has in hand would set groups back (I12 GroupMonotone).
       throw new NotLeaderOrFollowerException("this node is not the coordinator of " + name);

@@ -1,6 +1,6 @@
 package io.floe.gateway.kafka;
 
-import io.floe.consensus.metadata.core.MetadataLimits;
+import io.floe.model.metadata.MetadataLimits;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.floe.gateway.kafka;
 
+import io.floe.gateway.kafka.protocol.Call;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;

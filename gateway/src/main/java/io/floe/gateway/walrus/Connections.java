@@ -1,10 +1,10 @@
 package io.floe.gateway.walrus;
 
 import io.floe.actors.log.LogService;
-import io.floe.actors.log.PeerService;
-import io.floe.consensus.metadata.core.NodeRecord;
+import io.floe.api.peer.PeerService;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
+import io.floe.model.metadata.NodeRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;

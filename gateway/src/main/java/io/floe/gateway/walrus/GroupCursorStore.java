@@ -1,11 +1,11 @@
 package io.floe.gateway.walrus;
 
-import io.floe.actors.group.CommittedOffset;
-import io.floe.actors.group.GroupPartition;
-import io.floe.actors.group.OffsetCommit;
-import io.floe.actors.group.OffsetQuery;
 import io.floe.actors.log.LogService;
-import io.floe.consensus.metadata.core.TopicNames;
+import io.floe.api.group.CommittedOffset;
+import io.floe.api.group.GroupPartition;
+import io.floe.api.group.OffsetCommit;
+import io.floe.api.group.OffsetQuery;
+import io.floe.model.metadata.TopicNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.floe.gateway.walrus;
 
-import io.floe.actors.log.ClusterView;
-import io.floe.actors.log.ClusterView.Member;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
+import io.floe.api.admin.ClusterView;
+import io.floe.api.admin.ClusterView.Member;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
 import java.util.List;
 
 /// The JSON of `METRICS`: the metadata group in the shape of openraft's `RaftMetrics`, its keys in

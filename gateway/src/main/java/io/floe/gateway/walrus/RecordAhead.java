@@ -1,7 +1,7 @@
 package io.floe.gateway.walrus;
 
-import io.floe.actors.log.LogRead;
-import io.floe.actors.log.PartitionLog;
+import io.floe.api.log.LogRead;
+import io.floe.api.log.PartitionLog;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.InvalidBatchException;

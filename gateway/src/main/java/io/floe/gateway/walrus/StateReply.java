@@ -1,8 +1,8 @@
 package io.floe.gateway.walrus;
 
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.TopicRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
 import org.pcollections.PVector;
 
 /// The JSON of `STATE`: Walrus's fields in its order. Segments are numbered from 1 in the order of

@@ -1,6 +1,6 @@
 package io.floe.gateway.walrus;
 
-import io.floe.actors.log.PartitionLog;
+import io.floe.api.log.PartitionLog;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.floe.gateway.walrus;
 
-import io.floe.actors.log.ClusterView;
 import io.floe.actors.log.LogService;
+import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.Refusal;
-import io.floe.consensus.metadata.core.TopicConfigs;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.TopicConfigs;
+import io.floe.model.metadata.TopicRecord;
 import java.nio.ByteBuffer;
 import java.util.TreeMap;
 import java.util.UUID;

@@ -2,7 +2,7 @@ package io.floe.gateway.walrus;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import io.floe.consensus.metadata.core.MetadataLimits;
+import io.floe.model.metadata.MetadataLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.floe.gateway.walrus;
 
 import io.floe.actors.log.LogService;
-import io.floe.actors.log.PeerCallException;
-import io.floe.actors.log.PeerService;
-import io.floe.consensus.metadata.core.TopicRecord;
+import io.floe.api.peer.PeerRpcException;
+import io.floe.api.peer.PeerService;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.TopicRecord;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -94,7 +94,7 @@ final class WriterRoute {
               .toCompletableFuture()
               .join());
     } catch (CompletionException e) {
-      return e.getCause() instanceof PeerCallException failed && failed.isUndone()
+      return e.getCause() instanceof PeerRpcException failed && failed.isUndone()
           ? new WriterReply.NotNow(failed.getMessage() + "; " + WriterSide.notLeader(topic))
           : new WriterReply.Unknown(String.valueOf(e.getMessage()));
     }

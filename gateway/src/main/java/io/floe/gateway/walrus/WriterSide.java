@@ -1,19 +1,19 @@
 package io.floe.gateway.walrus;
 
-import io.floe.actors.log.Admission;
-import io.floe.actors.log.AppendResult;
 import io.floe.actors.log.LogService;
-import io.floe.actors.log.PartitionLog;
-import io.floe.actors.log.PeerCalls;
-import io.floe.actors.log.PeerService;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.TopicRecord;
+import io.floe.api.log.Admission;
+import io.floe.api.log.AppendResult;
+import io.floe.api.log.PartitionLog;
+import io.floe.api.peer.PeerRpc;
+import io.floe.api.peer.PeerService;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -82,7 +82,7 @@ public final class WriterSide implements AutoCloseable {
     return route;
   }
 
-  private void onCall(NodeId from, ByteBuffer request, PeerCalls.Reply reply) {
+  private void onCall(NodeId from, ByteBuffer request, PeerRpc.Reply reply) {
     if (Connections.isQuestion(request)) {
       reply.send(connections.answer(request));
       return;

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.actors.log.AppendResult;
-import io.floe.consensus.metadata.core.TopicNames;
+import io.floe.api.log.AppendResult;
 import io.floe.gateway.MemoryLog;
 import io.floe.gateway.MemoryPartition;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.TopicNames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -348,7 +348,7 @@ final class OffsetsLogTest {
     OffsetsLog offsets = active(1 << 20);
     partition.holdCommits();
     append(offsets, "a=1");
-    Tenure ended = Objects.requireNonNull(offsets.resign(0));
+    CoordinatorLeadership ended = Objects.requireNonNull(offsets.resign(0));
     assertThat(ended.isSettled()).isFalse();
     partition.commitHeld();
     until(ended::isSettled);

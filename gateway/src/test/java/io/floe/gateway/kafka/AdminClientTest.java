@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.gateway.GatewayFixture;
+import io.floe.gateway.kafka.protocol.Topology;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

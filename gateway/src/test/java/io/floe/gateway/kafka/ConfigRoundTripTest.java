@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.floe.api.admin.AdminConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.AlterGroupConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.gateway.GatewayFixture;
@@ -164,20 +165,20 @@ final class ConfigRoundTripTest {
     // With the replication factor that Metadata shows.
     create("clone-lowered", (short) 1, described);
     assertThat(values(topic("clone-lowered"))).isEqualTo(described);
-    create("two", null, Map.of(TopicFacts.REPLICAS_WISHED, "2"));
+    create("two", null, Map.of(AdminConfigs.REPLICAS_WISHED, "2"));
     assertThat(fixture.log.topic("two").replicationFactor()).isEqualTo(2);
   }
 
   @Test
   void aValueThatWouldHaveNoEffectIsRefused() throws Exception {
-    Map<String, String> damage = Map.of(TopicFacts.DAMAGED_SEGMENTS, "partition 0");
+    Map<String, String> damage = Map.of(AdminConfigs.DAMAGED_SEGMENTS, "partition 0");
     assertThat(replace(topic("plain"), damage)).isEqualTo(Errors.INVALID_CONFIG);
     assertThat(replace(NODE, Map.of("num.partitions", "5"))).isEqualTo(Errors.INVALID_REQUEST);
     for (Map<String, String> configs :
         List.of(
             damage,
-            Map.of(TopicFacts.REPLICAS_WISHED, "3"),
-            Map.of(TopicFacts.REPLICAS_WISHED, "many"))) {
+            Map.of(AdminConfigs.REPLICAS_WISHED, "3"),
+            Map.of(AdminConfigs.REPLICAS_WISHED, "many"))) {
       assertThatThrownBy(() -> create("refused", (short) 2, configs))
           .hasCauseInstanceOf(InvalidConfigurationException.class);
     }

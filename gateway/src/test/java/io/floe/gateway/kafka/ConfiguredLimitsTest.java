@@ -5,6 +5,7 @@ import static io.floe.gateway.kafka.RawClient.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
+import io.floe.gateway.kafka.protocol.Topology;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;

@@ -2,6 +2,7 @@ package io.floe.gateway.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.gateway.kafka.produce.ConnectionQueues;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

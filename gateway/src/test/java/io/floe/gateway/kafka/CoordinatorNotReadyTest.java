@@ -2,11 +2,11 @@ package io.floe.gateway.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.consensus.metadata.core.TopicNames;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.MemoryLog;
 import io.floe.gateway.MemoryPartition;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.TopicNames;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.floe.gateway.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.ClusterReply;
+import io.floe.api.admin.ClusterReply;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.LogFaults;
 import io.floe.model.NodeId;

@@ -5,10 +5,11 @@ import static io.floe.gateway.kafka.RawClient.batch;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.LogRead;
+import io.floe.api.log.LogRead;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.MemoryPartition;
+import io.floe.gateway.kafka.protocol.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

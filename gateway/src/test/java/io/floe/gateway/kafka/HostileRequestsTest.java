@@ -3,6 +3,7 @@ package io.floe.gateway.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
+import io.floe.gateway.kafka.protocol.Topology;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

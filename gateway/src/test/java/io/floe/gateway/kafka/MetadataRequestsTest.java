@@ -3,15 +3,16 @@ package io.floe.gateway.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.placement.NodeStanding;
+import io.floe.consensus.placement.NodeStatus;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.MemoryLog;
+import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.NodeRecord;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,7 +172,7 @@ final class MetadataRequestsTest {
     SortedSet<SegmentId> written =
         new TreeSet<>(List.of(fixture.log.topic("wide").partitions().getFirst().last().id()));
     fixture.log.said(
-        new NodeStanding(
+        new NodeStatus(
             null, new TreeMap<>(Map.of(MemoryLog.NODE, written, new NodeId(8), written))));
     var partition =
         metadata(12, Requests.metadata("wide")).topics().find("wide").partitions().get(0);
@@ -182,7 +183,7 @@ final class MetadataRequestsTest {
         client.call(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, 0, Requests.describePartitions(10, "wide"));
     assertThat(described.topics().iterator().next().partitions().get(0).isrNodes())
         .containsExactly(7);
-    fixture.log.said(NodeStanding.IN_ORDER);
+    fixture.log.said(NodeStatus.IN_ORDER);
     partition = metadata(12, Requests.metadata("wide")).topics().find("wide").partitions().get(0);
     assertThat(partition.isrNodes()).containsExactly(7, 8);
   }

@@ -3,6 +3,7 @@ package io.floe.gateway.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.api.admin.AdminConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.SetDraining;
 import io.floe.gateway.GatewayFixture;
 import io.floe.model.NodeId;
@@ -94,7 +95,7 @@ final class MinInsyncRequestsTest {
     set("retention.ms", "1000").get();
     set(MIN_INSYNC, "3").get();
     set(MIN_INSYNC, "2").get();
-    assertRefused(set(TopicFacts.REPLICAS_WISHED, "2"));
+    assertRefused(set(AdminConfigs.REPLICAS_WISHED, "2"));
     assertThat(fixture.log.topic("t").replicationFactor()).isEqualTo(3);
   }
 

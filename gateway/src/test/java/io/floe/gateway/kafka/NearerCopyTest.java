@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.MemoryPartition;
+import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.NodeId;
 import java.time.Duration;
 import java.util.Map;

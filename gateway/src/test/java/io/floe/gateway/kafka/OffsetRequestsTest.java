@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.MemoryPartition;
+import io.floe.gateway.kafka.protocol.Topology;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -13,6 +13,7 @@ import io.floe.gateway.GatewaySettings;
 import io.floe.gateway.KafkaGateway;
 import io.floe.gateway.ListenSocket;
 import io.floe.gateway.group.ConsumerGroups;
+import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.TopicId;
 import java.nio.file.Path;
 import java.util.List;

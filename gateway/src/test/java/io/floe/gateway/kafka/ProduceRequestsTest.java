@@ -4,8 +4,10 @@ import static io.floe.gateway.kafka.RawClient.batch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.AppendResult;
+import io.floe.api.log.AppendResult;
 import io.floe.gateway.GatewayFixture;
+import io.floe.gateway.kafka.protocol.KafkaErrors;
+import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.NodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;

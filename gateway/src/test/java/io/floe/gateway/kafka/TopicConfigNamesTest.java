@@ -2,7 +2,8 @@ package io.floe.gateway.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.consensus.metadata.core.TopicConfigs;
+import io.floe.model.metadata.TopicConfigNames;
+import io.floe.model.metadata.TopicConfigs;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -2,11 +2,11 @@ package io.floe.gateway.walrus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.group.CommitResult;
-import io.floe.actors.group.CommittedOffset;
-import io.floe.actors.group.GroupException;
-import io.floe.actors.group.GroupPartition;
-import io.floe.actors.group.OffsetCommit;
+import io.floe.api.group.CommitResult;
+import io.floe.api.group.CommittedOffset;
+import io.floe.api.group.GroupException;
+import io.floe.api.group.GroupPartition;
+import io.floe.api.group.OffsetCommit;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.NodeId;

@@ -1,19 +1,19 @@
 package io.floe.gateway.walrus;
 
 import com.typesafe.config.ConfigFactory;
-import io.floe.actors.log.ClusterView;
 import io.floe.actors.log.LogService;
-import io.floe.actors.log.PartitionLog;
-import io.floe.actors.log.PeerCallException;
-import io.floe.actors.log.PeerCalls;
-import io.floe.actors.log.PeerService;
+import io.floe.api.admin.ClusterView;
+import io.floe.api.log.PartitionLog;
+import io.floe.api.peer.PeerRpc;
+import io.floe.api.peer.PeerRpcException;
+import io.floe.api.peer.PeerService;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataState;
 import io.floe.gateway.LogFaults;
 import io.floe.gateway.MemoryLog;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.MetadataState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -36,7 +36,7 @@ final class WalrusNodes implements AutoCloseable {
   final MemoryLog log = new MemoryLog();
   final LogFaults faults = new LogFaults();
   final MemoryCursors cursors = new MemoryCursors();
-  private final Map<NodeId, PeerCalls.Handler> handlers = new HashMap<>();
+  private final Map<NodeId, PeerRpc.Handler> handlers = new HashMap<>();
   private final Map<NodeId, WriterSide> sides = new HashMap<>();
   private final Map<NodeId, WalrusGateway> gateways = new HashMap<>();
   private final String config;
@@ -163,14 +163,14 @@ final class WalrusNodes implements AutoCloseable {
     }
 
     @Override
-    public PeerCalls peers() {
-      return new PeerCalls() {
+    public PeerRpc peers() {
+      return new PeerRpc() {
         @Override
         public CompletionStage<ByteBuffer> call(
             NodeId node, PeerService service, ByteBuffer request, Duration patience) {
-          PeerCalls.Handler handler = handlers.get(node);
+          PeerRpc.Handler handler = handlers.get(node);
           if (handler == null) {
-            return CompletableFuture.failedStage(new PeerCallException("nobody there", true));
+            return CompletableFuture.failedStage(new PeerRpcException("nobody there", true));
           }
           CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
           handler.onCall(
@@ -189,7 +189,7 @@ final class WalrusNodes implements AutoCloseable {
               .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
               .exceptionally(
                   failure -> {
-                    throw new PeerCallException(failure.toString(), false);
+                    throw new PeerRpcException(failure.toString(), false);
                   });
         }
 

@@ -3,7 +3,7 @@ package io.floe.gateway.walrus;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.AppendResult;
+import io.floe.api.log.AppendResult;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.Compression;

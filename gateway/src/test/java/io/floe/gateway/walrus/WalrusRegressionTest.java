@@ -3,7 +3,7 @@ package io.floe.gateway.walrus;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.log.LogRead;
+import io.floe.api.log.LogRead;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

@@ -1,6 +1,6 @@
 package io.floe.multijvm.cluster;
 
-import io.floe.gateway.kafka.ClusterFacts;
+import io.floe.api.admin.AdminConfigs;
 import io.floe.multijvm.cluster.NodeClient.NotSentException;
 import java.io.IOException;
 import java.time.Duration;
@@ -243,12 +243,12 @@ public final class NodeView implements AutoCloseable {
   /// The newest segment of each partition of some topics, as this node knows it. It answers without
   /// a metadata quorum, too.
   public List<Segment> newestSegments(List<String> topics) throws IOException {
-    List<String> facts = topics.stream().map(topic -> ClusterFacts.SEGMENTS_OF + topic).toList();
+    List<String> facts = topics.stream().map(topic -> AdminConfigs.SEGMENTS_OF + topic).toList();
     Map<String, Segment> newest = new TreeMap<>();
-    configs(facts, ClusterFacts.VALUE)
+    configs(facts, AdminConfigs.VALUE)
         .forEach(
             (fact, lines) -> {
-              String topic = fact.substring(ClusterFacts.SEGMENTS_OF.length());
+              String topic = fact.substring(AdminConfigs.SEGMENTS_OF.length());
               lines
                   .lines()
                   .map(line -> line.split("\t", -1))

@@ -1,8 +1,8 @@
 package io.floe.multijvm.cluster;
 
-import io.floe.gateway.tool.CopyVerification;
-import io.floe.gateway.tool.RemoteException;
-import io.floe.gateway.tool.RemoteLog;
+import io.floe.adminclient.RemoteException;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.ReplicaVerification;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ public final class Tool {
   }
 
   /// Has a node verify all its sealed copies.
-  public static CopyVerification verify(TestCluster cluster, int node, Duration limit)
+  public static ReplicaVerification verify(TestCluster cluster, int node, Duration limit)
       throws IOException, InterruptedException {
     String token = UUID.randomUUID().toString();
     long end = System.nanoTime() + limit.toNanos();
@@ -50,7 +50,7 @@ public final class Tool {
           return true;
         });
     while (true) {
-      CopyVerification now = retry(cluster, node, limit, log -> log.verification(node, token));
+      ReplicaVerification now = retry(cluster, node, limit, log -> log.verification(node, token));
       if (now != null && now.isDone()) {
         return now;
       }
@@ -64,13 +64,13 @@ public final class Tool {
   /// Verifies until all copies of a node are what was sealed.
   ///
   /// @return those that were not at first
-  public static List<CopyVerification.BadCopy> verifyUntilSound(
+  public static List<ReplicaVerification.BadCopy> verifyUntilSound(
       TestCluster cluster, int node, Duration limit) throws IOException, InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
-    List<CopyVerification.BadCopy> found = new ArrayList<>();
+    List<ReplicaVerification.BadCopy> found = new ArrayList<>();
     while (true) {
-      CopyVerification now = verify(cluster, node, limit);
-      for (CopyVerification.BadCopy bad : now.bad()) {
+      ReplicaVerification now = verify(cluster, node, limit);
+      for (ReplicaVerification.BadCopy bad : now.bad()) {
         if (found.stream().noneMatch(known -> known.segment() == bad.segment())) {
           found.add(bad);
         }

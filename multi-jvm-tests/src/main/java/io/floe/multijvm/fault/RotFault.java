@@ -1,6 +1,6 @@
 package io.floe.multijvm.fault;
 
-import io.floe.gateway.tool.CopyVerification.BadCopy;
+import io.floe.adminclient.ReplicaVerification.BadCopy;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.cluster.Tool;
 import java.io.IOException;

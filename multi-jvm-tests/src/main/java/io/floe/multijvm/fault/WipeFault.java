@@ -1,9 +1,9 @@
 package io.floe.multijvm.fault;
 
+import io.floe.adminclient.ClusterDescription;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.TopicSegments;
 import io.floe.cli.process.NodeProcess;
-import io.floe.gateway.tool.ClusterDescription;
-import io.floe.gateway.tool.RemoteLog;
-import io.floe.gateway.tool.TopicSegments;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.cluster.Tool;
 import java.io.IOException;

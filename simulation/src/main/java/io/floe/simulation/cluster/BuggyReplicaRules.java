@@ -1,8 +1,8 @@
 package io.floe.simulation.cluster;
 
-import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.consensus.replication.core.replica.ReplicaRules;
 import io.floe.consensus.replication.message.SegmentDescription;
+import io.floe.model.metadata.ReplicaId;
 import org.jspecify.annotations.Nullable;
 
 /// The rules of a copy with one of them broken on purpose.

@@ -1,9 +1,9 @@
 package io.floe.simulation.cluster;
 
-import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.consensus.replication.core.sealer.SealerRules;
 import io.floe.consensus.replication.message.ReplicationMessage.FenceReport;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.ReplicaId;
 import org.jspecify.annotations.Nullable;
 
 /// The rules of a seal with one of them broken on purpose.

@@ -1,24 +1,24 @@
 package io.floe.simulation.cluster;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.metadata.core.ForcedGap;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataEvent.SealedAndOpened;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.TopicRecord;
-import io.floe.consensus.metadata.core.WriterId;
-import io.floe.consensus.replication.core.ProducerTable;
+import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.batch.ChainDigest;
+import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.model.metadata.WriterId;
 import io.floe.simulation.World;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -205,7 +205,7 @@ final class ClusterHistory {
     of(segment).isProposed = true;
   }
 
-  void synced(int node, StoreIncarnation store, CopyFile file) {
+  void synced(int node, StoreIncarnation store, ReplicaFile file) {
     of(file.segment).syncedEnds.merge(name(node, store), file.syncedEnd(), Math::max);
     checkGrowth(file.segment);
   }
@@ -503,7 +503,7 @@ final class ClusterHistory {
   /// log below it. What the log is the newest metadata says: a node that is fenced, or fetches the
   /// table, may not have applied the seals of what lies below.
   void tableLoaded(SegmentDescription segment, byte[] table) {
-    ProducerTable expected = new ProducerTable();
+    ProducerState expected = new ProducerState();
     PartitionRecord record = newest.partition(segment.partition());
     if (record == null) {
       return;
@@ -716,7 +716,7 @@ final class ClusterHistory {
     if (!store.incarnation().equals(replica.incarnation())) {
       return true;
     }
-    CopyFile file = store.file(segment.id());
+    ReplicaFile file = store.file(segment.id());
     return file != null
         && (file.syncedEnd() >= end
             || !file.damaged.isEmpty()
@@ -821,7 +821,7 @@ final class ClusterHistory {
                   .values());
       for (ReplicaId replica : sealed.replicas()) {
         ClusterStore store = nodes.get(replica.node().value() - 1).store();
-        CopyFile file = store.file(segment.id());
+        ReplicaFile file = store.file(segment.id());
         check(
             store.incarnation().equals(replica.incarnation())
                 && file != null

@@ -1,26 +1,16 @@
 package io.floe.simulation.cluster;
 
 import io.floe.consensus.metadata.core.Decision;
-import io.floe.consensus.metadata.core.ForcedGap;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.StoredProducers;
-import io.floe.consensus.metadata.core.TopicRecord;
-import io.floe.consensus.metadata.core.WriterId;
 import io.floe.consensus.replication.core.AppendRefusal;
 import io.floe.consensus.replication.core.FollowerEvent;
-import io.floe.consensus.replication.core.ProducerTable;
+import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.consensus.replication.core.WriterState;
 import io.floe.consensus.replication.core.repair.RepairEvent;
-import io.floe.consensus.replication.core.replica.CopyRules;
+import io.floe.consensus.replication.core.replica.ReplicaDisposition;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
 import io.floe.consensus.replication.core.replica.ReplicaState;
@@ -35,6 +25,16 @@ import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.StoredProducers;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.model.metadata.WriterId;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterNetwork.Payload;
 import java.util.ArrayDeque;
@@ -325,7 +325,7 @@ final class ClusterNode implements ClusterStore.Listener {
   }
 
   private void recover() {
-    for (CopyFile file : List.copyOf(store.files.values())) {
+    for (ReplicaFile file : List.copyOf(store.files.values())) {
       if (!file.isSealed()) {
         ReplicaStart start = store.recover(file);
         if (!start.damaged().isEmpty()) {
@@ -337,7 +337,7 @@ final class ClusterNode implements ClusterStore.Listener {
     }
     history.trace.started(replica(), process, metadata());
     reconcile();
-    for (CopyFile file : store.files.values()) {
+    for (ReplicaFile file : store.files.values()) {
       SegmentDescription segment = file.segment;
       if (SegmentKnowledge.of(metadata(), segment.partition(), segment.id())
               instanceof SegmentKnowledge.Unheard
@@ -564,7 +564,7 @@ final class ClusterNode implements ClusterStore.Listener {
         // Nothing here keeps records by age or size.
       }
       case ReplicationMessage.FetchTable m -> {
-        CopyFile file = store.file(m.segment());
+        ReplicaFile file = store.file(m.segment());
         byte[] table =
             file == null ? null : m.requestId() == TABLE_AT_END ? tableAtEnd(file) : file.table;
         if (table != null) {
@@ -579,7 +579,7 @@ final class ClusterNode implements ClusterStore.Listener {
         ReplicaShell copy = replicas.get(m.segment());
         byte[] table = Objects.requireNonNull(payload.table());
         if (m.requestId() == TABLE_AT_END) {
-          tableArrived(m.segment(), ProducerTable.decode(table));
+          tableArrived(m.segment(), ProducerState.decode(table));
         } else if (repair != null) {
           repair.table(table);
         } else if (copy != null) {
@@ -614,7 +614,7 @@ final class ClusterNode implements ClusterStore.Listener {
   }
 
   private boolean isSealedHere(SegmentId segment) {
-    CopyFile file = store.file(segment);
+    ReplicaFile file = store.file(segment);
     return file != null && file.isSealed();
   }
 
@@ -626,7 +626,7 @@ final class ClusterNode implements ClusterStore.Listener {
     if (!isPast && !isSealedHere(id)) {
       return false;
     }
-    ReplicationMessage answer = CopyRules.answerForPast(message, store.incarnation());
+    ReplicationMessage answer = ReplicaDisposition.answerForPast(message, store.incarnation());
     if (answer != null) {
       send(from, answer, Payload.NONE);
     }
@@ -669,7 +669,7 @@ final class ClusterNode implements ClusterStore.Listener {
 
   /// Drops what it does not know to be committed, as logs with a leader do.
   private ReplicaShell truncated(ReplicaShell copy) {
-    CopyFile file = store.create(copy.segment);
+    ReplicaFile file = store.create(copy.segment);
     file.cut(file.countTo(copy.core.highWatermark()));
     long end = file.endOffset();
     file.journalEnd = end;
@@ -696,7 +696,7 @@ final class ClusterNode implements ClusterStore.Listener {
   /// Lets a recovery write arrive again, later and with its bytes, when the copy that they are of
   /// may be gone.
   void sendLate(ReplicationMessage.Recover message, NodeId to) {
-    CopyFile source = nodes.get(message.source().value() - 1).store.file(message.segment());
+    ReplicaFile source = nodes.get(message.source().value() - 1).store.file(message.segment());
     if (source != null) {
       List<StoredBatch> bytes =
           List.copyOf(source.batches.subList(0, source.countTo(message.endOffset())));
@@ -708,7 +708,7 @@ final class ClusterNode implements ClusterStore.Listener {
 
   /// What no closed copy does: it takes a recovery write.
   private void writeIntoClosed(SegmentId segment, List<StoredBatch> bytes) {
-    CopyFile file = store.file(segment);
+    ReplicaFile file = store.file(segment);
     if (isUp && file != null && file.isSealed()) {
       for (StoredBatch batch : bytes) {
         if (batch.baseOffset() == file.endOffset()) {
@@ -719,7 +719,7 @@ final class ClusterNode implements ClusterStore.Listener {
   }
 
   private void serve(int from, ReplicationMessage.Fetch fetch) {
-    CopyFile file = store.file(fetch.segment());
+    ReplicaFile file = store.file(fetch.segment());
     if (file == null) {
       refuse(from, fetch, ReplicationMessage.FetchRefused.Reason.NO_COPY);
       return;
@@ -824,7 +824,7 @@ final class ClusterNode implements ClusterStore.Listener {
   /// Not before the producer table is synced: the store drops it, and nobody can go on.
   private boolean goOnAfterFailure() {
     for (WriterShell writer : writers.values()) {
-      CopyFile file = store.file(writer.segment.id());
+      ReplicaFile file = store.file(writer.segment.id());
       if (writer.isLive()
           && file != null
           && file.isTableSynced
@@ -844,7 +844,7 @@ final class ClusterNode implements ClusterStore.Listener {
   WriterCore resumed(SegmentRecord segment, long endOffset, byte[] table) {
     return new WriterCore(
         changed(segment, segment.id(), endOffset),
-        ProducerTable.decode(table),
+        ProducerState.decode(table),
         SETTINGS,
         this::trace);
   }
@@ -1016,7 +1016,7 @@ final class ClusterNode implements ClusterStore.Listener {
         partition.chain().forEach(segment -> applySegment(pid, segment));
       }
     }
-    for (CopyFile file : List.copyOf(store.files.values())) {
+    for (ReplicaFile file : List.copyOf(store.files.values())) {
       SegmentId segment = file.segment.id();
       if (SegmentKnowledge.of(metadata(), file.segment.partition(), segment)
           instanceof SegmentKnowledge.Gone) {
@@ -1074,7 +1074,7 @@ final class ClusterNode implements ClusterStore.Listener {
 
   private void resumeWriting(
       PartitionId pid, SegmentRecord segment, SegmentDescription description) {
-    CopyFile file = store.create(description);
+    ReplicaFile file = store.create(description);
     if (file.table != null) {
       WriterCore core = resumed(segment, file.endOffset(), file.tableAt(file.endOffset()).encode());
       replicas.remove(segment.id());
@@ -1091,7 +1091,7 @@ final class ClusterNode implements ClusterStore.Listener {
           new ReplicaEvent.SealedApplied(
               sealed.endOffset(),
               sealed.digest(),
-              CopyRules.disposition(sealed, replica(), wished)));
+              ReplicaDisposition.disposition(sealed, replica(), wished)));
       forgetIfDone(copy);
     }
   }
@@ -1123,7 +1123,7 @@ final class ClusterNode implements ClusterStore.Listener {
       return null;
     }
     if (segment.baseOffset() == 0) {
-      return new ProducerTable().encode();
+      return new ProducerState().encode();
     }
     boolean isFirst = partition.chain().get(0).id().equals(segment.id());
     StoredProducers atStart = partition.producersAtStart();
@@ -1131,12 +1131,12 @@ final class ClusterNode implements ClusterStore.Listener {
       return atStart.bytes();
     }
     if (isFirst && partition.afterGaps(0) == segment.baseOffset()) {
-      return passedOver(new ProducerTable(), segment.baseOffset()); // All before it was given up.
+      return passedOver(new ProducerState(), segment.baseOffset()); // All before it was given up.
     }
     for (SegmentRecord before : partition.chain()) {
       if (before.state() instanceof SegmentState.Sealed sealed
           && partition.afterGaps(sealed.endOffset()) == segment.baseOffset()) {
-        CopyFile file = store.file(before.id());
+        ReplicaFile file = store.file(before.id());
         boolean isWhole =
             file != null
                 && file.table != null
@@ -1151,7 +1151,7 @@ final class ClusterNode implements ClusterStore.Listener {
     return null;
   }
 
-  private static byte[] passedOver(ProducerTable table, long toOffset) {
+  private static byte[] passedOver(ProducerState table, long toOffset) {
     table.passOver(toOffset);
     return table.encode();
   }
@@ -1161,7 +1161,7 @@ final class ClusterNode implements ClusterStore.Listener {
     if (bug != ClusterBug.PRODUCER_TABLE_MISSING || baseOffset == 0) {
       return table;
     }
-    ProducerTable empty = new ProducerTable();
+    ProducerState empty = new ProducerState();
     empty.replay(
         new BatchInfo(
             BatchHeader.SIZE_BYTES,
@@ -1221,13 +1221,13 @@ final class ClusterNode implements ClusterStore.Listener {
             }));
   }
 
-  private static byte @Nullable [] tableAtEnd(CopyFile file) {
+  private static byte @Nullable [] tableAtEnd(ReplicaFile file) {
     return file.isSealed() && file.table != null && file.bad.isEmpty()
         ? file.tableAt(file.sealedEnd).encode()
         : null;
   }
 
-  private void tableArrived(SegmentId before, ProducerTable table) {
+  private void tableArrived(SegmentId before, ProducerState table) {
     PartitionId pid = awaitedTables.remove(before);
     PartitionRecord partition = pid == null ? null : metadata().partition(pid);
     if (pid != null && partition != null && isToBeWritten(pid, partition.last())) {
@@ -1247,7 +1247,7 @@ final class ClusterNode implements ClusterStore.Listener {
 
   private void writeAfter(PartitionId pid, SegmentRecord segment, byte[] tableAtBase) {
     byte[] table = asBug(tableAtBase, segment.baseOffset());
-    ProducerTable decoded = ProducerTable.decode(table);
+    ProducerState decoded = ProducerState.decode(table);
     WriterCore core = new WriterCore(segment, decoded, SETTINGS, this::trace);
     write(pid, segment, core, table);
   }
@@ -1258,7 +1258,7 @@ final class ClusterNode implements ClusterStore.Listener {
     world.tell(() -> this + ": writes " + segment);
     history.trace.writes(id, segment.id());
     history.tableLoaded(description, table);
-    CopyFile file = store.create(description);
+    ReplicaFile file = store.create(description);
     store.putTable(file, table);
     ReplicaShell own = replicas.get(segment.id());
     boolean wasFenced = own != null && own.core.state() != ReplicaState.UNOPENED;
@@ -1350,7 +1350,7 @@ final class ClusterNode implements ClusterStore.Listener {
       }
     }
     SegmentDescription description = SegmentDescription.of(pid, found);
-    CopyFile file = store.file(found.id());
+    ReplicaFile file = store.file(found.id());
     ReplicaShell copy = replicas.get(found.id());
     long end = -1;
     if (found.state() instanceof SegmentState.Sealed sealed && file != null && file.isSealed()) {
@@ -1379,7 +1379,7 @@ final class ClusterNode implements ClusterStore.Listener {
 
   private void serve(
       SegmentDescription segment,
-      CopyFile file,
+      ReplicaFile file,
       boolean isSealed,
       long offset,
       long end,
@@ -1459,7 +1459,7 @@ final class ClusterNode implements ClusterStore.Listener {
   }
 
   private void cleanOrphans() {
-    for (CopyFile file : List.copyOf(store.files.values())) {
+    for (ReplicaFile file : List.copyOf(store.files.values())) {
       PartitionRecord partition = metadata().partition(file.segment.partition());
       if (partition != null && partition.indexOf(file.segment.id()) < 0) {
         replicas.remove(file.segment.id());

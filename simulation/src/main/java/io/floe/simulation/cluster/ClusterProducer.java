@@ -1,10 +1,10 @@
 package io.floe.simulation.cluster;
 
-import io.floe.consensus.metadata.core.PartitionRecord;
 import io.floe.consensus.replication.core.AppendRefusal;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.PartitionRecord;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterNode.Answer;
 import java.util.ArrayList;

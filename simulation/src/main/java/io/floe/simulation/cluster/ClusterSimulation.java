@@ -5,17 +5,17 @@ import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.OpenFact;
 import io.floe.consensus.metadata.core.MetadataCommand.TrimItem;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.StoredProducers;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.consensus.replication.core.WriterState;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.StoredProducers;
+import io.floe.model.metadata.TopicRecord;
 import io.floe.simulation.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -429,7 +429,7 @@ public final class ClusterSimulation {
     if (segment.state() instanceof SegmentState.Sealed sealed) {
       ever = Math.min(ever, sealed.endOffset());
     }
-    CopyFile file = store.file(segment.id());
+    ReplicaFile file = store.file(segment.id());
     long now = file == null ? segment.baseOffset() : file.readableSyncedEnd();
     return now < ever
         || (file != null
@@ -457,11 +457,11 @@ public final class ClusterSimulation {
   }
 
   private void flip(ClusterNode victim) {
-    List<CopyFile> files = List.copyOf(victim.store().files.values());
+    List<ReplicaFile> files = List.copyOf(victim.store().files.values());
     if (files.isEmpty() || !mayLose(victim)) {
       return;
     }
-    CopyFile file = files.get(world.below(files.size()));
+    ReplicaFile file = files.get(world.below(files.size()));
     if (victim.store().flip(file, world.below(2) == 0)) {
       world.count(
           file.isSealed() ? ClusterFault.BIT_FLIP_IN_SEALED : ClusterFault.BIT_FLIP_IN_OPEN);
@@ -562,7 +562,7 @@ public final class ClusterSimulation {
         List<String> files = new ArrayList<>();
         for (ReplicaId replica : sealed.replicas()) {
           ClusterStore store = nodes.get(replica.node().value() - 1).store();
-          CopyFile file = store.file(segment.id());
+          ReplicaFile file = store.file(segment.id());
           files.add(replica + ", store " + store.incarnation() + ": " + file);
           whole +=
               store.incarnation().equals(replica.incarnation())

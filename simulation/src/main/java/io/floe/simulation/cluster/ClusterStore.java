@@ -36,7 +36,7 @@ final class ClusterStore {
   /// Whether a damaged range can be written again in place, or only a whole copy helps.
   private final boolean canRewriteDamage;
 
-  final TreeMap<SegmentId, CopyFile> files = new TreeMap<>();
+  final TreeMap<SegmentId, ReplicaFile> files = new TreeMap<>();
   private StoreIncarnation incarnation;
   private long process;
   private long life;
@@ -76,7 +76,7 @@ final class ClusterStore {
     mayLoseAcked = mayLose;
   }
 
-  private boolean isSyncedLater(CopyFile file) {
+  private boolean isSyncedLater(ReplicaFile file) {
     return mayLoseAcked != null && file.segment.partition().index() == 0;
   }
 
@@ -106,22 +106,22 @@ final class ClusterStore {
     slowUntilNanos = world.nowNanos() + nanos;
   }
 
-  @Nullable CopyFile file(SegmentId id) {
+  @Nullable ReplicaFile file(SegmentId id) {
     return files.get(id);
   }
 
-  CopyFile create(SegmentDescription segment) {
-    return files.computeIfAbsent(segment.id(), _ -> new CopyFile(segment));
+  ReplicaFile create(SegmentDescription segment) {
+    return files.computeIfAbsent(segment.id(), _ -> new ReplicaFile(segment));
   }
 
   /// Writes the producer table at the base.
-  void putTable(CopyFile file, byte[] table) {
+  void putTable(ReplicaFile file, byte[] table) {
     file.table = table;
     file.isTableSynced = false;
     beginSync();
   }
 
-  void append(CopyFile file, StoredBatch batch) {
+  void append(ReplicaFile file, StoredBatch batch) {
     history.written(file.segment, batch, file.isSealed());
     file.batches.add(batch);
     if (bug == ClusterBug.ACK_BEFORE_THE_LOCAL_SYNC) {
@@ -138,7 +138,7 @@ final class ClusterStore {
     beginSync();
   }
 
-  void fence(CopyFile file, long attempt) {
+  void fence(ReplicaFile file, long attempt) {
     file.fenceWanted = Math.max(file.fenceWanted, attempt);
     beginSync();
   }
@@ -146,7 +146,7 @@ final class ClusterStore {
   /// Cuts to L, compares the digest and writes the footer.
   ///
   /// @param then hears whether the copy is whole
-  void finish(CopyFile file, long endOffset, long digest, Consumer<Boolean> then) {
+  void finish(ReplicaFile file, long endOffset, long digest, Consumer<Boolean> then) {
     long begun = life;
     world.soon(
         2 * SYNC_NANOS_MAX,
@@ -181,7 +181,7 @@ final class ClusterStore {
         });
   }
 
-  void rewriteFrom(CopyFile file, long offset) {
+  void rewriteFrom(ReplicaFile file, long offset) {
     file.cut(file.countTo(offset));
     file.journalEnd = Math.min(file.journalEnd, file.endOffset());
     file.sealedEnd = -1; // Of one that rotted before it was listed a new copy is begun.
@@ -199,7 +199,7 @@ final class ClusterStore {
       return;
     }
     isSyncing = true;
-    for (CopyFile file : files.values()) {
+    for (ReplicaFile file : files.values()) {
       file.group = file.batches.size();
       file.isFenceInGroup = file.fenceWanted > file.fence;
       file.isTableInGroup = file.table != null && !file.isTableSynced;
@@ -228,7 +228,7 @@ final class ClusterStore {
       return;
     }
     boolean hasMore = false;
-    for (CopyFile file : List.copyOf(files.values())) {
+    for (ReplicaFile file : List.copyOf(files.values())) {
       land(file);
       hasMore |=
           file.batches.size() > file.synced
@@ -240,7 +240,7 @@ final class ClusterStore {
     }
   }
 
-  private void land(CopyFile file) {
+  private void land(ReplicaFile file) {
     SegmentId id = file.segment.id();
     if (file.isTableInGroup) {
       file.isTableInGroup = false;
@@ -268,7 +268,7 @@ final class ClusterStore {
     }
   }
 
-  private void syncLater(CopyFile file) {
+  private void syncLater(ReplicaFile file) {
     long begun = life;
     int written = file.synced;
     world.soon(
@@ -280,7 +280,7 @@ final class ClusterStore {
         });
   }
 
-  private static void landBatches(CopyFile file) {
+  private static void landBatches(ReplicaFile file) {
     file.isNamed = true;
     file.journalGroupBase = file.syncedEnd();
     file.synced = file.group;
@@ -296,7 +296,7 @@ final class ClusterStore {
   /// The process ends; what it gave to the kernel stays in the page cache.
   void kill() {
     life++;
-    for (CopyFile file : List.copyOf(files.values())) {
+    for (ReplicaFile file : List.copyOf(files.values())) {
       if (file.isSealed()) {
         continue;
       }
@@ -324,7 +324,7 @@ final class ClusterStore {
       return;
     }
     life++;
-    for (CopyFile file : List.copyOf(files.values())) {
+    for (ReplicaFile file : List.copyOf(files.values())) {
       if (file.isSealed()) {
         continue;
       }
@@ -343,7 +343,7 @@ final class ClusterStore {
     hasFailed = false;
   }
 
-  private static void landFences(CopyFile file) {
+  private static void landFences(ReplicaFile file) {
     if (file.isFenceInGroup) {
       file.fence = file.fenceWanted;
       file.isNamed = true;
@@ -354,7 +354,7 @@ final class ClusterStore {
     }
   }
 
-  private void forget(CopyFile file) {
+  private void forget(ReplicaFile file) {
     file.isFenceInGroup = false;
     file.isTableInGroup = false;
     file.fenceWanted = file.fence;
@@ -366,7 +366,7 @@ final class ClusterStore {
     }
   }
 
-  private void loseUnsynced(CopyFile file) {
+  private void loseUnsynced(ReplicaFile file) {
     long acked = file.syncedEnd();
     file.cut(file.safe + world.below(file.batches.size() - file.safe + 1));
     if (file.endOffset() < acked) {
@@ -377,7 +377,7 @@ final class ClusterStore {
     file.wasPowerLost = true;
   }
 
-  private void losePower(CopyFile file, boolean wasSyncing) {
+  private void losePower(ReplicaFile file, boolean wasSyncing) {
     boolean isTorn = bug == ClusterBug.DIGEST_NOT_CHECKED && wasSyncing;
     switch (isTorn ? 2 : world.below(wasSyncing ? 4 : 2)) {
       case 0 -> {
@@ -406,7 +406,7 @@ final class ClusterStore {
 
   /// In a recycled file the header may be new over an old batch of equal size: epoch, offset and
   /// CRC are all valid, only the chain's digest differs.
-  private void tear(CopyFile file, StoredBatch batch) {
+  private void tear(ReplicaFile file, StoredBatch batch) {
     if (bug == ClusterBug.DIGEST_NOT_CHECKED && world.below(2) == 0) {
       int index = file.batches.indexOf(batch);
       file.batches.set(
@@ -417,7 +417,7 @@ final class ClusterStore {
     }
   }
 
-  private static void landJournal(CopyFile file) {
+  private static void landJournal(ReplicaFile file) {
     file.isNamed = true;
     file.journalGroupBase = file.syncedEnd();
     file.cut(file.group);
@@ -425,7 +425,7 @@ final class ClusterStore {
   }
 
   /// Flips a bit of a batch that is synced.
-  boolean flip(CopyFile file, boolean isInLastGroup) {
+  boolean flip(ReplicaFile file, boolean isInLastGroup) {
     List<StoredBatch> candidates = new ArrayList<>();
     for (StoredBatch batch : file.batches.subList(0, file.synced)) {
       boolean isLast = batch.endOffset() > file.journalGroupBase;
@@ -456,7 +456,7 @@ final class ClusterStore {
 
   /// What a copy is found to be when the store is opened. Reads past the page cache, syncs, keeps
   /// marks before it cuts. Whatever is cut below the recorded end is marked.
-  ReplicaStart recover(CopyFile file) {
+  ReplicaStart recover(ReplicaFile file) {
     int good = 0;
     int announced = file.countTo(file.journalEnd);
     while (good < announced && !file.bad.contains(file.batches.get(good).baseOffset())) {

@@ -1,6 +1,6 @@
 package io.floe.simulation.cluster;
 
-import io.floe.consensus.metadata.core.PartitionRecord;
+import io.floe.model.metadata.PartitionRecord;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -1,18 +1,12 @@
 package io.floe.simulation.cluster;
 
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.TopicRecord;
 import io.floe.consensus.placement.BalancePlan;
-import io.floe.consensus.placement.ClusterSight;
-import io.floe.consensus.placement.CopyJob;
+import io.floe.consensus.placement.LivenessView;
+import io.floe.consensus.placement.RepairJob;
 import io.floe.consensus.placement.RepairPlan;
 import io.floe.consensus.placement.RollWanted;
 import io.floe.consensus.replication.core.repair.RepairEvent;
-import io.floe.consensus.replication.core.replica.CopyRules;
+import io.floe.consensus.replication.core.replica.ReplicaDisposition;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
 import io.floe.consensus.replication.core.replica.ReplicaState;
 import io.floe.consensus.replication.core.replica.SegmentKnowledge;
@@ -20,6 +14,12 @@ import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -37,7 +37,7 @@ final class NodeRepairs {
   private int removalsUnderWay;
 
   /// Of which the planners wanted nothing here. They would say the same again.
-  private @Nullable ClusterSight settled;
+  private @Nullable LivenessView settled;
 
   NodeRepairs(ClusterNode node, NodeSight sight) {
     this.node = node;
@@ -78,13 +78,13 @@ final class NodeRepairs {
         }
       }
     }
-    ClusterSight now = sight.now();
+    LivenessView now = sight.now();
     if (!repairs.isEmpty() || !Objects.equals(now, settled)) {
       plan(now);
     }
   }
 
-  private void plan(ClusterSight now) {
+  private void plan(LivenessView now) {
     RepairPlan plan =
         RepairPlan.plan(now, RepairPlan.Bounds.DEFAULT, repairs::containsKey).of(node.nodeId());
     boolean isDraining = now.metadata().nodes().stream().anyMatch(NodeRecord::isDraining);
@@ -119,14 +119,15 @@ final class NodeRepairs {
 
   /// Whether the copy here is what the metadata says.
   private void look(PartitionId pid, SegmentRecord segment, SegmentState.Sealed sealed) {
-    CopyFile file = node.store().file(segment.id());
+    ReplicaFile file = node.store().file(segment.id());
     if (sealed.replicas().contains(node.replica())) {
       boolean isWhole = file != null && file.isSealed() && file.bad.isEmpty();
       if (!isWhole && !isFinishing(segment.id())) {
         complete(pid, segment, sealed);
       }
     } else if ((file != null || node.replicaShell(segment.id()) != null)
-        && CopyRules.isSuperfluous(sealed, node.replica(), ClusterNode.REPLICATION_FACTOR)) {
+        && ReplicaDisposition.isSuperfluous(
+            sealed, node.replica(), ClusterNode.REPLICATION_FACTOR)) {
       dropUnlisted(pid, segment.id());
     }
   }
@@ -146,7 +147,7 @@ final class NodeRepairs {
 
   /// Nodes that a copy can be read from now.
   List<NodeId> sources(List<ReplicaId> listed) {
-    ClusterSight now = sight.now();
+    LivenessView now = sight.now();
     List<NodeId> sources = new ArrayList<>();
     for (ReplicaId replica : listed) {
       if (!replica.equals(node.replica()) && now.isGood(replica)) {
@@ -156,7 +157,7 @@ final class NodeRepairs {
     return sources;
   }
 
-  private void copy(CopyJob job) {
+  private void copy(RepairJob job) {
     if (SegmentKnowledge.of(node.metadata(), job.partition(), job.segment())
             instanceof SegmentKnowledge.IsSealed known
         && !isFinishing(job.segment())) {
@@ -186,7 +187,7 @@ final class NodeRepairs {
       List<NodeId> sources) {
     SegmentDescription description = SegmentDescription.of(pid, segment);
     ClusterStore store = node.store();
-    CopyFile file = store.file(segment.id());
+    ReplicaFile file = store.file(segment.id());
     ReplicaShell copy = node.takeReplica(segment.id());
     ReplicaStart start = ReplicaStart.absent(description);
     boolean isBad = file != null && (!file.bad.isEmpty() || !file.damaged.isEmpty());

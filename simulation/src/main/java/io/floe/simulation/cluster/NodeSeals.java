@@ -1,11 +1,7 @@
 package io.floe.simulation.cluster;
 
-import io.floe.consensus.metadata.core.MetadataLimits;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.consensus.placement.ArmedSeals;
-import io.floe.consensus.placement.ClusterSight;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.SealTrigger;
 import io.floe.consensus.placement.SealTriggers;
 import io.floe.consensus.replication.core.replica.SegmentKnowledge;
@@ -13,6 +9,10 @@ import io.floe.consensus.replication.core.sealer.SealerEvent;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataLimits;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import io.floe.simulation.World;
 import java.util.Collection;
 import java.util.List;
@@ -92,7 +92,7 @@ final class NodeSeals {
       sealer.step(new SealerEvent.Lost(sight.lostOf(sealer.segment.replicas())));
       sealer.step(new SealerEvent.Alive(sight.aliveStores()));
     }
-    ClusterSight now = sight.now();
+    LivenessView now = sight.now();
     armed.plan(now, sealers::containsKey, node.world.nowNanos());
     beginDue(now);
     if (armed.isWaitingForOthers()) {
@@ -104,7 +104,7 @@ final class NodeSeals {
     }
   }
 
-  private void beginDue(ClusterSight now) {
+  private void beginDue(LivenessView now) {
     armed.takeDue(now, sight.heard(), node.world.nowNanos()).forEach(this::begin);
   }
 

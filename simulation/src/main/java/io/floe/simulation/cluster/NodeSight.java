@@ -1,11 +1,11 @@
 package io.floe.simulation.cluster;
 
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.placement.ClusterSight;
+import io.floe.consensus.placement.DeprioritizedNodes;
 import io.floe.consensus.placement.Liveness;
-import io.floe.consensus.placement.SparedNodes;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.ReplicaId;
 import io.floe.simulation.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,10 +35,10 @@ final class NodeSight {
   private final List<ClusterNode> nodes;
   private final ClusterNetwork network;
   private Liveness liveness;
-  private SparedNodes spared = new SparedNodes();
+  private DeprioritizedNodes spared = new DeprioritizedNodes();
 
   /// What was believed at the last look, with the metadata of then.
-  private @Nullable ClusterSight seen;
+  private @Nullable LivenessView seen;
 
   /// Looks since a node was heard last; of those that were ever heard in this life.
   private final Map<NodeId, Integer> silentLooks = new TreeMap<>();
@@ -53,7 +53,7 @@ final class NodeSight {
   /// The process ends.
   void forget() {
     liveness = new Liveness(node.nodeId(), Set.of(), GONE_AFTER_NANOS);
-    spared = new SparedNodes();
+    spared = new DeprioritizedNodes();
     silentLooks.clear();
     seen = null;
   }
@@ -111,8 +111,8 @@ final class NodeSight {
   }
 
   /// For the planners.
-  ClusterSight now() {
-    ClusterSight last = seen;
+  LivenessView now() {
+    LivenessView last = seen;
     if (last == null || !last.metadata().equals(node.metadata())) {
       long now = node.world.nowNanos();
       last =
@@ -129,7 +129,7 @@ final class NodeSight {
   ///
   /// @param idle copies that take nothing
   void spare(List<ReplicaId> replicas, List<ReplicaId> idle) {
-    ClusterSight now = now();
+    LivenessView now = now();
     for (ReplicaId replica : replicas) {
       if (now.isLive(replica.node())) {
         spared.leftBehind(
@@ -141,7 +141,7 @@ final class NodeSight {
 
   /// Stores of the nodes that seem to be up.
   List<ReplicaId> aliveStores() {
-    ClusterSight now = now();
+    LivenessView now = now();
     List<ReplicaId> alive = new ArrayList<>();
     for (NodeRecord registered : now.metadata().nodes()) {
       if (now.isLive(registered.id())) {
@@ -153,7 +153,7 @@ final class NodeSight {
 
   /// Those whose store is another one by now.
   List<ReplicaId> lostOf(List<ReplicaId> replicas) {
-    ClusterSight now = now();
+    LivenessView now = now();
     return replicas.stream().filter(replica -> !now.isRegistered(replica)).toList();
   }
 }

@@ -2,8 +2,6 @@ package io.floe.simulation.cluster;
 
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.consensus.replication.core.repair.RepairCore;
 import io.floe.consensus.replication.core.repair.RepairEffects;
 import io.floe.consensus.replication.core.repair.RepairEvent;
@@ -13,6 +11,8 @@ import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentState;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterNetwork.Payload;
 import java.util.List;
@@ -87,13 +87,13 @@ final class RepairShell implements RepairEffects {
     }
   }
 
-  private CopyFile file() {
+  private ReplicaFile file() {
     return node.store().create(segment);
   }
 
   @Override
   public void prepare(NodeId source) {
-    CopyFile file = file();
+    ReplicaFile file = file();
     byte[] local = node.localTable(segment);
     if (local != null) {
       table(local);
@@ -112,7 +112,7 @@ final class RepairShell implements RepairEffects {
   }
 
   void table(byte[] table) {
-    CopyFile file = file();
+    ReplicaFile file = file();
     if (file.table == null) {
       byte[] used = node.asBug(table, segment.baseOffset());
       node.history.tableLoaded(segment, used);
@@ -137,7 +137,7 @@ final class RepairShell implements RepairEffects {
 
   @Override
   public void append(long baseOffset, long endOffset, long digest) {
-    CopyFile file = file();
+    ReplicaFile file = file();
     for (StoredBatch batch : incoming) {
       node.store().append(file, batch);
     }

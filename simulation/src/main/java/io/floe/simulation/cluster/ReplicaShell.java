@@ -118,13 +118,13 @@ final class ReplicaShell implements ReplicaEffects {
     return expected == to;
   }
 
-  private CopyFile file() {
+  private ReplicaFile file() {
     return node.store().create(segment);
   }
 
   @Override
   public void prepare(NodeId source) {
-    CopyFile file = file();
+    ReplicaFile file = file();
     byte[] local = node.localTable(segment);
     if (local != null) {
       putTable(file, local);
@@ -144,13 +144,13 @@ final class ReplicaShell implements ReplicaEffects {
 
   /// The table came.
   void table(byte[] table) {
-    CopyFile file = file();
+    ReplicaFile file = file();
     if (file.table == null) {
       putTable(file, table);
     }
   }
 
-  private void putTable(CopyFile file, byte[] table) {
+  private void putTable(ReplicaFile file, byte[] table) {
     byte[] used = node.asBug(table, segment.baseOffset());
     node.history.tableLoaded(segment, used);
     node.store().putTable(file, used);
@@ -158,7 +158,7 @@ final class ReplicaShell implements ReplicaEffects {
 
   @Override
   public void append(long baseOffset, long endOffset, long digest) {
-    CopyFile file = file();
+    ReplicaFile file = file();
     if (core.state() == ReplicaState.RECOVERING) {
       node.history.recoveryWrite(segment, node.replica(), recoveryAttempt);
     } else {
@@ -197,7 +197,7 @@ final class ReplicaShell implements ReplicaEffects {
   }
 
   private long fenceOnDisk() {
-    CopyFile file = node.store().file(segment.id());
+    ReplicaFile file = node.store().file(segment.id());
     return file == null ? 0 : file.fence;
   }
 
@@ -273,7 +273,7 @@ final class ReplicaShell implements ReplicaEffects {
 
   /// What a repair goes on with.
   ReplicaStart standing() {
-    @Nullable CopyFile file = node.store().file(segment.id());
+    @Nullable ReplicaFile file = node.store().file(segment.id());
     return new ReplicaStart(
         file != null && file.isTableSynced,
         true,

@@ -3,16 +3,16 @@ package io.floe.simulation.cluster;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataEvent.SealBegun;
 import io.floe.consensus.metadata.core.MetadataEvent.SealedAndOpened;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -299,7 +299,7 @@ final class SegmentTraceWriter {
   }
 
   /// A file is synced to its end. The writes of a repair have no line but the last: COPY.
-  void synced(int node, CopyFile file) {
+  void synced(int node, ReplicaFile file) {
     SegmentId segment = file.segment.id();
     long end = file.syncedEnd();
     if (!isTraced(segment) || end <= copy(node, segment).synced) {
@@ -387,7 +387,7 @@ final class SegmentTraceWriter {
   // ---- faults
 
   /// Bytes of a batch went bad. In an open copy that is found at the next start.
-  void flipped(int node, CopyFile file, long baseOffset) {
+  void flipped(int node, ReplicaFile file, long baseOffset) {
     SegmentId segment = file.segment.id();
     if (!isTraced(segment)) {
       return;
@@ -406,7 +406,7 @@ final class SegmentTraceWriter {
   }
 
   /// A store found what it has of a segment; before [#started].
-  void recovered(int node, CopyFile file, ReplicaStart start) {
+  void recovered(int node, ReplicaFile file, ReplicaStart start) {
     if (isTraced(file.segment.id())) {
       site(node).recovered.put(file.segment.id(), start);
     }

@@ -1,10 +1,6 @@
 package io.floe.simulation.cluster;
 
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.consensus.placement.NextPlacement;
 import io.floe.consensus.placement.NextSegment;
 import io.floe.consensus.placement.SealTriggers;
@@ -26,6 +22,10 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterNetwork.Payload;
 import java.util.ArrayList;
@@ -108,7 +108,7 @@ final class WriterShell implements WriterEffects {
             5 * World.MILLISECOND, node.inThisLife(() -> step(new FollowerEvent.Writable())));
         return;
       }
-      CopyFile file = node.store().file(segment.id());
+      ReplicaFile file = node.store().file(segment.id());
       if (file == null) {
         // A node that lags behind the metadata hears of the deletion with this on the way.
         step(new FollowerEvent.NotSent());
@@ -203,7 +203,7 @@ final class WriterShell implements WriterEffects {
     }
   }
 
-  private CopyFile file() {
+  private ReplicaFile file() {
     return Objects.requireNonNull(node.store().file(segment.id()));
   }
 
@@ -252,7 +252,7 @@ final class WriterShell implements WriterEffects {
   }
 
   private boolean ackEarly(ClusterNode.Request request) {
-    CopyFile file = file();
+    ReplicaFile file = file();
     for (StoredBatch stored : file.batches) {
       if (stored.content() == request.content() && stored.endOffset() > core.highWatermark()) {
         ack(request, stored.baseOffset());
@@ -382,7 +382,7 @@ final class WriterShell implements WriterEffects {
     StoredBatch batch = new StoredBatch(request.content(), request.batch(), baseOffset, epoch);
     node.history.assigned(segment, node.writerId(), batch);
     node.checkHeardOf(segment);
-    CopyFile file = file();
+    ReplicaFile file = file();
     node.store().append(file, batch);
     long end = batch.endOffset();
     node.history.trace.accepted(node.nodeId().value(), segment.id(), end);

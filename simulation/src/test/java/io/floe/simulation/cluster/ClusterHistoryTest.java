@@ -7,9 +7,6 @@ import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.NodeRecord;
-import io.floe.consensus.metadata.core.PartitionRecord;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -18,6 +15,9 @@ import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
 import io.floe.simulation.World;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +34,7 @@ class ClusterHistoryTest {
       new ClusterHistory(new World<>(1, ClusterFault.class, null), new SegmentTraceWriter(null));
   private MetadataState metadata = MetadataState.EMPTY;
   private SegmentDescription segment;
-  private CopyFile file;
+  private ReplicaFile file;
 
   @BeforeEach
   void openSegment() {
@@ -53,7 +53,7 @@ class ClusterHistoryTest {
     run(new MetadataCommand.CreateTopic(PARTITION.topic(), "t", 1, 3, new TreeMap<>()));
     PartitionRecord partition = Objects.requireNonNull(metadata.partition(PARTITION));
     segment = SegmentDescription.of(PARTITION, partition.last());
-    file = new CopyFile(segment);
+    file = new ReplicaFile(segment);
   }
 
   private void run(MetadataCommand command) {

@@ -44,6 +44,7 @@ import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.WriterId;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,6 +5,11 @@ import static io.floe.consensus.metadata.core.Refusal.Reason.UNKNOWN_SEGMENT;
 import static io.floe.consensus.metadata.core.Refusal.Reason.UNKNOWN_TOPIC;
 
 import io.floe.consensus.metadata.core.MetadataCommand.GiveUpSegments;
+import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PVector;

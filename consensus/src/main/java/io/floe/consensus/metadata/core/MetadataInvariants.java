@@ -2,6 +2,13 @@ package io.floe.consensus.metadata.core;
 
 import io.floe.consensus.BrokenInvariant;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,8 +1,18 @@
 package io.floe.consensus.metadata.core;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.metadata.core.MetadataState.Draft;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.MetadataState.Draft;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.StoredProducers;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.model.metadata.WriterId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

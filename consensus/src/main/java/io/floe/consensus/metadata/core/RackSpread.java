@@ -1,5 +1,6 @@
 package io.floe.consensus.metadata.core;
 
+import io.floe.model.metadata.NodeRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -7,6 +7,13 @@ import static io.floe.consensus.metadata.core.Refusal.Reason.UNKNOWN_SEGMENT;
 import static io.floe.consensus.metadata.core.Refusal.Reason.UNKNOWN_TOPIC;
 
 import io.floe.consensus.metadata.core.MetadataCommand.ReplaceReplica;
+import io.floe.model.metadata.MetadataLimits;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.floe.consensus.replication.core;
 
-import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.consensus.replication.message.ReplicationMessage.Fenced;
 import io.floe.consensus.replication.message.ReplicationMessage.Nack;
 import io.floe.consensus.replication.message.ReplicationMessage.Standing;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.ReplicaId;
 
 /// The writer's side of one follower of an open segment: what is sent when, and what the follower's
 /// answers mean.

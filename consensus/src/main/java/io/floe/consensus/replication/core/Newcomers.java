@@ -34,7 +34,7 @@ final class Newcomers {
 
     boolean givesWayTo(BatchInfo batch) {
       return batch.producerEpoch() == epoch
-          ? ProducerTable.isBefore(batch.baseSequence(), sequence)
+          ? ProducerState.isBefore(batch.baseSequence(), sequence)
           : batch.producerEpoch() > epoch;
     }
   }
@@ -72,7 +72,7 @@ final class Newcomers {
   private void remember(BatchInfo batch, OptionalLong askedOn) {
     earliest.put(
         batch.producerId(), new Start(batch.producerEpoch(), batch.baseSequence(), askedOn));
-    if (earliest.size() > ProducerTable.PRODUCERS_MAX) {
+    if (earliest.size() > ProducerState.PRODUCERS_MAX) {
       earliest.pollFirstEntry();
     }
   }

@@ -1,7 +1,7 @@
 package io.floe.consensus.replication.core;
 
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

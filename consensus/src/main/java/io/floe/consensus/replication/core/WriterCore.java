@@ -1,10 +1,10 @@
 package io.floe.consensus.replication.core;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ public final class WriterCore {
   private static final int IDLE_STALLS = 5;
 
   private final SegmentRecord segment;
-  private final ProducerTable producers;
+  private final ProducerState producers;
   private final Newcomers newcomers;
   private final WriterSettings settings;
   private final WriterTrace trace;
@@ -42,7 +42,7 @@ public final class WriterCore {
   private final ArrayDeque<Queued> queue = new ArrayDeque<>();
 
   private final ReplicaEnds ends;
-  private final TenureChecks tenure;
+  private final LeadershipChecks tenure;
   private WriterState state = WriterState.OPEN;
   private AppendRefusal refusalAtEnd = AppendRefusal.NOT_WRITER;
   private long queuedBytes;
@@ -70,13 +70,13 @@ public final class WriterCore {
   /// @param segment open, and without a record
   /// @param producers the table at the segment's base; belongs to the writer from now on
   public WriterCore(
-      SegmentRecord segment, ProducerTable producers, WriterSettings settings, WriterTrace trace) {
+      SegmentRecord segment, ProducerState producers, WriterSettings settings, WriterTrace trace) {
     this(segment, producers, new Newcomers(), settings, trace);
   }
 
   private WriterCore(
       SegmentRecord segment,
-      ProducerTable producers,
+      ProducerState producers,
       Newcomers newcomers,
       WriterSettings settings,
       WriterTrace trace) {
@@ -97,7 +97,7 @@ public final class WriterCore {
     this.trace = trace;
     inflight = new PendingAppends(settings.inflightBatchesMax(), settings.inflightBytesMax());
     ends = new ReplicaEnds(segment);
-    tenure = new TenureChecks(segment, settings);
+    tenure = new LeadershipChecks(segment, settings);
     endOffset = segment.baseOffset();
     highWatermark = segment.baseOffset();
   }
@@ -206,12 +206,12 @@ public final class WriterCore {
     long verdict = producers.check(batch);
     if (verdict >= 0) {
       duplicate(token, verdict, verdict + batch.recordCount(), effects);
-    } else if (verdict == ProducerTable.FORGOTTEN) {
+    } else if (verdict == ProducerState.FORGOTTEN) {
       long end = producers.oldestOffset(batch.producerId());
       duplicate(token, WriterEffects.FORGOTTEN_OFFSET, end, effects);
-    } else if (verdict == ProducerTable.FENCED) {
+    } else if (verdict == ProducerState.FENCED) {
       effects.refused(token, AppendRefusal.PRODUCER_FENCED);
-    } else if (verdict == ProducerTable.OUT_OF_ORDER) {
+    } else if (verdict == ProducerState.OUT_OF_ORDER) {
       effects.refused(token, AppendRefusal.OUT_OF_ORDER_SEQUENCE);
     } else if (!hasSpace) {
       turnAway(token, batch, AppendRefusal.NO_SPACE, effects);

@@ -23,7 +23,7 @@ public sealed interface WriterEvent {
 
   /// A replica has everything of the segment below `endOffset` synced.
   ///
-  /// @param replica its position in [io.floe.consensus.metadata.core.SegmentRecord#replicas()]
+  /// @param replica its position in [io.floe.model.metadata.SegmentRecord#replicas()]
   record DurableEnd(SegmentId segment, int replica, long endOffset) implements WriterEvent {}
 
   /// A follower said in a new life of its store where it stands: replaces what it had said before,

@@ -1,10 +1,10 @@
 package io.floe.consensus.replication.message;
 
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.WriterId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.WriterId;
 import java.util.List;
 
 /// What a node must know of a segment whose OPEN it has not applied yet: everything of its record

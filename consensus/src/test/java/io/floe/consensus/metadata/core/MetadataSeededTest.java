@@ -4,6 +4,7 @@ import static io.floe.consensus.metadata.core.MetadataFixture.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.model.metadata.MetadataState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

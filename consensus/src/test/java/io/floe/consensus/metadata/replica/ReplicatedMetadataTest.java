@@ -7,7 +7,6 @@ import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.NodeRecord;
 import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.raft.core.Entry;
 import io.floe.consensus.raft.core.Membership;
@@ -18,6 +17,7 @@ import io.floe.consensus.raft.sessions.SessionResult;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.NodeRecord;
 import org.junit.jupiter.api.Test;
 
 final class ReplicatedMetadataTest {

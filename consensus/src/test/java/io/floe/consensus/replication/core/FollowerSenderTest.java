@@ -2,7 +2,6 @@ package io.floe.consensus.replication.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.consensus.replication.core.FollowerEvent.Acked;
 import io.floe.consensus.replication.core.FollowerEvent.Appended;
 import io.floe.consensus.replication.core.FollowerEvent.FencedTold;
@@ -21,6 +20,7 @@ import io.floe.consensus.replication.message.ReplicationMessage.Standing;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.ReplicaId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

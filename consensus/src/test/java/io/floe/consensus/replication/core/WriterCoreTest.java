@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.WriterId;
 import io.floe.consensus.replication.core.WriterEvent.Append;
 import io.floe.consensus.replication.core.WriterEvent.AppendWithoutSpace;
 import io.floe.consensus.replication.core.WriterEvent.DurableEnd;
@@ -23,6 +19,10 @@ import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.WriterId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -55,7 +55,7 @@ class WriterCoreTest {
   private WriterCore writer(int replicas, int ackQuorum, WriterSettings settings) {
     return new WriterCore(
         segment(1, 0, replicas, ackQuorum),
-        new ProducerTable(),
+        new ProducerState(),
         settings,
         (id, action, from, to, reason) -> trace.add(action + " " + from + " " + to));
   }
@@ -130,7 +130,7 @@ class WriterCoreTest {
   @Test
   void answersForBatchesOfWhichItForgotThePlaceOnceTheyAreCommitted() {
     WriterCore writer = writer(1, 1);
-    int last = ProducerTable.BATCHES_KEPT;
+    int last = ProducerState.BATCHES_KEPT;
     for (int i = 0; i <= last; i++) {
       step(writer, new Append(i, Batches.of(5, 0, i, 1)));
     }
@@ -234,7 +234,7 @@ class WriterCoreTest {
   @Test
   void asksANewcomerOnceMoreWhenTooManyCameAfterIt() {
     WriterCore writer = writer(1, 1);
-    for (int producer = 0; producer <= ProducerTable.PRODUCERS_MAX; producer++) {
+    for (int producer = 0; producer <= ProducerState.PRODUCERS_MAX; producer++) {
       step(writer, new Append(producer, Batches.of(producer, 0, 7, 1)));
     }
     assertThat(step(writer, new Append(1, Batches.of(1, 0, 7, 1))))
@@ -358,7 +358,7 @@ class WriterCoreTest {
             () ->
                 new WriterCore(
                     segment(1, 5, 1, 1),
-                    new ProducerTable(),
+                    new ProducerState(),
                     WriterSettings.DEFAULT,
                     WriterTrace.NONE))
         .isInstanceOf(BrokenInvariant.class);

@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.WriterId;
 import io.floe.consensus.replication.core.WriterEvent.Append;
 import io.floe.consensus.replication.core.WriterEvent.DurableEnd;
 import io.floe.consensus.replication.core.WriterEvent.FencedBy;
@@ -26,6 +22,10 @@ import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.WriterId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,7 @@ class WriterWithFollowersTest {
 
   private final RecordedEffects effects = new RecordedEffects();
   private final WriterCore writer =
-      new WriterCore(segment(), new ProducerTable(), WriterSettings.DEFAULT, WriterTrace.NONE);
+      new WriterCore(segment(), new ProducerState(), WriterSettings.DEFAULT, WriterTrace.NONE);
 
   private static SegmentRecord segment() {
     List<ReplicaId> stores = new ArrayList<>();

@@ -1,15 +1,15 @@
 package io.floe.consensus.replication.core.repair;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentState;
-import io.floe.consensus.metadata.core.SegmentState.Sealed;
-import io.floe.consensus.replication.core.replica.CopyRules;
+import io.floe.consensus.replication.core.replica.ReplicaDisposition;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
 import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.batch.ChainDigest;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.SegmentState.Sealed;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -269,7 +269,7 @@ public final class RepairCore {
   /// Another repair may have changed the list meanwhile.
   private boolean isStillWanted() {
     return replaced == null
-        ? !CopyRules.isSuperfluous(sealed, self, wished)
+        ? !ReplicaDisposition.isSuperfluous(sealed, self, wished)
         : sealed.replicas().contains(replaced);
   }
 

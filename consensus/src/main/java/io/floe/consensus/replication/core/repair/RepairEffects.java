@@ -1,7 +1,7 @@
 package io.floe.consensus.replication.core.repair;
 
-import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.ReplicaId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.floe.consensus.replication.core.repair;
 
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.SegmentState;
 import java.util.List;
 
 /// What happens to a repair.

@@ -1,7 +1,6 @@
 package io.floe.consensus.replication.core.replica;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.consensus.replication.message.OffsetRange;
 import io.floe.consensus.replication.message.ReplicationMessage.Append;
 import io.floe.consensus.replication.message.ReplicationMessage.Fence;
@@ -17,6 +16,7 @@ import io.floe.consensus.replication.message.ReplicationMessage.Standing;
 import io.floe.consensus.replication.message.ReplicationMessage.TenureReply;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.ReplicaId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

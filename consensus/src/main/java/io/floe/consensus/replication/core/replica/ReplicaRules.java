@@ -1,7 +1,7 @@
 package io.floe.consensus.replication.core.replica;
 
-import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.consensus.replication.message.SegmentDescription;
+import io.floe.model.metadata.ReplicaId;
 
 /// The rules of a copy on which safety rests, each in one place. Nobody but a simulator that plants
 /// bugs overrides one: it shows that its checkers would notice the rule's absence.

@@ -1,11 +1,11 @@
 package io.floe.consensus.replication.core.replica;
 
-import io.floe.consensus.metadata.core.MetadataState;
-import io.floe.consensus.metadata.core.PartitionRecord;
-import io.floe.consensus.metadata.core.SegmentRecord;
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 
 /// What a node's applied metadata, which may be older than others', says of a segment: how a
 /// message about a segment without a core is to be taken, and whether a copy may be deleted.

@@ -1,7 +1,7 @@
 package io.floe.consensus.replication.core.sealer;
 
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.WriterId;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.WriterId;
 import java.util.List;
 
 /// Where the segment after a sealed one goes.

@@ -1,7 +1,7 @@
 package io.floe.consensus.replication.core.sealer;
 
-import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.consensus.replication.message.SegmentDescription;
+import io.floe.model.metadata.ReplicaId;
 import java.util.List;
 
 /// A seal to be committed, with the segment that follows. Up to 1,000 of them go in one command.

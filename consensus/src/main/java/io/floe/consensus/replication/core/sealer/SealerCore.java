@@ -1,8 +1,6 @@
 package io.floe.consensus.replication.core.sealer;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.consensus.replication.message.ReplicationMessage.Fence;
 import io.floe.consensus.replication.message.ReplicationMessage.FenceReport;
 import io.floe.consensus.replication.message.ReplicationMessage.Recover;
@@ -11,6 +9,8 @@ import io.floe.consensus.replication.message.ReplicationMessage.Recovered;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -62,8 +62,8 @@ public final class SealerCore {
 
   // Of the attempt.
   private long attempt;
-  private SealCopies copies;
-  private SealCopies.Verdict.@Nullable End end;
+  private SealReplicas copies;
+  private SealReplicas.Verdict.@Nullable End end;
   private final List<ReplicaId> complete = new ArrayList<>();
   private final List<Recovery> recoveries = new ArrayList<>();
 
@@ -110,7 +110,7 @@ public final class SealerCore {
     this.settings = settings;
     this.rules = rules;
     this.trace = trace;
-    copies = new SealCopies(segment, rules);
+    copies = new SealReplicas(segment, rules);
   }
 
   public SegmentDescription segment() {
@@ -277,7 +277,7 @@ public final class SealerCore {
     attempt = number;
     attemptNanos = nowNanos;
     isEndForced = false;
-    copies = new SealCopies(segment, rules);
+    copies = new SealReplicas(segment, rules);
     end = null;
     complete.clear();
     recoveries.clear();
@@ -337,8 +337,8 @@ public final class SealerCore {
   }
 
   private void findEnd(SealerEffects effects) {
-    SealCopies.Verdict verdict = copies.judge(lost);
-    if (forcedJump >= 0 && !(verdict instanceof SealCopies.Verdict.End)) {
+    SealReplicas.Verdict verdict = copies.judge(lost);
+    if (forcedJump >= 0 && !(verdict instanceof SealReplicas.Verdict.End)) {
       // What lives may hold more than what has answered: nothing is given up that can be had.
       boolean isPatient = nowNanos - attemptNanos < settings.idleNanos();
       if (isAnswerExpected() && isPatient) {
@@ -348,14 +348,14 @@ public final class SealerCore {
       isEndForced = true;
     }
     switch (verdict) {
-      case SealCopies.Verdict.Wait wait -> {
+      case SealReplicas.Verdict.Wait wait -> {
         if (copies.count()
             >= rules.recoveryQuorum(segment.replicas().size(), segment.ackQuorum())) {
           blocked(wait.why(), effects);
         }
       }
-      case SealCopies.Verdict.Stuck stuck -> blocked(stuck.why(), effects);
-      case SealCopies.Verdict.End found -> {
+      case SealReplicas.Verdict.Stuck stuck -> blocked(stuck.why(), effects);
+      case SealReplicas.Verdict.End found -> {
         end = found;
         if (!found.countedShort().isEmpty()) {
           effects.countedShort(found.endOffset(), found.countedShort());
@@ -378,7 +378,7 @@ public final class SealerCore {
     }
   }
 
-  private SealCopies.Verdict.End end() {
+  private SealReplicas.Verdict.End end() {
     return Objects.requireNonNull(end);
   }
 

@@ -1,8 +1,8 @@
 package io.floe.consensus.replication.core.sealer;
 
-import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.ReplicaId;
 import java.util.List;
 
 /// What a sealer wants done. The calls of one step are the effects in their order. None may call

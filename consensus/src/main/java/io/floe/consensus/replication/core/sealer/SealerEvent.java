@@ -1,12 +1,12 @@
 package io.floe.consensus.replication.core.sealer;
 
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.SegmentState;
 import io.floe.consensus.replication.message.ReplicationMessage.FenceRefused;
 import io.floe.consensus.replication.message.ReplicationMessage.FenceReport;
 import io.floe.consensus.replication.message.ReplicationMessage.RecoverFailed;
 import io.floe.consensus.replication.message.ReplicationMessage.Recovered;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentState;
 import java.util.List;
 
 /// What happens to a sealer. `from` is the node that the session of a message names.

@@ -1,8 +1,8 @@
 package io.floe.consensus.replication.core.sealer;
 
-import io.floe.consensus.metadata.core.ReplicaId;
 import io.floe.consensus.replication.message.ReplicationMessage.FenceReport;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.ReplicaId;
 
 /// The rules of a seal on which safety rests, each in one place. Nobody but a simulator that plants
 /// bugs overrides one: it shows that its checkers would notice the rule's absence.

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.metadata.core.ReplicaId;
-import io.floe.consensus.metadata.core.WriterId;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.AppendReceived;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Disposition;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Durable;
@@ -38,6 +36,8 @@ import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.WriterId;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

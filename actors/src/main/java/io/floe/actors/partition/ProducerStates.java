@@ -1,0 +1,363 @@
+package io.floe.actors.partition;
+
+import io.floe.consensus.replication.core.ProducerState;
+import io.floe.consensus.replication.core.StartupRecovery;
+import io.floe.model.SegmentId;
+import io.floe.model.batch.BatchHeader;
+import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.StoredProducers;
+import io.floe.storage.SegmentStore;
+import io.floe.storage.StoreException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PVector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Producer tables at the ends of segments.
+///
+/// The table is a pure function of the log, so a footer only saves work: where there is none yet,
+/// or none that can be read, the table is made from the newest one before it and the batches behind
+/// that. Batches that are damaged or missing here are passed over where nobody else has them: their
+/// producers cannot be known any more. Any other failure of a read is not: a table that forgot
+/// readable batches would let duplicates in.
+///
+/// Thread-safety: any thread.
+final class ProducerStates {
+  private static final Logger LOG = LoggerFactory.getLogger(ProducerStates.class);
+
+  /// Whoever rolled a segment writes its footer a moment after the roll.
+  private static final Duration FETCH_PAUSE = Duration.ofMillis(100);
+
+  private static final int FETCH_ROUNDS = 30;
+
+  /// A minute: whoever has what is missing here may be starting again.
+  private static final int RESTART_ROUNDS = 600;
+
+  private final SegmentStore store;
+  private final ReplicaId self;
+  private final PeerProducerStates others;
+  private final Executor mayBlock;
+  private final Executor later;
+
+  /// Left-over segments that have no footer yet.
+  private final ConcurrentHashMap<SegmentId, LeftOver> leftOvers = new ConcurrentHashMap<>();
+
+  /// @param tableAtBase as it was given when the segment was opened
+  private record LeftOver(
+      long endOffset, @SuppressWarnings("ArrayRecordComponent") byte[] tableAtBase) {}
+
+  /// @param isWhole whether no batch was passed over
+  private record Made(ProducerState table, boolean isWhole) {}
+
+  ProducerStates(SegmentStore store, ReplicaId self, PeerProducerStates others, Executor mayBlock) {
+    this(
+        store,
+        self,
+        others,
+        mayBlock,
+        CompletableFuture.delayedExecutor(FETCH_PAUSE.toMillis(), TimeUnit.MILLISECONDS, mayBlock));
+  }
+
+  /// @param later runs what others are asked again
+  ProducerStates(
+      SegmentStore store,
+      ReplicaId self,
+      PeerProducerStates others,
+      Executor mayBlock,
+      Executor later) {
+    this.store = store;
+    this.self = self;
+    this.others = others;
+    this.mayBlock = mayBlock;
+    this.later = later;
+  }
+
+  void add(StartupRecovery.Finish leftOver, byte[] tableAtBase) {
+    leftOvers.put(leftOver.segment(), new LeftOver(leftOver.endOffset(), tableAtBase));
+  }
+
+  /// From now on the footer has the segment's table.
+  void remove(SegmentId segment) {
+    leftOvers.remove(segment);
+  }
+
+  /// The table at the base of a partition's last segment; belongs to the caller.
+  CompletionStage<ProducerState> atBaseOfLast(PartitionRecord partition) {
+    int last = partition.chain().size() - 1;
+    if (last == 0) {
+      try {
+        return CompletableFuture.completedFuture(atStart(partition));
+      } catch (IllegalArgumentException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    }
+    long base = partition.last().baseOffset();
+    return atEndOfBefore(partition, last)
+        .thenApply(
+            table -> {
+              if (partition.afterGaps(table.endOffset()) == base) {
+                table.passOver(base);
+              }
+              return table;
+            });
+  }
+
+  private CompletionStage<ProducerState> atEndOfBefore(PartitionRecord partition, int last) {
+    SegmentRecord before = partition.chain().get(last - 1);
+    List<ReplicaId> holders =
+        before.state() instanceof SegmentState.Sealed sealed ? sealed.replicas() : List.of();
+    List<ReplicaId> elsewhere = holders.stream().filter(holder -> !holder.equals(self)).toList();
+    if (!holders.isEmpty() && !holders.contains(self)) {
+      // What is here of it, if anything, may end too early: a table that forgot batches would take
+      // them a second time.
+      return fetched(before, elsewhere, FETCH_ROUNDS);
+    }
+    CompletableFuture<Made> made =
+        CompletableFuture.supplyAsync(
+            () -> {
+              try {
+                return made(partition.chain(), last - 1, atStart(partition));
+              } catch (StoreException e) {
+                throw new CompletionException(e);
+              }
+            },
+            mayBlock);
+    if (elsewhere.isEmpty()) {
+      return made.thenApply(Made::table);
+    }
+    // A copy that a fence began has no table at its base, and what lies before it may not be here.
+    // Asked once: the others may be gone, and the next append tries both ways again.
+    return made.<CompletionStage<ProducerState>>handle(
+            (here, failure) ->
+                here == null
+                    ? fetched(before, elsewhere, 0)
+                    : here.isWhole()
+                        ? CompletableFuture.completedFuture(here.table())
+                        : fetchedOr(here.table(), before, elsewhere))
+        .thenCompose(table -> table);
+  }
+
+  /// A loss of power may have cut the copy here before its footer was written; the others are asked
+  /// for what it lacks. When they have lost it too, the partition must go on all the same.
+  private CompletionStage<ProducerState> fetchedOr(
+      ProducerState here, SegmentRecord segment, List<ReplicaId> holders) {
+    return fetched(segment, holders, RESTART_ROUNDS)
+        .exceptionally(
+            failure -> {
+              LOG.atWarn()
+                  .addKeyValue("segment", segment.id())
+                  .addKeyValue("cause", failure.getMessage())
+                  .log("producers of batches that cannot be read are forgotten");
+              return here;
+            });
+  }
+
+  /// The table at the end of a sealed segment of which others have all.
+  private CompletionStage<ProducerState> fetched(
+      SegmentRecord segment, List<ReplicaId> holders, int roundsLeft) {
+    return fetched(segment.id(), endOf(segment), holders.iterator())
+        .thenCompose(
+            table -> {
+              if (table != null) {
+                return CompletableFuture.completedFuture(table);
+              }
+              if (roundsLeft == 0) {
+                return CompletableFuture.failedFuture(
+                    new StoreException(
+                        StoreException.Category.IO,
+                        "none of "
+                            + holders
+                            + " gave the producer table at the end of segment "
+                            + segment.id()));
+              }
+              return CompletableFuture.supplyAsync(() -> roundsLeft - 1, later)
+                  .thenCompose(left -> fetched(segment, holders, left));
+            });
+  }
+
+  /// From the first holder that has it; null when none does.
+  private CompletionStage<@Nullable ProducerState> fetched(
+      SegmentId segment, long endOffset, Iterator<ReplicaId> holders) {
+    if (!holders.hasNext()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<byte @Nullable []> answer = new CompletableFuture<>();
+    others.fetch(holders.next().node(), segment, answer::complete);
+    return answer.thenComposeAsync(
+        bytes -> {
+          ProducerState table = tableAt(endOffset, bytes);
+          return table == null
+              ? fetched(segment, endOffset, holders)
+              : CompletableFuture.completedFuture(table);
+        },
+        mayBlock);
+  }
+
+  /// Null for a table that belongs elsewhere: a copy that is not sealed yet gives the one at its
+  /// base.
+  private static @Nullable ProducerState tableAt(long offset, byte @Nullable [] bytes) {
+    if (bytes == null) {
+      return null;
+    }
+    try {
+      ProducerState table = ProducerState.decode(bytes);
+      return table.endOffset() == offset ? table : null;
+    } catch (IllegalArgumentException e) {
+      LOG.atWarn().addKeyValue("cause", e.getMessage()).log("producer table of another node");
+      return null;
+    }
+  }
+
+  /// The table at the base of a partition's first segment, as far as the metadata knows it: the
+  /// segments before it may be gone.
+  private static ProducerState atStart(PartitionRecord partition) {
+    long base = partition.chain().get(0).baseOffset();
+    StoredProducers stored = partition.producersAtStart();
+    if (stored == null) {
+      return at(base);
+    }
+    ProducerState table = ProducerState.decode(stored.bytes());
+    table.passOver(base);
+    return table;
+  }
+
+  /// The table at the end of a segment. Reads the disk.
+  ProducerState atEnd(PVector<SegmentRecord> chain, int index) throws StoreException {
+    return made(chain, index, at(chain.get(0).baseOffset())).table();
+  }
+
+  private Made made(PVector<SegmentRecord> chain, int index, ProducerState atStart)
+      throws StoreException {
+    int from = index;
+    ProducerState table = null;
+    while (table == null) {
+      table = stored(chain.get(from), from == index);
+      if (table == null && from == 0) {
+        table = atStart;
+      } else if (table == null) {
+        from--;
+      }
+    }
+    boolean isWhole = true;
+    for (int i = from; i <= index; i++) {
+      SegmentRecord segment = chain.get(i);
+      // Behind a gap that an operator forced.
+      table.passOver(Math.max(table.endOffset(), segment.baseOffset()));
+      isWhole &= replay(table, segment.id(), endOf(segment));
+    }
+    return new Made(table, isWhole);
+  }
+
+  /// The table at the end of a copy that has no footer yet. Reads the disk.
+  ///
+  /// @param tableAtBase when the store does not keep it
+  ProducerState atEnd(SegmentId segment, long endOffset, byte @Nullable [] tableAtBase)
+      throws StoreException {
+    try {
+      ProducerState table =
+          ProducerState.decode(
+              tableAtBase == null
+                  ? store.producerTableAtBase(segment).toCompletableFuture().join()
+                  : tableAtBase);
+      replay(table, segment, endOffset);
+      return table;
+    } catch (CompletionException | IllegalArgumentException e) {
+      throw new StoreException(
+          StoreException.Category.DAMAGED,
+          "producer table at the base of segment " + segment + ": " + e.getMessage());
+    }
+  }
+
+  /// A table at the segment's end or, for one without a footer, at its base.
+  private @Nullable ProducerState stored(SegmentRecord segment, boolean isWanted) {
+    LeftOver leftOver = leftOvers.get(segment.id());
+    // A segment that was sealed a moment ago may get its footer just now.
+    boolean hasNoFooter = leftOver != null || store.standing(segment.id()) != null;
+    try {
+      ProducerState table =
+          ProducerState.decode(
+              leftOver != null
+                  ? leftOver.tableAtBase()
+                  : hasNoFooter
+                      ? store.producerTableAtBase(segment.id()).toCompletableFuture().join()
+                      : store.producerTable(segment.id()).toCompletableFuture().join());
+      long expected = hasNoFooter ? segment.baseOffset() : endOf(segment);
+      if (table.endOffset() == expected) {
+        return table;
+      }
+      LOG.atWarn()
+          .addKeyValue("segment", segment.id())
+          .log("producer table is at {}, not at {}", table.endOffset(), expected);
+    } catch (CompletionException | IllegalArgumentException e) {
+      if (isWanted) {
+        LOG.atWarn()
+            .addKeyValue("segment", segment.id())
+            .addKeyValue("cause", e.getMessage())
+            .log("producer table cannot be read: made again from the log");
+      }
+    }
+    return null;
+  }
+
+  private long endOf(SegmentRecord segment) {
+    if (segment.state() instanceof SegmentState.Sealed sealed) {
+      return sealed.endOffset();
+    }
+    LeftOver leftOver = leftOvers.get(segment.id());
+    if (leftOver == null) {
+      throw new IllegalArgumentException("segment " + segment.id() + " has no end yet");
+    }
+    return leftOver.endOffset();
+  }
+
+  private static ProducerState at(long offset) {
+    ProducerState table = new ProducerState();
+    table.passOver(offset);
+    return table;
+  }
+
+  /// Whether no batch had to be passed over.
+  private boolean replay(ProducerState table, SegmentId segment, long to) throws StoreException {
+    boolean isWhole = true;
+    while (table.endOffset() < to) {
+      long offset = table.endOffset();
+      try {
+        store.reads().visitHeaders(segment, offset, to, header -> replay(table, header));
+      } catch (StoreException e) {
+        if (e.category() != StoreException.Category.DAMAGED) {
+          throw e;
+        }
+        isWhole = false;
+        table.passOver(Math.min(to, Math.max(offset + 1, e.readableFrom().orElse(to))));
+      }
+      if (table.endOffset() == offset) {
+        // Nothing more is there, though the metadata says so: reported at the start.
+        isWhole = false;
+        table.passOver(to);
+      }
+    }
+    return isWhole;
+  }
+
+  private static void replay(ProducerState table, ByteBuffer header) {
+    long baseOffset = BatchHeader.baseOffset(header, 0);
+    if (baseOffset >= table.endOffset()) {
+      table.passOver(baseOffset);
+      table.replay(BatchInfo.of(header, 0), baseOffset);
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package io.floe.actors.partition;
+
+import io.floe.actors.replication.DataPlane;
+import io.floe.api.peer.PeerRpc;
+import io.floe.api.peer.PeerService;
+import io.floe.consensus.placement.ClusterStatus;
+import io.floe.consensus.placement.LaggingReplicas;
+import io.floe.consensus.placement.NodeStatus;
+import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps every node informed of which copies are behind and whose disk is full: only a segment's
+/// writer knows the former, and any node may be asked by a client or an operator.
+///
+/// Each node asks all others once a second. An answer is a few bytes when all is well; one that
+/// does not come is news, too.
+public final class StatusExchange extends AbstractMatchingBehavior<StatusExchange.Command> {
+
+  /// What it is told.
+  public sealed interface Command {}
+
+  private enum Tick implements Command {
+    TICK
+  }
+
+  /// What a node said of itself, or null when it did not answer.
+  private record Told(NodeId node, @Nullable NodeStatus standing) implements Command {}
+
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  private final PartitionShared shared;
+  private final PartitionDirectory directory;
+  private final PeerRpc calls;
+  private final Supplier<MetadataState> state;
+  private final Consumer<ClusterStatus> publish;
+  private final LaggingReplicas lateCopies = new LaggingReplicas();
+  private ClusterStatus heard = ClusterStatus.UNKNOWN;
+
+  /// For whoever asks, on any thread.
+  private volatile ByteBuffer own = NodeStatus.IN_ORDER.encode();
+
+  private StatusExchange(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      PartitionShared shared,
+      PartitionDirectory directory,
+      PeerRpc calls,
+      Supplier<MetadataState> state,
+      Consumer<ClusterStatus> publish) {
+    super(context);
+    context.setLoggerName(StatusExchange.class);
+    this.shared = shared;
+    this.directory = directory;
+    this.calls = calls;
+    this.state = state;
+    this.publish = publish;
+    calls.serve(PeerService.STANDING, (from, request, reply) -> reply.send(own.duplicate()));
+    context.getSelf().tell(Tick.TICK);
+    timers.startTimerWithFixedDelay(Tick.TICK, PAUSE);
+  }
+
+  /// Begins.
+  ///
+  /// @param calls the way to the other nodes
+  /// @param state of the metadata now; any thread
+  /// @param publish gets what is known, whenever that changes
+  public static Behavior<Command> create(
+      PartitionShared shared,
+      PartitionDirectory directory,
+      PeerRpc calls,
+      Supplier<MetadataState> state,
+      Consumer<ClusterStatus> publish) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new StatusExchange(context, timers, shared, directory, calls, state, publish)));
+  }
+
+  @Override
+  public Behavior<Command> onMessage(Command command) {
+    switch (command) {
+      case Tick tick -> onTick();
+      case Told told -> {
+        NodeStatus standing = told.standing();
+        if (standing != null) {
+          hear(told.node(), standing);
+        }
+      }
+    }
+    return this;
+  }
+
+  private void onTick() {
+    NodeId self = shared.self().node();
+    long now = System.nanoTime();
+    NodeStatus standing = new NodeStatus(shortage(now), lateCopies.look(directory.behind(), now));
+    own = standing.encode();
+    hear(self, standing);
+    for (NodeRecord node : state.get().nodes()) {
+      if (!node.id().equals(self)) {
+        ask(node.id());
+      }
+    }
+  }
+
+  /// Why the disk takes no more records, in words; null when it does. The store knows only while a
+  /// segment waits for room, and partitions leave a full disk.
+  private @Nullable String shortage(long nowNanos) {
+    String shortage = shared.store().shortage();
+    DataPlane plane = shared.plane();
+    // This node says so of itself only when its disk is full.
+    boolean isFull =
+        plane != null && plane.spared().unable(nowNanos).contains(shared.self().node());
+    return shortage == null && isFull
+        ? "its disk is nearly full, and nothing new is written there while other nodes have room"
+        : shortage;
+  }
+
+  private void ask(NodeId node) {
+    getContext()
+        .pipeToSelf(
+            calls.call(node, PeerService.STANDING, ByteBuffer.allocate(0), PATIENCE),
+            (answer, failure) -> new Told(node, answer == null ? null : NodeStatus.decode(answer)));
+  }
+
+  private void hear(NodeId node, NodeStatus standing) {
+    heard = heard.with(node, standing, System.nanoTime());
+    publish.accept(heard);
+  }
+}

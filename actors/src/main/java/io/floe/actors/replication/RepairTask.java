@@ -1,0 +1,373 @@
+package io.floe.actors.replication;
+
+import io.floe.actors.metadata.MetadataProtocol.Outcome;
+import io.floe.consensus.metadata.core.CommandResult;
+import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.replication.core.ProducerState;
+import io.floe.consensus.replication.core.repair.RepairCore;
+import io.floe.consensus.replication.core.repair.RepairEffects;
+import io.floe.consensus.replication.core.repair.RepairEvent;
+import io.floe.consensus.replication.core.repair.RepairState;
+import io.floe.consensus.replication.core.repair.RepairTrace;
+import io.floe.consensus.replication.core.replica.ReplicaStart;
+import io.floe.consensus.replication.message.ReplicationMessage;
+import io.floe.consensus.replication.message.SegmentDescription;
+import io.floe.model.NodeId;
+import io.floe.model.batch.BatchHeader;
+import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentState;
+import io.floe.storage.BatchRun;
+import io.floe.storage.SegmentCopy;
+import io.floe.storage.SegmentSpec;
+import io.floe.transport.Received;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes one whole copy of a sealed segment here: a thin shell around [RepairCore]. The bytes go to
+/// a file of their own, which takes the place of whatever the store holds when it is complete.
+///
+/// Thread-safety: belongs to the repairer's actor; answers of others come back through `later`.
+final class RepairTask implements RepairEffects {
+  private static final Logger LOG = LoggerFactory.getLogger(RepairTask.class);
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final int FETCH_BYTES = 1 << 20;
+
+  private final Replication.Parts parts;
+  private final SegmentDescription segment;
+  private final SegmentState.Sealed sealed;
+  private final List<NodeId> sources;
+  private final RepairCore core;
+  private final Host host;
+  private @Nullable SegmentCopy copy;
+
+  /// As of the source; follows the batches when it is that of the base.
+  private @Nullable ProducerState table;
+
+  /// The batches of the event that the core judges.
+  private @Nullable ByteBuffer judged;
+
+  private CompletionStage<@Nullable Void> written = CompletableFuture.completedStage(null);
+
+  /// Completes when the store has let go of a copy that was given up: it takes no other one of the
+  /// segment before.
+  private CompletionStage<Void> aborted = CompletableFuture.completedStage(null);
+
+  /// What the task needs of the actor.
+  interface Host {
+    /// Runs it in the actor; any thread may call.
+    void later(Runnable action);
+
+    void after(Duration pause, Runnable action);
+
+    void propose(MetadataCommand command, Consumer<@Nullable Outcome> answer);
+
+    /// The state of the segment now; null when no chain lists it.
+    @Nullable SegmentState state();
+
+    /// Bytes were copied: how long to wait before more are.
+    Duration throttle(int sizeBytes);
+
+    void installed();
+
+    void done(boolean isListed);
+  }
+
+  /// @param replaced who is to leave the list for this store, or null
+  /// @param wished how many copies the topic wants
+  RepairTask(
+      Replication.Parts parts,
+      SegmentDescription segment,
+      SegmentState.Sealed sealed,
+      @Nullable ReplicaId replaced,
+      int wished,
+      List<NodeId> sources,
+      Host host) {
+    this.parts = parts;
+    this.segment = segment;
+    this.sealed = sealed;
+    this.sources = List.copyOf(sources);
+    this.host = host;
+    this.core =
+        new RepairCore(
+            segment,
+            parts.self(),
+            ReplicaStart.absent(segment),
+            sealed,
+            replaced,
+            wished,
+            RepairTrace.NONE);
+  }
+
+  void begin() {
+    step(new RepairEvent.Begin(sources));
+  }
+
+  /// The metadata changed.
+  void stateChanged() {
+    SegmentState now = host.state();
+    step(now == null ? new RepairEvent.Gone() : new RepairEvent.StateApplied(now));
+  }
+
+  private void step(RepairEvent event) {
+    core.step(event, this);
+  }
+
+  private void stepLater(RepairEvent event) {
+    host.later(() -> step(event));
+  }
+
+  @Override
+  public void prepare(NodeId source) {
+    if (segment.baseOffset() == 0) {
+      hasTable(Finishing.emptyTable(0));
+      return;
+    }
+    parts
+        .plane()
+        .fetchTable(source, segment.id(), PATIENCE, bytes -> host.later(() -> hasTable(bytes)));
+  }
+
+  private void hasTable(byte @Nullable [] bytes) {
+    if (core.state() != RepairState.PREPARING) {
+      return; // Dropped meanwhile: nobody would end the copy, and the store would take no other.
+    }
+    ProducerState decoded = null;
+    if (bytes != null) {
+      try {
+        decoded = ProducerState.decode(bytes);
+      } catch (IllegalArgumentException e) {
+        LOG.atWarn()
+            .addKeyValue("segment", segment.id())
+            .log("producer table of a source: {}", e.getMessage());
+      }
+    }
+    boolean isUsable =
+        decoded != null
+            && (decoded.endOffset() == segment.baseOffset()
+                || decoded.endOffset() == sealed.endOffset());
+    if (isUsable) {
+      table = decoded;
+      copy =
+          parts
+              .store()
+              .beginCopy(
+                  new SegmentSpec(
+                      segment.id(),
+                      segment.partition(),
+                      segment.baseOffset(),
+                      segment.epoch(),
+                      false));
+    }
+    // An effect must not call the core: this may be one.
+    stepLater(isUsable ? new RepairEvent.Prepared() : new RepairEvent.PrepareFailed());
+  }
+
+  @Override
+  public void rewriteFrom(long offset) {
+    // A new copy begins with the next preparation.
+    abort();
+  }
+
+  private void abort() {
+    SegmentCopy begun = copy;
+    copy = null;
+    if (begun != null) {
+      aborted = begun.abort();
+    }
+  }
+
+  /// The repairer may begin the same copy again as soon as it hears this.
+  private void end(boolean isListed) {
+    var _ = aborted.whenComplete((done, failure) -> host.later(() -> host.done(isListed)));
+  }
+
+  @Override
+  public void fetch(NodeId source, long requestId, long from, long to) {
+    var _ =
+        written.whenComplete(
+            (done, failure) ->
+                host.later(
+                    () -> {
+                      if (failure == null) {
+                        fetchNow(source, requestId, from, to);
+                      } else {
+                        failedWrite(failure);
+                      }
+                    }));
+  }
+
+  private void failedWrite(Throwable failure) {
+    LOG.atWarn()
+        .addKeyValue("segment", segment.id())
+        .addKeyValue("cause", failure.toString())
+        .log("copy of a segment failed");
+    abort();
+    end(false);
+  }
+
+  private void fetchNow(NodeId source, long requestId, long from, long to) {
+    parts
+        .plane()
+        .fetch(
+            source,
+            id -> new ReplicationMessage.Fetch(id, segment.id(), from, to, FETCH_BYTES, true),
+            PATIENCE,
+            (message, bytes) -> host.later(() -> arrived(requestId, message, bytes)));
+  }
+
+  private void arrived(
+      long requestId, ReplicationMessage.@Nullable OfSegment message, @Nullable Received received) {
+    if (!(message instanceof ReplicationMessage.Fetched fetched) || received == null) {
+      step(new RepairEvent.FetchFailed(requestId));
+      return;
+    }
+    try {
+      ByteBuffer bytes = received.bytes();
+      BatchRun run =
+          BatchRun.verify(bytes, fetched.fromOffset(), segment.epoch(), core.acceptedDigest());
+      judged = bytes;
+      Duration pause = host.throttle(bytes.remaining());
+      ReplicationMessage.Fetched ofCore =
+          new ReplicationMessage.Fetched(
+              requestId,
+              fetched.segment(),
+              fetched.fromOffset(),
+              fetched.nextOffset(),
+              fetched.highWatermark(),
+              fetched.digest());
+      if (!pause.isZero()) {
+        CompletableFuture<@Nullable Void> waited = new CompletableFuture<>();
+        written = written.thenCombine(waited, (first, second) -> null);
+        host.after(pause, () -> waited.complete(null));
+      }
+      step(
+          new RepairEvent.FetchArrived(
+              ofCore, run.isValid() && run.endOffset() == fetched.nextOffset(), run.digest()));
+    } finally {
+      judged = null;
+      received.release();
+    }
+  }
+
+  @Override
+  public void append(long baseOffset, long endOffset, long digest) {
+    SegmentCopy begun = copy;
+    ByteBuffer bytes = judged;
+    ProducerState followed = table;
+    if (begun == null || bytes == null || followed == null) {
+      throw new IllegalStateException("nothing to copy of segment " + segment.id());
+    }
+    if (followed.endOffset() == baseOffset) {
+      replay(followed, bytes);
+    }
+    // It is copied before the call returns.
+    CompletionStage<Void> appended = begun.append(bytes);
+    written = written.thenCombine(appended, (first, second) -> null);
+    var _ =
+        appended.whenComplete(
+            (done, failure) -> {
+              if (failure == null) {
+                stepLater(new RepairEvent.Durable(endOffset));
+              } else {
+                host.later(() -> failedWrite(failure));
+              }
+            });
+  }
+
+  private static void replay(ProducerState table, ByteBuffer batches) {
+    int position = batches.position();
+    while (position < batches.limit()) {
+      long baseOffset = BatchHeader.baseOffset(batches, position);
+      table.passOver(baseOffset);
+      table.replay(BatchInfo.of(batches, position), baseOffset);
+      position += BatchHeader.sizeBytes(batches, position);
+    }
+  }
+
+  @Override
+  public void finish(long endOffset, long digest) {
+    SegmentCopy begun = copy;
+    ProducerState followed = table;
+    if (begun == null || followed == null) {
+      throw new IllegalStateException("nothing to finish of segment " + segment.id());
+    }
+    var _ =
+        begun
+            .finish(endOffset, digest, followed.encode())
+            .whenComplete(
+                (done, failure) ->
+                    host.later(
+                        () -> {
+                          if (failure == null) {
+                            host.installed();
+                            step(new RepairEvent.Finished());
+                          } else {
+                            LOG.atWarn()
+                                .addKeyValue("segment", segment.id())
+                                .addKeyValue("cause", failure.toString())
+                                .log("a copy was not installed");
+                            step(new RepairEvent.Unfinished());
+                          }
+                        }));
+  }
+
+  @Override
+  public void proposeReplaceReplica(List<ReplicaId> expected, @Nullable ReplicaId replaced) {
+    host.propose(
+        new MetadataCommand.ReplaceReplica(
+            segment.partition(),
+            segment.id(),
+            sealed.endOffset(),
+            sealed.digest(),
+            expected,
+            replaced,
+            parts.self()),
+        outcome -> {
+          if (outcome == null || outcome.isNotStored()) {
+            step(new RepairEvent.ProposalUnknown());
+          } else if (outcome.reply() instanceof CommandResult.Refused) {
+            step(new RepairEvent.ProposalRefused());
+          } else {
+            stateChanged();
+          }
+        });
+  }
+
+  @Override
+  public void readMetadata() {
+    host.after(Duration.ofMillis(300), this::stateChanged);
+  }
+
+  @Override
+  public void delete() {
+    abort();
+    parts.finishing().delete(segment.id());
+  }
+
+  @Override
+  public void failed(String why) {
+    LOG.atInfo()
+        .addKeyValue("segment", segment.id())
+        .log("copy of a segment did not succeed: {}", why);
+    abort();
+    end(false);
+  }
+
+  @Override
+  public void done(boolean isListed) {
+    end(isListed);
+  }
+
+  /// Nothing is to be answered any more.
+  void close() {
+    abort();
+  }
+}

@@ -1,0 +1,144 @@
+package io.floe.actors.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.actors.replication.Finishing;
+import io.floe.consensus.metadata.core.Decision;
+import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.metadata.core.MetadataMachine;
+import io.floe.consensus.replication.core.ProducerState;
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.ProcessIncarnation;
+import io.floe.model.StoreIncarnation;
+import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.storage.FenceRequest;
+import io.floe.storage.SegmentSpec;
+import io.floe.storage.SegmentStore;
+import io.floe.storage.StoreSettings;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ProducerStatesTest {
+  @TempDir Path dir;
+
+  private final List<NodeId> asked = new ArrayList<>();
+  private MetadataState state = MetadataState.EMPTY;
+
+  private void apply(MetadataCommand command) {
+    for (MetadataEvent event :
+        ((Decision.Accepted) MetadataMachine.decide(state, command)).events()) {
+      state = MetadataMachine.apply(state, event);
+    }
+  }
+
+  /// The next writer is to have the segment before, and cannot say yet which producers wrote to it.
+  @Test
+  void whatCannotBeMadeHereComesFromAnotherCopy() throws Exception {
+    assertThat(loaded(Finishing.emptyTable(5)).get(10, TimeUnit.SECONDS).endOffset()).isEqualTo(5);
+    assertThat(asked).containsExactly(new NodeId(2));
+  }
+
+  /// Whoever has the other copy may be the one that died: appends wait for this.
+  @Test
+  void aCopyThatDoesNotAnswerIsAskedOnce() throws Exception {
+    assertThat(loaded(null)).failsWithin(10, TimeUnit.SECONDS);
+    assertThat(asked).containsExactly(new NodeId(2));
+  }
+
+  /// Written and not synced when the power failed: a writer that forgot these batches would take
+  /// them a second time.
+  @Test
+  void whatIsMissingHereIsKnownToAnotherCopy() throws Exception {
+    assertThat(loaded(Finishing.emptyTable(5), true).get(10, TimeUnit.SECONDS).endOffset())
+        .isEqualTo(5);
+    assertThat(asked).containsExactly(new NodeId(2));
+  }
+
+  /// The other copies lost it too, or their nodes never come back.
+  @Test
+  void whatIsMissingEverywhereIsForgottenAfterAWhile() throws Exception {
+    assertThat(loaded(null, true).get(10, TimeUnit.SECONDS).endOffset()).isEqualTo(5);
+    assertThat(asked).hasSizeGreaterThan(100).containsOnly(new NodeId(2));
+  }
+
+  private CompletableFuture<ProducerState> loaded(byte @Nullable [] elsewhere) throws Exception {
+    return loaded(elsewhere, false);
+  }
+
+  /// @param isShortHere whether the store has a copy, without a record
+  private CompletableFuture<ProducerState> loaded(byte @Nullable [] elsewhere, boolean isShortHere)
+      throws Exception {
+    apply(new MetadataCommand.FoundCluster("c"));
+    List<ReplicaId> replicas = new ArrayList<>();
+    for (int id = 1; id <= 2; id++) {
+      NodeRecord node =
+          new NodeRecord(
+              new NodeId(id),
+              new StoreIncarnation(id),
+              new ProcessIncarnation(1),
+              "localhost",
+              id,
+              null);
+      apply(new MetadataCommand.RegisterNode(node));
+      replicas.add(new ReplicaId(node.id(), node.store()));
+    }
+    PartitionId id = new PartitionId(new TopicId(UUID.randomUUID()), 0);
+    apply(new MetadataCommand.CreateTopic(id.topic(), "t", 1, 2, new TreeMap<>()));
+    PartitionRecord opened = Objects.requireNonNull(state.partition(id));
+    apply(
+        new MetadataCommand.SealAndOpen(
+            List.of(
+                new MetadataCommand.SealAndOpenItem(
+                    id,
+                    opened.last().id(),
+                    0,
+                    5,
+                    0,
+                    false,
+                    replicas,
+                    true,
+                    opened.last().writer(),
+                    replicas,
+                    2))));
+    try (SegmentStore store = SegmentStore.open(StoreSettings.of(dir))) {
+      if (isShortHere) {
+        SegmentSpec spec = new SegmentSpec(opened.last().id(), id, 0, opened.last().epoch(), false);
+        store
+            .fence(List.of(new FenceRequest(spec, 1, Finishing.emptyTable(0))))
+            .toCompletableFuture()
+            .get(10, TimeUnit.SECONDS);
+      }
+      ProducerStates tables =
+          new ProducerStates(
+              store,
+              replicas.getFirst(),
+              (from, segment, onTable) -> {
+                asked.add(from);
+                onTable.accept(elsewhere);
+              },
+              ForkJoinPool.commonPool(),
+              ForkJoinPool.commonPool());
+      CompletableFuture<ProducerState> table =
+          tables.atBaseOfLast(Objects.requireNonNull(state.partition(id))).toCompletableFuture();
+      // Before the store is closed.
+      var _ = table.handle((made, failure) -> made).get(10, TimeUnit.SECONDS);
+      return table;
+    }
+  }
+}

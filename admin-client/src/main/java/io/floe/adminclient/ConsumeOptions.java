@@ -1,0 +1,71 @@
+package io.floe.adminclient;
+
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// What is consumed.
+///
+/// @param partitions which partitions, empty for all
+/// @param count after how many records to stop, -1 for never
+/// @param group whose committed offsets to go on from and to move on; null to read alone
+/// @param isUntilEnd whether to stop at what was the end of each partition when consuming began
+public record ConsumeOptions(
+    String topic,
+    @Nullable String group,
+    Set<Integer> partitions,
+    Start from,
+    long count,
+    boolean isUntilEnd) {
+  public ConsumeOptions {
+    if (group != null
+        && (!partitions.isEmpty()
+            || from instanceof Start.Offset
+            || from instanceof Start.Timestamp)) {
+      throw new RemoteException(
+          "in a group the cluster chooses the partitions, and begins at earliest or latest where"
+              + " nothing is committed",
+          RemoteException.Kind.INVALID);
+    }
+    partitions = Set.copyOf(partitions);
+    if (count < -1) {
+      throw new RemoteException("count " + count + " is negative", RemoteException.Kind.INVALID);
+    }
+  }
+
+  /// Where to begin, in each partition.
+  public sealed interface Start {
+    /// The first record that is kept.
+    record Earliest() implements Start {}
+
+    /// Only what is produced from now on.
+    record Latest() implements Start {}
+
+    /// The record with this offset.
+    record Offset(long offset) implements Start {}
+
+    /// The first record with this timestamp (milliseconds since the epoch) or a later one; the end
+    /// when there is none.
+    record Timestamp(long timestamp) implements Start {}
+  }
+
+  /// All partitions from the first record, without end.
+  public static ConsumeOptions earliest(String topic) {
+    return new ConsumeOptions(topic, null, Set.of(), new Start.Earliest(), -1, false);
+  }
+
+  public ConsumeOptions withPartitions(Set<Integer> newPartitions) {
+    return new ConsumeOptions(topic, group, newPartitions, from, count, isUntilEnd);
+  }
+
+  public ConsumeOptions withFrom(Start newFrom) {
+    return new ConsumeOptions(topic, group, partitions, newFrom, count, isUntilEnd);
+  }
+
+  public ConsumeOptions withCount(long newCount) {
+    return new ConsumeOptions(topic, group, partitions, from, newCount, isUntilEnd);
+  }
+
+  public ConsumeOptions withUntilEnd(boolean newUntilEnd) {
+    return new ConsumeOptions(topic, group, partitions, from, count, newUntilEnd);
+  }
+}

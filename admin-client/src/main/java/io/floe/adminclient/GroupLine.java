@@ -1,0 +1,7 @@
+package io.floe.adminclient;
+
+/// A consumer group in a list.
+///
+/// @param type `classic`, `consumer` or `streams`
+/// @param state in Kafka's words: `Stable`, `Empty`, `PreparingRebalance`, …
+public record GroupLine(String group, String type, String state) {}

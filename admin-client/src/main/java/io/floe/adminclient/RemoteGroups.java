@@ -1,0 +1,393 @@
+package io.floe.adminclient;
+
+import io.floe.adminclient.ConsumeOptions.Start;
+import io.floe.adminclient.RemoteException.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.StreamsGroupDescription;
+import org.apache.kafka.clients.admin.StreamsGroupMemberAssignment;
+import org.apache.kafka.clients.admin.StreamsGroupMemberDescription;
+import org.apache.kafka.clients.admin.StreamsGroupSubtopologyDescription;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
+
+/// Consumer groups of a running cluster, for tools.
+///
+/// Thread-safety: any thread. Errors: every method throws [RemoteException] and nothing else.
+public final class RemoteGroups {
+  private static final Duration AGES_TIMEOUT = Duration.ofSeconds(8);
+  private static final Comparator<TopicPartition> ORDER =
+      Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+
+  private final String bootstrap;
+  private final Admin admin;
+
+  RemoteGroups(String bootstrap, Admin admin) {
+    this.bootstrap = bootstrap;
+    this.admin = admin;
+  }
+
+  /// Every group, in name order.
+  public List<GroupLine> list() {
+    return RemoteFailures.await("list groups", admin.listGroups().all()).stream()
+        .map(RemoteGroups::line)
+        .sorted(Comparator.comparing(GroupLine::group))
+        .toList();
+  }
+
+  private static GroupLine line(GroupListing group) {
+    return new GroupLine(
+        group.groupId(),
+        group.type().map(type -> type.toString().toLowerCase(Locale.ROOT)).orElse("unknown"),
+        group.groupState().map(Object::toString).orElse("Unknown"));
+  }
+
+  /// A group with its members and its lag.
+  public GroupDescription describe(String group) {
+    String action = "describe group " + group;
+    try {
+      return describe(
+          action,
+          RemoteFailures.await(
+              action, admin.describeConsumerGroups(List.of(group)).describedGroups().get(group)));
+    } catch (RemoteException e) {
+      if (!isNoSuchGroup(e)) {
+        throw e;
+      }
+      // Groups of Kafka Streams answer to a request of their own only.
+      return describeStreams(action, group, e);
+    }
+  }
+
+  private static boolean isNoSuchGroup(RemoteException failure) {
+    return failure.getCause() instanceof GroupIdNotFoundException;
+  }
+
+  private GroupDescription describe(String action, ConsumerGroupDescription found) {
+    Map<TopicPartition, String> readers = new HashMap<>();
+    List<GroupDescription.Member> members = new ArrayList<>();
+    for (MemberDescription member : found.members()) {
+      Set<TopicPartition> assigned = member.assignment().topicPartitions();
+      assigned.forEach(partition -> readers.put(partition, member.consumerId()));
+      members.add(
+          new GroupDescription.Member(
+              member.consumerId(),
+              member.groupInstanceId().orElse(null),
+              member.clientId(),
+              member.host(),
+              names(assigned)));
+    }
+    members.sort(Comparator.comparing(GroupDescription.Member::memberId));
+    return new GroupDescription(
+        found.groupId(),
+        found.type().toString().toLowerCase(Locale.ROOT),
+        found.groupState().toString(),
+        found.coordinator().id(),
+        found.partitionAssignor(),
+        members,
+        progress(action, committed(action, found.groupId()), readers));
+  }
+
+  /// @param notFound what to throw when it is no group of Kafka Streams either
+  private GroupDescription describeStreams(String action, String group, RemoteException notFound) {
+    StreamsGroupDescription found;
+    try {
+      found =
+          RemoteFailures.await(
+              action, admin.describeStreamsGroups(List.of(group)).describedGroups().get(group));
+    } catch (RemoteException e) {
+      throw isNoSuchGroup(e) ? notFound : e;
+    }
+    Map<String, Set<TopicPartition>> sources = sources(action, found);
+    Map<TopicPartition, String> readers = new HashMap<>();
+    List<GroupDescription.Member> members = new ArrayList<>();
+    for (StreamsGroupMemberDescription member : found.members()) {
+      Set<TopicPartition> assigned = new HashSet<>();
+      for (StreamsGroupMemberAssignment.TaskIds tasks : member.assignment().activeTasks()) {
+        sources.getOrDefault(tasks.subtopologyId(), Set.of()).stream()
+            .filter(partition -> tasks.partitions().contains(partition.partition()))
+            .forEach(assigned::add);
+      }
+      assigned.forEach(partition -> readers.put(partition, member.memberId()));
+      members.add(
+          new GroupDescription.Member(
+              member.memberId(),
+              member.instanceId().orElse(null),
+              member.clientId(),
+              member.clientHost(),
+              names(assigned)));
+    }
+    members.sort(Comparator.comparing(GroupDescription.Member::memberId));
+    return new GroupDescription(
+        group,
+        "streams",
+        found.groupState().toString(),
+        found.coordinator().id(),
+        "",
+        members,
+        progress(action, committed(action, group), readers));
+  }
+
+  /// By subtopology the partitions that its tasks read: task number N reads partition N of each
+  /// source topic that has so many.
+  private Map<String, Set<TopicPartition>> sources(String action, StreamsGroupDescription group) {
+    Map<String, Set<TopicPartition>> sources = new HashMap<>();
+    for (StreamsGroupSubtopologyDescription part : group.subtopologies()) {
+      Set<String> topics = new HashSet<>(part.sourceTopics());
+      topics.addAll(part.repartitionSourceTopics().keySet());
+      sources.put(part.subtopologyId(), existingPartitions(action, topics));
+    }
+    return sources;
+  }
+
+  /// All partitions of those topics that exist. A group may wait for a topic to be created, or have
+  /// offsets for one that was just deleted.
+  private Set<TopicPartition> existingPartitions(String action, Set<String> topics) {
+    Set<TopicPartition> partitions = new HashSet<>();
+    for (var topic : admin.describeTopics(topics).topicNameValues().entrySet()) {
+      try {
+        RemoteFailures.await(action, topic.getValue())
+            .partitions()
+            .forEach(each -> partitions.add(new TopicPartition(topic.getKey(), each.partition())));
+      } catch (RemoteException e) {
+        if (e.kind() != Kind.UNKNOWN_TOPIC) {
+          throw e;
+        }
+      }
+    }
+    return partitions;
+  }
+
+  private static List<String> names(Set<TopicPartition> partitions) {
+    return partitions.stream().sorted(ORDER).map(TopicPartition::toString).toList();
+  }
+
+  private Map<TopicPartition, Long> committed(String action, String group) {
+    Map<TopicPartition, Long> committed = new TreeMap<>(ORDER);
+    RemoteFailures.await(
+            action, admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+        .forEach(
+            (partition, offset) -> {
+              if (offset != null) {
+                committed.put(partition, offset.offset());
+              }
+            });
+    return committed;
+  }
+
+  private List<GroupDescription.Progress> progress(
+      String action, Map<TopicPartition, Long> committed, Map<TopicPartition, String> readers) {
+    Set<TopicPartition> partitions = new HashSet<>(committed.keySet());
+    partitions.addAll(readers.keySet());
+    // Records also wait in partitions that have neither a committed offset nor a member.
+    partitions.addAll(
+        existingPartitions(
+            action, partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet())));
+    Map<TopicPartition, ListOffsetsResultInfo> starts =
+        RemoteLog.knownOffsets(admin, action, partitions, OffsetSpec.earliest());
+    Map<TopicPartition, ListOffsetsResultInfo> ends =
+        RemoteLog.knownOffsets(admin, action, starts.keySet(), OffsetSpec.latest());
+    Map<TopicPartition, Long> unread = new HashMap<>();
+    ends.forEach(
+        (partition, end) -> {
+          long start = RemoteFailures.present(action, starts.get(partition)).offset();
+          long next = Math.max(committed.getOrDefault(partition, start), start);
+          if (next < end.offset()) {
+            unread.put(partition, next);
+          }
+        });
+    Map<TopicPartition, Long> times = timesAt(unread);
+    long now = System.currentTimeMillis();
+    List<GroupDescription.Progress> progress = new ArrayList<>();
+    for (TopicPartition partition : partitions.stream().sorted(ORDER).toList()) {
+      ListOffsetsResultInfo start = starts.get(partition);
+      ListOffsetsResultInfo end = ends.get(partition);
+      Long next = unread.get(partition);
+      Long time = times.get(partition);
+      progress.add(
+          new GroupDescription.Progress(
+              partition.topic(),
+              partition.partition(),
+              committed.getOrDefault(partition, -1L),
+              start == null ? -1 : start.offset(),
+              end == null ? -1 : end.offset(),
+              end == null ? -1 : next == null ? 0 : end.offset() - next,
+              end != null && next == null ? 0 : time == null ? -1 : Math.max(0, now - time),
+              readers.get(partition)));
+    }
+    return progress;
+  }
+
+  private Map<TopicPartition, Long> offsets(
+      String action, Collection<TopicPartition> partitions, OffsetSpec which) {
+    Map<TopicPartition, OffsetSpec> query = new HashMap<>();
+    partitions.forEach(partition -> query.put(partition, which));
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    for (Map.Entry<TopicPartition, ListOffsetsResultInfo> entry :
+        RemoteFailures.await(action, admin.listOffsets(query).all()).entrySet()) {
+      offsets.put(entry.getKey(), entry.getValue().offset());
+    }
+    return offsets;
+  }
+
+  /// The times of the records at these offsets: one batch of each partition is read, exact and
+  /// independent of how coarse an index is. What does not come within some seconds is left out.
+  private Map<TopicPartition, Long> timesAt(Map<TopicPartition, Long> offsets) {
+    Map<TopicPartition, Long> times = new HashMap<>();
+    if (offsets.isEmpty()) {
+      return times;
+    }
+    Map<String, Object> settings = new HashMap<>();
+    settings.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
+    settings.put(ConsumerConfig.CLIENT_ID_CONFIG, "floe-tool");
+    settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+    settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+    settings.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 1);
+    settings.put(ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
+    settings.put(ConsumerConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
+    try (KafkaConsumer<byte[], byte[]> consumer =
+        new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+      Set<TopicPartition> left = new HashSet<>(offsets.keySet());
+      consumer.assign(left);
+      offsets.forEach(consumer::seek);
+      long deadline = System.nanoTime() + AGES_TIMEOUT.toNanos();
+      while (!left.isEmpty() && System.nanoTime() < deadline) {
+        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(500))) {
+          TopicPartition partition = new TopicPartition(record.topic(), record.partition());
+          times.putIfAbsent(partition, record.timestamp());
+          if (left.remove(partition)) {
+            consumer.pause(List.of(partition));
+          }
+        }
+      }
+      return times;
+    }
+  }
+
+  /// Moves the committed offsets of a group without members.
+  ///
+  /// @param partitions of the topic; empty for all
+  /// @param isDryRun whether only to say what would be done
+  /// @return what was done, in partition order
+  public List<GroupReset> reset(
+      String group, String topic, Set<Integer> partitions, Start to, boolean isDryRun) {
+    String action = "reset group " + group;
+    List<TopicPartition> wanted = partitions(action, topic, partitions);
+    Map<TopicPartition, Long> starts = offsets(action, wanted, OffsetSpec.earliest());
+    Map<TopicPartition, Long> ends = offsets(action, wanted, OffsetSpec.latest());
+    Function<TopicPartition, Long> target =
+        switch (to) {
+          case Start.Earliest ignored ->
+              partition -> RemoteFailures.present(action, starts.get(partition));
+          case Start.Latest ignored ->
+              partition -> RemoteFailures.present(action, ends.get(partition));
+          case Start.Offset(long offset) ->
+              partition -> {
+                long first = RemoteFailures.present(action, starts.get(partition));
+                long end = RemoteFailures.present(action, ends.get(partition));
+                if (offset < first || offset > end) {
+                  throw new RemoteException(
+                      action
+                          + ": offset "
+                          + offset
+                          + " of "
+                          + partition
+                          + " is not between "
+                          + first
+                          + " and "
+                          + end,
+                      Kind.OUT_OF_RANGE);
+                }
+                return offset;
+              };
+          case Start.Timestamp(long timestamp) -> {
+            Map<TopicPartition, Long> found =
+                offsets(action, wanted, OffsetSpec.forTimestamp(timestamp));
+            yield partition -> {
+              Long offset = found.get(partition);
+              return offset == null || offset < 0
+                  ? RemoteFailures.present(action, ends.get(partition))
+                  : offset;
+            };
+          }
+        };
+    Map<TopicPartition, Long> before = committed(action, group);
+    Map<TopicPartition, OffsetAndMetadata> after = new HashMap<>();
+    List<GroupReset> resets = new ArrayList<>();
+    for (TopicPartition partition : wanted) {
+      long offset = RemoteFailures.present(action, target.apply(partition));
+      after.put(partition, new OffsetAndMetadata(offset));
+      resets.add(
+          new GroupReset(
+              topic, partition.partition(), before.getOrDefault(partition, -1L), offset));
+    }
+    if (!isDryRun) {
+      RemoteFailures.await(action, admin.alterConsumerGroupOffsets(group, after).all());
+    }
+    return resets;
+  }
+
+  private List<TopicPartition> partitions(String action, String topic, Set<Integer> chosen) {
+    int count =
+        RemoteFailures.await(
+                action, admin.describeTopics(List.of(topic)).topicNameValues().get(topic))
+            .partitions()
+            .size();
+    List<TopicPartition> partitions = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      if (chosen.isEmpty() || chosen.contains(i)) {
+        partitions.add(new TopicPartition(topic, i));
+      }
+    }
+    for (int partition : chosen) {
+      if (partition < 0 || partition >= count) {
+        throw new RemoteException(
+            action + ": topic \"" + topic + "\" has no partition " + partition,
+            Kind.UNKNOWN_PARTITION);
+      }
+    }
+    return partitions;
+  }
+
+  /// Deletes a group without members, with its offsets.
+  public void delete(String group) {
+    RemoteFailures.await(
+        "delete group " + group,
+        admin.deleteConsumerGroups(List.of(group)).deletedGroups().get(group));
+  }
+
+  /// Forgets the offsets that a group committed for a topic that no member reads.
+  public void deleteOffsets(String group, @Nullable String topic) {
+    String action = "delete offsets of group " + group;
+    Set<TopicPartition> partitions = new HashSet<>(committed(action, group).keySet());
+    partitions.removeIf(partition -> topic != null && !partition.topic().equals(topic));
+    if (partitions.isEmpty()) {
+      throw new RemoteException(
+          action + ": it has committed nothing for " + topic, Kind.UNKNOWN_TOPIC);
+    }
+    RemoteFailures.await(action, admin.deleteConsumerGroupOffsets(group, partitions).all());
+  }
+}

@@ -1,0 +1,401 @@
+package io.floe.adminclient;
+
+import io.floe.adminclient.ConsumeOptions.Start;
+import io.floe.adminclient.RemoteException.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.WakeupException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
+
+/// Records as they come. [#hasNext()] blocks until there is one, or it is known that there will be
+/// none: the wanted count was reached, the end was reached, or the records were closed.
+///
+/// In a group, what is [#processed()] is committed before more is fetched and when the records are
+/// closed; all else is read again.
+///
+/// Thread-safety: one thread iterates; [#stop()] and [#close()] may be called from any thread and
+/// end the iteration.
+public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseable {
+  /// With `isUntilEnd`, how long nothing may come before the end: longer than any fail-over.
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  /// The same in a group: one that dies keeps its partitions for 45 s, by Kafka's default.
+  private static final Duration GROUP_PATIENCE = Duration.ofSeconds(60);
+
+  private final KafkaConsumer<byte[], byte[]> consumer;
+  private final ReentrantLock consuming = new ReentrantLock();
+  private final String action;
+  private final boolean isUntilEnd;
+  private final boolean isInGroup;
+
+  /// Behind the records that were handed out and not said to be processed; only in a group.
+  private final Map<TopicPartition, OffsetAndMetadata> handedOut = new HashMap<>();
+
+  private final Map<TopicPartition, OffsetAndMetadata> toCommit = new HashMap<>();
+
+  /// Partitions that have not reached their end yet; only with `isUntilEnd`.
+  private final Map<TopicPartition, Long> ends = new HashMap<>();
+
+  private final Duration patience;
+
+  /// Since when nothing came, while it is waited for.
+  private long quietSinceNanos;
+
+  /// What the group had committed when this member, which has no partition, looked last.
+  private long committedByOthers;
+
+  private long remaining;
+  private Iterator<ConsumerRecord<byte[], byte[]>> polled = Collections.emptyIterator();
+  private @Nullable ConsumerRecord<byte[], byte[]> upcoming;
+  private volatile boolean isClosed;
+
+  private RemoteRecords(
+      KafkaConsumer<byte[], byte[]> consumer, ConsumeOptions options, Duration patience) {
+    this.consumer = consumer;
+    this.patience = patience;
+    this.action = "consume " + options.topic();
+    this.isUntilEnd = options.isUntilEnd();
+    this.isInGroup = options.group() != null;
+    this.remaining = options.count() == -1 ? Long.MAX_VALUE : options.count();
+  }
+
+  static RemoteRecords open(String bootstrap, ConsumeOptions options) {
+    return open(bootstrap, options, options.group() == null ? PATIENCE : GROUP_PATIENCE);
+  }
+
+  static RemoteRecords open(String bootstrap, ConsumeOptions options, Duration patience) {
+    Map<String, Object> settings = new HashMap<>();
+    settings.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
+    settings.put(ConsumerConfig.CLIENT_ID_CONFIG, "floe-tool");
+    settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+    String group = options.group();
+    if (group == null) {
+      settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
+    } else {
+      settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
+      settings.put(ConsumerConfig.GROUP_PROTOCOL_CONFIG, "consumer");
+      settings.put(
+          ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
+          options.from() instanceof Start.Latest ? "latest" : "earliest");
+    }
+    settings.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
+    settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 15_000);
+    settings.put(ConsumerConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
+    settings.put(ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
+    String action = "consume " + options.topic();
+    KafkaConsumer<byte[], byte[]> consumer =
+        RemoteFailures.translating(
+            action,
+            () ->
+                new KafkaConsumer<>(
+                    settings, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
+    RemoteRecords records = new RemoteRecords(consumer, options, patience);
+    try {
+      RemoteFailures.translating(
+          action,
+          () -> {
+            records.start(options);
+            return records;
+          });
+    } catch (RemoteException e) {
+      records.close();
+      throw e;
+    }
+    return records;
+  }
+
+  private void start(ConsumeOptions options) {
+    List<TopicPartition> partitions = wanted(options);
+    // Only a writer tells the end: where none is needed, a partition without one does not keep the
+    // others from being read.
+    boolean isEndNeeded = isUntilEnd || (!isInGroup && !(options.from() instanceof Start.Earliest));
+    Map<TopicPartition, Long> latest = isEndNeeded ? consumer.endOffsets(partitions) : Map.of();
+    if (isInGroup) {
+      consumer.subscribe(List.of(options.topic()));
+      if (isUntilEnd) {
+        ends.putAll(latest);
+        // In an empty partition nobody will ever commit anything.
+        consumer.beginningOffsets(partitions).forEach(ends::remove);
+      }
+      return;
+    }
+    consumer.assign(partitions);
+    switch (options.from()) {
+      case Start.Earliest ignored -> consumer.seekToBeginning(partitions);
+      case Start.Latest ignored -> seek(latest);
+      case Start.Offset(long offset) -> {
+        Map<TopicPartition, Long> earliest = consumer.beginningOffsets(partitions);
+        for (TopicPartition partition : partitions) {
+          requireInRange(partition, offset, earliest, latest);
+          consumer.seek(partition, offset);
+        }
+      }
+      case Start.Timestamp(long timestamp) -> {
+        Map<TopicPartition, Long> query = new HashMap<>();
+        partitions.forEach(p -> query.put(p, timestamp));
+        Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(query);
+        for (TopicPartition partition : partitions) {
+          OffsetAndTimestamp place = found.get(partition);
+          consumer.seek(
+              partition,
+              place == null
+                  ? RemoteFailures.present(action, latest.get(partition))
+                  : place.offset());
+        }
+      }
+    }
+    if (isUntilEnd) {
+      ends.putAll(latest);
+      dropFinished();
+    }
+  }
+
+  private void seek(Map<TopicPartition, Long> offsets) {
+    offsets.forEach((partition, offset) -> consumer.seek(partition, offset));
+  }
+
+  private static void requireInRange(
+      TopicPartition partition,
+      long offset,
+      Map<TopicPartition, Long> earliest,
+      Map<TopicPartition, Long> latest) {
+    String where = "consume " + partition;
+    long first = RemoteFailures.present(where, earliest.get(partition));
+    long end = RemoteFailures.present(where, latest.get(partition));
+    if (offset < first || offset > end) {
+      throw new RemoteException(
+          where + ": offset " + offset + " is not between " + first + " and " + end,
+          Kind.OUT_OF_RANGE);
+    }
+  }
+
+  private List<TopicPartition> wanted(ConsumeOptions options) {
+    List<PartitionInfo> infos = consumer.partitionsFor(options.topic());
+    if (infos == null || infos.isEmpty()) {
+      throw new RemoteException(
+          "there is no topic \"" + options.topic() + "\"", Kind.UNKNOWN_TOPIC);
+    }
+    TreeSet<Integer> known = new TreeSet<>();
+    infos.forEach(info -> known.add(info.partition()));
+    TreeSet<Integer> chosen =
+        options.partitions().isEmpty() ? known : new TreeSet<>(options.partitions());
+    List<TopicPartition> partitions = new ArrayList<>();
+    for (int partition : chosen) {
+      if (!known.contains(partition)) {
+        throw RemoteFailures.noPartition(options.topic(), partition, known.last());
+      }
+      partitions.add(new TopicPartition(options.topic(), partition));
+    }
+    return partitions;
+  }
+
+  /// Whether a record is here already, so that [#hasNext()] answers without waiting.
+  public boolean hasBuffered() {
+    consuming.lock();
+    try {
+      return upcoming != null || polled.hasNext();
+    } finally {
+      consuming.unlock();
+    }
+  }
+
+  @Override
+  public boolean hasNext() {
+    consuming.lock();
+    try {
+      quietSinceNanos = System.nanoTime();
+      while (!isClosed && remaining > 0) {
+        if (upcoming != null || takeFromPolled()) {
+          return true;
+        }
+        if (isUntilEnd) {
+          dropFinished();
+          if (ends.isEmpty()) {
+            return false;
+          }
+          if (System.nanoTime() - quietSinceNanos > patience.toNanos()) {
+            throw new RemoteException(
+                action
+                    + ": nothing came for "
+                    + patience.toSeconds()
+                    + " s and the end is not reached",
+                Kind.TIMEOUT);
+          }
+        }
+        commit();
+        polled = consumer.poll(Duration.ofSeconds(1)).iterator();
+      }
+      return false;
+    } catch (WakeupException e) {
+      return false;
+    } catch (KafkaException e) {
+      throw RemoteFailures.of(action, e);
+    } finally {
+      consuming.unlock();
+    }
+  }
+
+  private boolean takeFromPolled() {
+    while (polled.hasNext()) {
+      ConsumerRecord<byte[], byte[]> record = polled.next();
+      if (isWanted(record)) {
+        upcoming = record;
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// With `isUntilEnd`, what came after consuming began is not wanted.
+  private boolean isWanted(ConsumerRecord<byte[], byte[]> record) {
+    if (!isUntilEnd) {
+      return true;
+    }
+    Long end = ends.get(new TopicPartition(record.topic(), record.partition()));
+    return end != null && record.offset() < end;
+  }
+
+  @Override
+  public RemoteRecord next() {
+    ConsumerRecord<byte[], byte[]> record = hasNext() ? upcoming : null;
+    if (record == null) {
+      throw new NoSuchElementException(action + ": no more records");
+    }
+    upcoming = null;
+    if (isInGroup) {
+      handedOut.put(
+          new TopicPartition(record.topic(), record.partition()),
+          new OffsetAndMetadata(record.offset() + 1));
+    }
+    remaining--;
+    List<RemoteHeader> headers = new ArrayList<>();
+    for (Header header : record.headers()) {
+      headers.add(new RemoteHeader(header.key(), header.value()));
+    }
+    return new RemoteRecord(
+        record.topic(),
+        record.partition(),
+        record.offset(),
+        record.timestamp(),
+        record.key(),
+        record.value(),
+        headers);
+  }
+
+  /// All records that were handed out so far are done with.
+  public void processed() {
+    consuming.lock();
+    try {
+      toCommit.putAll(handedOut);
+      handedOut.clear();
+    } finally {
+      consuming.unlock();
+    }
+  }
+
+  /// A commit that a rebalance overtook is left out: what it covered is read again by others.
+  private void commit() {
+    if (toCommit.isEmpty()) {
+      return;
+    }
+    try {
+      consumer.commitSync(toCommit);
+    } catch (CommitFailedException | RebalanceInProgressException e) {
+      // See above.
+    }
+    toCommit.clear();
+  }
+
+  /// Only when nothing polled is left: the consumer's position is then the reader's. In a group the
+  /// other members see to the other partitions.
+  private void dropFinished() {
+    if (!isInGroup) {
+      ends.entrySet().removeIf(end -> consumer.position(end.getKey()) >= end.getValue());
+      return;
+    }
+    Set<TopicPartition> mine = consumer.assignment();
+    if (mine.isEmpty()
+        ? haveOthersFinished()
+        : mine.stream()
+            .allMatch(
+                partition -> consumer.position(partition) >= ends.getOrDefault(partition, 0L))) {
+      ends.clear();
+    }
+  }
+
+  /// For a member that has no partition, be it for ever or for now.
+  private boolean haveOthersFinished() {
+    Map<TopicPartition, OffsetAndMetadata> committed;
+    try {
+      committed = consumer.committed(ends.keySet());
+    } catch (TimeoutException e) {
+      return false; // No coordinator now; the patience with the whole group decides.
+    }
+    long sum = 0;
+    boolean isFinished = true;
+    for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
+      OffsetAndMetadata reached = committed.get(end.getKey());
+      sum += reached == null ? 0 : reached.offset();
+      isFinished &= reached != null && reached.offset() >= end.getValue();
+    }
+    if (sum != committedByOthers) {
+      committedByOthers = sum;
+      quietSinceNanos = System.nanoTime();
+    }
+    return isFinished;
+  }
+
+  private void commitAtClose() {
+    if (toCommit.isEmpty()) {
+      return;
+    }
+    try {
+      commit();
+    } catch (WakeupException e) {
+      // Meant for a poll, met the commit: once more.
+      commit();
+    }
+  }
+
+  /// Ends the iteration; what was handed out can still be [#processed()].
+  public void stop() {
+    isClosed = true;
+    consumer.wakeup();
+  }
+
+  @Override
+  public void close() {
+    stop();
+    consuming.lock();
+    try {
+      commitAtClose();
+      consumer.close();
+    } catch (WakeupException e) {
+      // The wakeup above met no poll; the consumer closes all the same.
+    } finally {
+      consuming.unlock();
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.floe.adminclient;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// A topic as its node shows it.
+///
+/// @param partitions by index
+/// @param configs only what was set for this topic, by name
+/// @param retentionDefaults `retention.ms` and `retention.bytes` where they were not set: records
+///   go by them, too
+/// @param replicasWished copies of each partition that were asked for, -1 when the node does not
+///   say
+/// @param damagedSegments where acknowledged records cannot be read, in words
+/// @param quorumShortfall null unless the ack quorum of a partition is below `min.insync.replicas`
+public record TopicDescription(
+    UUID id,
+    String name,
+    List<PartitionDescription> partitions,
+    SortedMap<String, String> configs,
+    SortedMap<String, String> retentionDefaults,
+    int replicasWished,
+    List<String> damagedSegments,
+    @Nullable QuorumShortfall quorumShortfall) {
+  public TopicDescription {
+    partitions = List.copyOf(partitions);
+    damagedSegments = List.copyOf(damagedSegments);
+  }
+
+  /// Records are acknowledged by fewer replicas than the topic's setting asks for.
+  ///
+  /// @param ackQuorum the smallest that is in force in any partition
+  public record QuorumShortfall(int ackQuorum, int minInsyncReplicas) {}
+
+  /// One partition.
+  ///
+  /// @param leader node that writes it, or -1 when none does now
+  /// @param epoch tenure number of the last writer that wrote a record, -1 when unknown
+  /// @param earliest first offset that is kept, -1 when no writer tells it
+  /// @param latest offset that the next record gets, as readers see it (the high watermark); -1
+  ///   when no writer tells it
+  public record PartitionDescription(
+      int index,
+      int leader,
+      int epoch,
+      List<Integer> replicas,
+      List<Integer> isr,
+      long earliest,
+      long latest) {
+    public PartitionDescription {
+      replicas = List.copyOf(replicas);
+      isr = List.copyOf(isr);
+    }
+  }
+}

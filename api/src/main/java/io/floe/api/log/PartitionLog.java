@@ -1,0 +1,141 @@
+package io.floe.api.log;
+
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.batch.BatchInfo;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One partition as this node serves it.
+///
+/// Thread-safety: every method may be called from any thread. Errors: [#read] answers with a value;
+/// the look-ups by timestamp throw [LogReadException].
+public interface PartitionLog {
+
+  PartitionId id();
+
+  /// Epoch of the open segment; what Kafka calls leader epoch.
+  int epoch();
+
+  long logStartOffset();
+
+  /// First offset that is not known committed; readers see below it. Never goes back.
+  long highWatermark();
+
+  /// Offset that the next record gets; for diagnosis only, not for readers.
+  long logEndOffset();
+
+  /// Whether, at some moment after the call, nobody but this node could have committed anything to
+  /// the partition: what [#highWatermark()] shows once the stage is complete is then the end that
+  /// whoever asked may rely on. False when too few other replicas answer: another node may write
+  /// the partition by now.
+  default CompletionStage<Boolean> confirmTenure() {
+    return CompletableFuture.completedStage(true);
+  }
+
+  /// Other nodes whose copy has the record at `offset`, as the writer knows: they may be read
+  /// instead ([LogService#copy]).
+  default List<NodeId> holders(long offset) {
+    return List.of();
+  }
+
+  /// Appends one validated batch. Never blocks; batches of one caller to one partition keep their
+  /// order. An idempotent producer repeats a batch only when all before it are answered.
+  ///
+  /// @param batch a whole batch between position and limit; belongs to the log until `onResult` is
+  ///   called
+  /// @param onResult called once, on a thread of the log, and must not block
+  void append(ByteBuffer batch, BatchInfo info, Consumer<AppendResult> onResult);
+
+  /// Appends as above, for an edge whose producers repeat several batches at once, and that needs
+  /// the batch's memory back before the result: that takes as long as too few replicas answer.
+  ///
+  /// @param connection above 0, and the same only for batches that came over one connection
+  /// @param onTaken called once when the batch belongs to the caller again, at the latest with the
+  ///   result; on any thread, and must not block
+  default void append(
+      ByteBuffer batch,
+      BatchInfo info,
+      long connection,
+      Runnable onTaken,
+      Consumer<AppendResult> onResult) {
+    append(
+        batch,
+        info,
+        result -> {
+          onTaken.run();
+          onResult.accept(result);
+        });
+  }
+
+  /// Tells that the edge has refused a producer's first batch for what it is, and the producer will
+  /// send it again, or in parts. Its next one, which may be on its way, must not pass as its first.
+  ///
+  /// @param onTold called once, on a thread of the log, and must not block
+  default void refused(BatchInfo first, Runnable onTold) {
+    onTold.run();
+  }
+
+  /// Reads committed batches from the one that holds `offset`. May read the disk: call it on a
+  /// thread that may block.
+  ///
+  /// @param maxBytes bound on the slice; the first batch is returned whole even if it is larger
+  LogRead read(long offset, int maxBytes);
+
+  /// Committed bytes from `offset` to the high watermark, at most `limitBytes`, and just that when
+  /// a later segment has some of them: who is so far behind need not wait for more. Cheap, an
+  /// estimate by the sparse index within one index interval, exact near the end. For min-bytes
+  /// waits.
+  long readableBytes(long offset, long limitBytes);
+
+  /// Calls `wake` once when the high watermark is above `offset`, or the partition changes its
+  /// epoch, is deleted or stops; at once if it already is. `wake` runs on a thread of the log and
+  /// must not block. Close it to give up waiting.
+  Wait awaitBeyond(long offset, Runnable wake);
+
+  /// The first committed record with a timestamp ≥ `timestamp`, or null. May read the disk.
+  @Nullable RecordPosition firstAtOrAfter(long timestamp);
+
+  /// The committed record with the largest timestamp (the first of equals), or null when empty. May
+  /// read the disk.
+  @Nullable RecordPosition maxTimestamp();
+
+  /// Where the tenure `epoch` ends: the largest known epoch ≤ `epoch` and the first offset after
+  /// it, or null when none is that old.
+  @Nullable EpochEnd endOf(int epoch);
+
+  /// How far the log still has what a reader has read: up to `offset`, or up to where the tenure
+  /// ended that it read last, if that is below. What was behind that end is lost
+  /// (`floe.durability=written`), and others get its offsets.
+  ///
+  /// Ask behind a read: what it found can then not be of a tenure that is unknown here.
+  ///
+  /// @param epoch of the record before `offset`; -1 when unknown: then nothing counts as lost
+  default long keptEnd(long offset, int epoch) {
+    if (epoch < 0 || epoch >= epoch()) {
+      // It has no end yet that this node knows.
+      return offset;
+    }
+    EpochEnd known = endOf(epoch);
+    long end = known == null ? 0 : known.endOffset();
+    return Math.min(offset, Math.max(end, logStartOffset()));
+  }
+
+  /// A record's place and time.
+  ///
+  /// @param epoch the tenure that wrote it
+  record RecordPosition(long offset, long timestamp, int epoch) {}
+
+  /// The end of a tenure.
+  record EpochEnd(int epoch, long endOffset) {}
+
+  /// A wait that can be given up.
+  interface Wait extends AutoCloseable {
+    @Override
+    void close();
+  }
+}

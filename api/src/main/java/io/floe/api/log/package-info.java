@@ -1,0 +1,5 @@
+/// Appending to and reading from partitions.
+@NullMarked
+package io.floe.api.log;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,47 @@
+package io.floe.api.peer;
+
+import org.jspecify.annotations.Nullable;
+
+/// An edge that talks to the same edge on other nodes by [PeerRpc].
+///
+/// The code is part of the wire format.
+public enum PeerService {
+  /// The Walrus text protocol.
+  WALRUS(1, false),
+  /// Consumer groups: questions to a group's coordinator.
+  GROUPS(2, false),
+  /// The data plane itself: whom a node hears.
+  HEARD(3, true),
+  /// The data plane itself: a node says that its disk is full.
+  FULL(4, true),
+  /// The partitions: which copies of what a node writes are behind, and whether its disk is full.
+  STANDING(5, true);
+
+  private final int code;
+  private final boolean isUrgent;
+
+  PeerService(int code, boolean isUrgent) {
+    this.code = code;
+    this.isUrgent = isUrgent;
+  }
+
+  public int code() {
+    return code;
+  }
+
+  /// Whether its messages are small and must not wait behind batches: they tell what is wrong, and
+  /// a node that is in trouble takes no batches.
+  public boolean isUrgent() {
+    return isUrgent;
+  }
+
+  /// The service of a code, or null when this program knows none.
+  public static @Nullable PeerService of(int code) {
+    for (PeerService service : values()) {
+      if (service.code == code) {
+        return service;
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,138 @@
+package io.floe.api.wire;
+
+import io.floe.api.group.CommitResult;
+import io.floe.api.group.CommittedOffset;
+import io.floe.api.group.GroupError;
+import io.floe.api.group.GroupPartition;
+import io.floe.api.group.Membership;
+import io.floe.model.NodeId;
+import io.floe.model.TopicId;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.SortedMap;
+
+/// What a server sends.
+public sealed interface Reply {
+
+  /// The connection may be used.
+  ///
+  /// @param version that both will speak
+  /// @param frameBytesMax largest frame that the server takes
+  record Welcome(int version, String clusterId, NodeId node, int frameBytesMax) implements Reply {}
+
+  /// Changes since the last one on the connection.
+  ///
+  /// @param version of the metadata after all of the changes
+  /// @param hasMore the changes go on in the answer to the next request; they count together
+  /// @param nodes all nodes that can be connected to
+  /// @param changed topics that are new or have another shape
+  /// @param gone topics that are deleted
+  record Topics(
+      long version, boolean hasMore, List<Node> nodes, List<Topic> changed, List<TopicId> gone)
+      implements Reply {
+    public Topics {
+      nodes = List.copyOf(nodes);
+      changed = List.copyOf(changed);
+      gone = List.copyOf(gone);
+    }
+  }
+
+  /// Where a node's native listener is.
+  record Node(NodeId id, String host, int port) {}
+
+  /// A topic.
+  ///
+  /// @param batchBytesMax largest batch that it takes
+  /// @param writers node that writes each partition, by index; [#NO_NODE] while none does
+  record Topic(TopicId id, String name, int batchBytesMax, List<Integer> writers) {
+    public static final int NO_NODE = -1;
+
+    public Topic {
+      writers = List.copyOf(writers);
+    }
+  }
+
+  record ProducerId(long id) implements Reply {}
+
+  /// The batch is on the ack quorum's disks, synced.
+  ///
+  /// @param baseOffset -1 when it is a duplicate of which nobody remembers where it lies
+  record Appended(long baseOffset, long logStartOffset, boolean isDuplicate) implements Reply {}
+
+  /// Nothing of the batch is in the log.
+  record AppendRefused(Refusal reason, String message) implements Reply {}
+
+  /// The batch may be in the log or not.
+  record AppendUnknown(String message) implements Reply {}
+
+  /// A place that was looked for.
+  ///
+  /// @param epoch what a [Request.Fetch] from there tells
+  record Located(long offset, int epoch) implements Reply {}
+
+  /// What a fetch found.
+  ///
+  /// @param nextOffset where the next fetch goes on
+  /// @param bytes whole batches; the first may begin before the wanted offset
+  record Batches(long highWatermark, long nextOffset, ByteBuffer bytes) implements Reply {}
+
+  record AtEnd(long highWatermark) implements Reply {}
+
+  /// Nothing can be read there.
+  ///
+  /// @param logStartOffset for [Trouble#OUT_OF_RANGE], as the next two, else 0
+  /// @param logEndOffset for [Trouble#DAMAGED] the first offset behind the damage, for
+  ///   [Trouble#EPOCH_ENDED] the end of the epoch
+  record NotRead(
+      Trouble trouble, long logStartOffset, long highWatermark, long logEndOffset, String message)
+      implements Reply {
+    public static NotRead of(Trouble trouble, String message) {
+      return new NotRead(trouble, 0, 0, 0, message);
+    }
+  }
+
+  record Woken() implements Reply {}
+
+  record Pong() implements Reply {}
+
+  record CommitDone(CommitResult result) implements Reply {}
+
+  record Committed(SortedMap<GroupPartition, CommittedOffset> offsets) implements Reply {}
+
+  record Member(Membership membership) implements Reply {}
+
+  record GroupRefused(GroupError error, String message) implements Reply {}
+
+  /// The request could not be taken up.
+  ///
+  /// @param isFatal the server closes the connection behind this
+  record Failed(boolean isFatal, String message) implements Reply {}
+
+  /// Why nothing can be read.
+  enum Trouble {
+    /// Another node serves the partition, or none: ask for the topics again.
+    NOT_SERVED,
+    /// The topic or the partition does not exist.
+    UNKNOWN_PARTITION,
+    OUT_OF_RANGE,
+    DAMAGED,
+    /// The store cannot serve it now.
+    FAILED,
+    /// The epoch that the client has read last ended before the wanted offset: records behind that
+    /// end are lost, and others have their offsets.
+    EPOCH_ENDED
+  }
+
+  /// Why a batch was refused.
+  enum Refusal {
+    OUT_OF_ORDER_SEQUENCE,
+    PRODUCER_FENCED,
+    NOT_WRITER,
+    UNKNOWN_PARTITION,
+    OVERLOADED,
+    NO_SPACE,
+    STORE_FAILED,
+    /// It must never be sent again as it is: too large, damaged, or of a kind that is not taken.
+    INVALID
+  }
+}

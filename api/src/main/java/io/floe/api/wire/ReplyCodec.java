@@ -1,0 +1,198 @@
+package io.floe.api.wire;
+
+import io.floe.model.NodeId;
+import io.floe.model.TopicId;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Replies as bytes. The layout of each is in its line of `encode`; `decode` mirrors it.
+///
+/// Thread-safety: stateless. Errors: [WireException] from `decode`.
+public final class ReplyCodec {
+  private static final int WELCOME = 0x81;
+  private static final int TOPICS = 0x82;
+  private static final int PRODUCER_ID = 0x83;
+  private static final int APPENDED = 0x84;
+  private static final int APPEND_REFUSED = 0x85;
+  private static final int APPEND_UNKNOWN = 0x86;
+  private static final int LOCATED = 0x87;
+  private static final int BATCHES = 0x88;
+  private static final int AT_END = 0x89;
+  private static final int NOT_READ = 0x8a;
+  private static final int WOKEN = 0x8b;
+  private static final int PONG = 0x8c;
+  private static final int COMMIT_DONE = 0x90;
+  private static final int COMMITTED = 0x91;
+  private static final int MEMBER = 0x92;
+  private static final int GROUP_REFUSED = 0x93;
+  private static final int FAILED = 0xff;
+
+  private static final int TOPIC_BYTES_MIN = 16 + 2 + 4 + 4;
+  private static final int NODE_BYTES_MIN = 4 + 2 + 4;
+  private static final int TOPIC_ID_BYTES = 16;
+
+  private static final Reply.Trouble[] TROUBLES = Reply.Trouble.values();
+  private static final Reply.Refusal[] REFUSALS = Reply.Refusal.values();
+
+  private ReplyCodec() {}
+
+  /// A reply with its correlation.
+  public record Received(int correlation, Reply reply) {}
+
+  public static Frame encode(int correlation, Reply reply) {
+    Fields.Writer body = new Fields.Writer();
+    return switch (reply) {
+      case Reply.Welcome welcome ->
+          Frame.of(
+              WELCOME,
+              correlation,
+              body.int16(welcome.version())
+                  .text(welcome.clusterId())
+                  .int32(welcome.node().value())
+                  .int32(welcome.frameBytesMax()));
+      case Reply.Topics topics -> Frame.of(TOPICS, correlation, topics(body, topics));
+      case Reply.ProducerId given -> Frame.of(PRODUCER_ID, correlation, body.int64(given.id()));
+      case Reply.Appended appended ->
+          Frame.of(
+              APPENDED,
+              correlation,
+              body.int64(appended.baseOffset())
+                  .int64(appended.logStartOffset())
+                  .flag(appended.isDuplicate()));
+      case Reply.AppendRefused refused ->
+          Frame.of(
+              APPEND_REFUSED,
+              correlation,
+              body.choice(REFUSALS, refused.reason()).text(refused.message()));
+      case Reply.AppendUnknown unknown ->
+          Frame.of(APPEND_UNKNOWN, correlation, body.text(unknown.message()));
+      case Reply.Located located ->
+          Frame.of(LOCATED, correlation, body.int64(located.offset()).int32(located.epoch()));
+      case Reply.Batches batches ->
+          Frame.of(
+              BATCHES,
+              correlation,
+              body.int64(batches.highWatermark()).int64(batches.nextOffset()),
+              batches.bytes());
+      case Reply.AtEnd atEnd -> Frame.of(AT_END, correlation, body.int64(atEnd.highWatermark()));
+      case Reply.NotRead not ->
+          Frame.of(
+              NOT_READ,
+              correlation,
+              body.choice(TROUBLES, not.trouble())
+                  .int64(not.logStartOffset())
+                  .int64(not.highWatermark())
+                  .int64(not.logEndOffset())
+                  .text(not.message()));
+      case Reply.Woken _ -> Frame.of(WOKEN, correlation, body);
+      case Reply.Pong _ -> Frame.of(PONG, correlation, body);
+      case Reply.CommitDone done ->
+          Frame.of(COMMIT_DONE, correlation, GroupFields.result(body, done.result()));
+      case Reply.Committed found ->
+          Frame.of(COMMITTED, correlation, GroupFields.committed(body, found.offsets()));
+      case Reply.Member member ->
+          Frame.of(MEMBER, correlation, GroupFields.membership(body, member.membership()));
+      case Reply.GroupRefused refused ->
+          Frame.of(
+              GROUP_REFUSED,
+              correlation,
+              GroupFields.error(body, refused.error()).text(refused.message()));
+      case Reply.Failed failed ->
+          Frame.of(FAILED, correlation, body.flag(failed.isFatal()).text(failed.message()));
+    };
+  }
+
+  /// Head of a [Reply.Batches] whose bytes are sent from where they lie.
+  public static ByteBuffer batchesHead(
+      int correlation, long highWatermark, long nextOffset, int sizeBytes) {
+    return Frame.head(
+        BATCHES,
+        correlation,
+        new Fields.Writer().int64(highWatermark).int64(nextOffset),
+        sizeBytes);
+  }
+
+  private static Fields.Writer topics(Fields.Writer body, Reply.Topics topics) {
+    body.int64(topics.version()).flag(topics.hasMore()).int32(topics.nodes().size());
+    for (Reply.Node node : topics.nodes()) {
+      body.int32(node.id().value()).text(node.host()).int32(node.port());
+    }
+    body.int32(topics.changed().size());
+    for (Reply.Topic topic : topics.changed()) {
+      body.topicId(topic.id())
+          .text(topic.name())
+          .int32(topic.batchBytesMax())
+          .int32(topic.writers().size());
+      topic.writers().forEach(body::int32);
+    }
+    body.int32(topics.gone().size());
+    topics.gone().forEach(body::topicId);
+    return body;
+  }
+
+  private static Reply.Topics topics(Fields.Reader in) {
+    long version = in.int64();
+    boolean hasMore = in.flag();
+    List<Reply.Node> nodes = new ArrayList<>();
+    for (int left = in.count("nodes", NODE_BYTES_MIN); left > 0; left--) {
+      nodes.add(new Reply.Node(node(in), in.text(), in.notNegative("port")));
+    }
+    List<Reply.Topic> changed = new ArrayList<>();
+    for (int left = in.count("topics", TOPIC_BYTES_MIN); left > 0; left--) {
+      TopicId id = in.topicId();
+      String name = in.text();
+      int batchBytesMax = in.notNegative("batchBytesMax");
+      int partitions = in.count("partitions", 4);
+      List<Integer> writers = new ArrayList<>(partitions);
+      for (int i = 0; i < partitions; i++) {
+        writers.add(in.int32());
+      }
+      changed.add(new Reply.Topic(id, name, batchBytesMax, writers));
+    }
+    List<TopicId> gone = new ArrayList<>();
+    for (int left = in.count("deleted topics", TOPIC_ID_BYTES); left > 0; left--) {
+      gone.add(in.topicId());
+    }
+    return new Reply.Topics(version, hasMore, nodes, changed, gone);
+  }
+
+  private static NodeId node(Fields.Reader in) {
+    return new NodeId(in.notNegative("node"));
+  }
+
+  /// A reply from its frame.
+  ///
+  /// @param frame what follows the length field; the bytes of [Reply.Batches] are a view of it
+  public static Received decode(ByteBuffer frame) {
+    Fields.Reader in = new Fields.Reader(frame);
+    int type = in.int8() & 0xff;
+    int correlation = in.int32();
+    Reply reply =
+        switch (type) {
+          case WELCOME ->
+              new Reply.Welcome(in.int16(), in.text(), node(in), in.notNegative("frameBytesMax"));
+          case TOPICS -> topics(in);
+          case PRODUCER_ID -> new Reply.ProducerId(in.int64());
+          case APPENDED -> new Reply.Appended(in.int64(), in.int64(), in.flag());
+          case APPEND_REFUSED -> new Reply.AppendRefused(in.choice(REFUSALS, "refusal"), in.text());
+          case APPEND_UNKNOWN -> new Reply.AppendUnknown(in.text());
+          case LOCATED -> new Reply.Located(in.notNegativeLong("offset"), in.int32());
+          case BATCHES -> new Reply.Batches(in.int64(), in.int64(), in.rest());
+          case AT_END -> new Reply.AtEnd(in.int64());
+          case NOT_READ ->
+              new Reply.NotRead(
+                  in.choice(TROUBLES, "trouble"), in.int64(), in.int64(), in.int64(), in.text());
+          case WOKEN -> new Reply.Woken();
+          case PONG -> new Reply.Pong();
+          case COMMIT_DONE -> new Reply.CommitDone(GroupFields.result(in));
+          case COMMITTED -> new Reply.Committed(GroupFields.committed(in));
+          case MEMBER -> new Reply.Member(GroupFields.membership(in));
+          case GROUP_REFUSED -> new Reply.GroupRefused(GroupFields.error(in), in.text());
+          case FAILED -> new Reply.Failed(in.flag(), in.text());
+          default -> throw new WireException("unknown reply type " + type);
+        };
+    in.end();
+    return new Received(correlation, reply);
+  }
+}

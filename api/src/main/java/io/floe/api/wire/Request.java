@@ -1,0 +1,67 @@
+package io.floe.api.wire;
+
+import io.floe.api.group.GroupHeartbeat;
+import io.floe.api.group.OffsetCommit;
+import io.floe.api.group.OffsetQuery;
+import io.floe.model.PartitionId;
+import java.nio.ByteBuffer;
+
+/// What a client sends.
+public sealed interface Request {
+
+  /// The first frame of a connection, and no other. Answered by [Reply.Welcome].
+  record Hello(int versionMin, int versionMax, String client) implements Request {}
+
+  /// What changed of topics and nodes since the last answer on this connection; everything the
+  /// first time. Answered by [Reply.Topics].
+  ///
+  /// @param mayWait answer when something has changed, not at once
+  record Topics(boolean mayWait) implements Request {}
+
+  /// Answered by [Reply.ProducerId].
+  record ProducerId() implements Request {}
+
+  /// Appends one batch. Answered by [Reply.Appended], [Reply.AppendRefused] or
+  /// [Reply.AppendUnknown].
+  ///
+  /// @param batch one whole record batch, format v2
+  record Produce(PartitionId partition, ByteBuffer batch) implements Request {}
+
+  /// Where in a partition a place is. Answered by [Reply.Located] or [Reply.NotRead].
+  ///
+  /// @param timestamp milliseconds since the epoch, for [Place#TIMESTAMP]
+  record Locate(PartitionId partition, Place place, long timestamp) implements Request {}
+
+  /// Batches from the one that holds `offset`. Answered by [Reply.Batches], [Reply.AtEnd] or
+  /// [Reply.NotRead].
+  ///
+  /// @param epoch of the record before `offset`, or -1 when unknown: if the log has lost that
+  ///   record, the answer is [Reply.Trouble#EPOCH_ENDED]
+  /// @param bytesMax the credit: how much may come back; one batch may be larger
+  record Fetch(PartitionId partition, long offset, int epoch, int bytesMax) implements Request {}
+
+  /// Answered by [Reply.Woken] when there is something behind `offset`, or the partition changed.
+  record Await(PartitionId partition, long offset) implements Request {}
+
+  /// Gives up an await. Its correlation is the await's; neither is answered.
+  record Cancel() implements Request {}
+
+  /// Answered by [Reply.Pong].
+  record Ping() implements Request {}
+
+  /// Commits a group's offsets. Answered by [Reply.CommitDone] or [Reply.GroupRefused].
+  record Commit(OffsetCommit commit) implements Request {}
+
+  /// Asks for a group's offsets. Answered by [Reply.Committed] or [Reply.GroupRefused].
+  record Committed(OffsetQuery query) implements Request {}
+
+  /// A group member's sign of life. Answered by [Reply.Member] or [Reply.GroupRefused].
+  record Heartbeat(GroupHeartbeat heartbeat) implements Request {}
+
+  /// What [Locate] looks for.
+  enum Place {
+    EARLIEST,
+    LATEST,
+    TIMESTAMP
+  }
+}

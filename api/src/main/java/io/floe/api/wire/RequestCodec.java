@@ -1,0 +1,110 @@
+package io.floe.api.wire;
+
+import java.nio.ByteBuffer;
+
+/// Requests as bytes. The layout of each is in its line of `encode`; `decode` mirrors it.
+///
+/// Thread-safety: stateless. Errors: [WireException] from `decode`.
+public final class RequestCodec {
+  private static final int HELLO = 0x01;
+  private static final int TOPICS = 0x02;
+  private static final int PRODUCER_ID = 0x03;
+  private static final int PRODUCE = 0x04;
+  private static final int LOCATE = 0x05;
+  private static final int FETCH = 0x06;
+  private static final int AWAIT = 0x07;
+  private static final int CANCEL = 0x08;
+  private static final int PING = 0x09;
+  private static final int COMMIT = 0x10;
+  private static final int COMMITTED = 0x11;
+  private static final int HEARTBEAT = 0x12;
+
+  private static final Request.Place[] PLACES = Request.Place.values();
+
+  private RequestCodec() {}
+
+  /// A request with its correlation.
+  public record Received(int correlation, Request request) {}
+
+  public static Frame encode(int correlation, Request request) {
+    Fields.Writer body = new Fields.Writer();
+    return switch (request) {
+      case Request.Hello hello ->
+          Frame.of(
+              HELLO,
+              correlation,
+              body.int32(Wire.MAGIC)
+                  .int16(hello.versionMin())
+                  .int16(hello.versionMax())
+                  .text(hello.client()));
+      case Request.Topics topics -> Frame.of(TOPICS, correlation, body.flag(topics.mayWait()));
+      case Request.ProducerId _ -> Frame.of(PRODUCER_ID, correlation, body);
+      case Request.Produce produce ->
+          Frame.of(PRODUCE, correlation, body.partition(produce.partition()), produce.batch());
+      case Request.Locate locate ->
+          Frame.of(
+              LOCATE,
+              correlation,
+              body.partition(locate.partition())
+                  .choice(PLACES, locate.place())
+                  .int64(locate.timestamp()));
+      case Request.Fetch fetch ->
+          Frame.of(
+              FETCH,
+              correlation,
+              body.partition(fetch.partition())
+                  .int64(fetch.offset())
+                  .int32(fetch.epoch())
+                  .int32(fetch.bytesMax()));
+      case Request.Await await ->
+          Frame.of(AWAIT, correlation, body.partition(await.partition()).int64(await.offset()));
+      case Request.Cancel _ -> Frame.of(CANCEL, correlation, body);
+      case Request.Ping _ -> Frame.of(PING, correlation, body);
+      case Request.Commit commit ->
+          Frame.of(COMMIT, correlation, GroupFields.commit(body, commit.commit()));
+      case Request.Committed committed ->
+          Frame.of(COMMITTED, correlation, GroupFields.query(body, committed.query()));
+      case Request.Heartbeat beat ->
+          Frame.of(HEARTBEAT, correlation, GroupFields.heartbeat(body, beat.heartbeat()));
+    };
+  }
+
+  /// A request from its frame.
+  ///
+  /// @param frame what follows the length field; the batch of a produce is a view of it
+  public static Received decode(ByteBuffer frame) {
+    Fields.Reader in = new Fields.Reader(frame);
+    int type = in.int8() & 0xff;
+    int correlation = in.int32();
+    Request request =
+        switch (type) {
+          case HELLO -> {
+            int magic = in.int32();
+            if (magic != Wire.MAGIC) {
+              throw new WireException(
+                  "the first bytes are not those of a Floe client: " + Integer.toHexString(magic));
+            }
+            yield new Request.Hello(in.int16(), in.int16(), in.text());
+          }
+          case TOPICS -> new Request.Topics(in.flag());
+          case PRODUCER_ID -> new Request.ProducerId();
+          case PRODUCE -> new Request.Produce(in.partition(), in.rest());
+          case LOCATE -> new Request.Locate(in.partition(), in.choice(PLACES, "place"), in.int64());
+          case FETCH ->
+              new Request.Fetch(
+                  in.partition(),
+                  in.notNegativeLong("offset"),
+                  in.int32(),
+                  in.notNegative("bytesMax"));
+          case AWAIT -> new Request.Await(in.partition(), in.notNegativeLong("offset"));
+          case CANCEL -> new Request.Cancel();
+          case PING -> new Request.Ping();
+          case COMMIT -> new Request.Commit(GroupFields.commit(in));
+          case COMMITTED -> new Request.Committed(GroupFields.query(in));
+          case HEARTBEAT -> new Request.Heartbeat(GroupFields.heartbeat(in));
+          default -> throw new WireException("unknown request type " + type);
+        };
+    in.end();
+    return new Received(correlation, request);
+  }
+}

@@ -1,0 +1,36 @@
+package io.floe.api.wire;
+
+/// What both ends of the native protocol know.
+///
+/// ```
+///  0       4      5              9
+///  +-------+------+--------------+------------------
+///  | bytes | type | correlation  | body
+///  +-------+------+--------------+------------------
+///  bytes:       of all that follows this field, 5 or more
+///  type:        requests 0x01..0x7f, replies 0x81..0xff
+///  correlation: chosen by the client; the reply carries the request's
+/// ```
+///
+/// All numbers are big-endian. A text is its length in bytes (2) and UTF-8. Replies come in any
+/// order; appends to a partition take effect in the order of their requests.
+public final class Wire {
+  /// First field of a hello: `FLOE`.
+  public static final int MAGIC = 0x464C_4F45;
+
+  /// Versions that this build speaks.
+  public static final int VERSION_MIN = 2;
+
+  public static final int VERSION_MAX = 2;
+
+  /// Of the length field.
+  public static final int LENGTH_BYTES = 4;
+
+  /// Of type and correlation: the smallest value of the length field.
+  public static final int HEAD_BYTES = 5;
+
+  /// Until the server has told its own limit; larger than every batch that a topic may allow.
+  public static final int FRAME_BYTES_MAX_DEFAULT = 32 << 20;
+
+  private Wire() {}
+}

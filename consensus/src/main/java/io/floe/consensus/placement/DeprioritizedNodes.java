@@ -1,0 +1,78 @@
+package io.floe.consensus.placement;
+
+import io.floe.model.NodeId;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Nodes that are given nothing new to write while others can take it: those that say that their
+/// disk is full, and those that a writer of this node has left behind.
+///
+/// Whoever was left behind is spared for a minute, and twice as long when that happens again soon
+/// after its return. Without it a roll would leave a slow node out and the next plan bring it back,
+/// for ever. A slow node still completes a quorum that lacks one; one that takes nothing does not
+/// ([#unable]).
+///
+/// Units: nanoseconds of a clock that does not go back. Thread-safety: any thread.
+public final class DeprioritizedNodes {
+  /// A node that is full says so again and again; without a word for so long it has room. Whoever
+  /// took nothing for another reason may take records again by then, too, and be needed.
+  public static final long UNABLE_NANOS = 10_000_000_000L;
+
+  private static final long PAUSE_MIN_NANOS = 60_000_000_000L;
+  private static final long PAUSE_MAX_NANOS = 3_600_000_000_000L;
+
+  private final Map<NodeId, Long> unableUntil = new TreeMap<>();
+  private final Map<NodeId, Pause> pauses = new TreeMap<>();
+
+  private record Pause(long untilNanos, long lengthNanos) {}
+
+  /// A node says that its disk is full.
+  public synchronized void full(NodeId node, long nowNanos) {
+    unableUntil.put(node, nowNanos + UNABLE_NANOS);
+  }
+
+  /// A writer goes on without a node that lives.
+  ///
+  /// @param tookNothing whether it did not even take records slowly
+  public synchronized void leftBehind(NodeId node, long nowNanos, boolean tookNothing) {
+    if (tookNothing) {
+      unableUntil.put(node, nowNanos + UNABLE_NANOS);
+    }
+    Pause last = pauses.get(node);
+    long sinceReturn = last == null ? Long.MAX_VALUE : nowNanos - last.untilNanos;
+    if (sinceReturn < 0) {
+      return; // Other partitions have said so.
+    }
+    long length =
+        last == null || sinceReturn > last.lengthNanos
+            ? PAUSE_MIN_NANOS
+            : Math.min(2 * last.lengthNanos, PAUSE_MAX_NANOS);
+    pauses.put(node, new Pause(nowNanos + length, length));
+  }
+
+  /// Who is to be spared now.
+  public synchronized SortedSet<NodeId> at(long nowNanos) {
+    SortedSet<NodeId> spared = unable(nowNanos);
+    pauses.forEach(
+        (node, pause) -> {
+          if (pause.untilNanos - nowNanos > 0) {
+            spared.add(node);
+          }
+        });
+    return spared;
+  }
+
+  /// Those of them that take nothing.
+  public synchronized SortedSet<NodeId> unable(long nowNanos) {
+    TreeSet<NodeId> unable = new TreeSet<>();
+    unableUntil.forEach(
+        (node, until) -> {
+          if (until - nowNanos > 0) {
+            unable.add(node);
+          }
+        });
+    return unable;
+  }
+}

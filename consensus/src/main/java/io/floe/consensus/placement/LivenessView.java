@@ -1,0 +1,167 @@
+package io.floe.consensus.placement;
+
+import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// What a planner sees: the metadata, and what this node believes of the others.
+///
+/// @param live nodes believed to be up and reachable, this one among them. For rolls and balance a
+///   caller names only those that have been so for a while, so that a flapping node moves nothing
+/// @param gone nodes that have been away so long that their copies are to be made anew elsewhere;
+///   none of them is live
+/// @param spared nodes that are given open copies, and partitions to write, only where nobody else
+///   can take them: their disk is full, or they could not keep up a moment ago
+/// @param unable those of them that take nothing at all, so that no quorum should count on them
+public record LivenessView(
+    MetadataState metadata,
+    SortedSet<NodeId> live,
+    SortedSet<NodeId> gone,
+    SortedSet<NodeId> spared,
+    SortedSet<NodeId> unable) {
+  public LivenessView {
+    live = Collections.unmodifiableSortedSet(new TreeSet<>(live));
+    gone = Collections.unmodifiableSortedSet(new TreeSet<>(gone));
+    TreeSet<NodeId> all = new TreeSet<>(spared);
+    all.addAll(unable);
+    spared = Collections.unmodifiableSortedSet(all);
+    unable = Collections.unmodifiableSortedSet(new TreeSet<>(unable));
+    for (NodeId node : gone) {
+      if (live.contains(node)) {
+        throw new IllegalArgumentException("node " + node + " is both live and gone");
+      }
+    }
+  }
+
+  /// With nobody to be spared.
+  public LivenessView(MetadataState metadata, SortedSet<NodeId> live, SortedSet<NodeId> gone) {
+    this(metadata, live, gone, new TreeSet<>(), new TreeSet<>());
+  }
+
+  /// With nobody gone for long.
+  public static LivenessView of(MetadataState metadata, Collection<NodeId> live) {
+    return new LivenessView(metadata, new TreeSet<>(live), new TreeSet<>());
+  }
+
+  /// The same with other metadata.
+  public LivenessView with(MetadataState other) {
+    return new LivenessView(other, live, gone, spared, unable);
+  }
+
+  /// The same with only those of the live nodes that are among these.
+  public LivenessView among(Collection<NodeId> nodes) {
+    TreeSet<NodeId> both = new TreeSet<>(live);
+    both.retainAll(nodes);
+    return new LivenessView(metadata, both, gone, spared, unable);
+  }
+
+  /// The same with more nodes to be spared.
+  public LivenessView sparing(Collection<NodeId> more) {
+    if (spared.containsAll(more)) {
+      return this;
+    }
+    TreeSet<NodeId> all = new TreeSet<>(spared);
+    all.addAll(more);
+    return new LivenessView(metadata, live, gone, all, unable);
+  }
+
+  /// The same with more nodes that take nothing.
+  public LivenessView withUnable(Collection<NodeId> more) {
+    if (unable.containsAll(more)) {
+      return this;
+    }
+    TreeSet<NodeId> all = new TreeSet<>(unable);
+    all.addAll(more);
+    return new LivenessView(metadata, live, gone, spared, all);
+  }
+
+  public boolean isLive(NodeId node) {
+    return live.contains(node);
+  }
+
+  public boolean isSpared(NodeId node) {
+    return spared.contains(node);
+  }
+
+  public boolean isUnable(NodeId node) {
+    return unable.contains(node);
+  }
+
+  /// Whether the store is the one that its node is registered with: a wiped or replaced one is not,
+  /// and counts in no quorum.
+  public boolean isRegistered(ReplicaId replica) {
+    NodeRecord node = metadata.node(replica.node());
+    return node != null && node.replica().equals(replica);
+  }
+
+  /// Whether the copy can be asked now.
+  public boolean isGood(ReplicaId replica) {
+    return isLive(replica.node()) && isRegistered(replica);
+  }
+
+  /// Whether the copy will not come back, as far as one can know: wiped, unregistered, or away for
+  /// very long.
+  public boolean isLost(ReplicaId replica) {
+    return !isRegistered(replica) || gone.contains(replica.node());
+  }
+
+  public boolean isDraining(NodeId node) {
+    NodeRecord record = metadata.node(node);
+    return record != null && record.isDraining();
+  }
+
+  /// Whether the process that writes a segment is the one that its node runs now, on the same
+  /// store. A wiped store counts its processes from 1 again, so the number alone says nothing.
+  public boolean isWriterRegistered(SegmentRecord segment) {
+    NodeRecord node = metadata.node(segment.writer().node());
+    return node != null
+        && node.writer().equals(segment.writer())
+        && segment.replicas().contains(node.replica());
+  }
+
+  /// How many of the copies can be asked now.
+  public int goodOf(Collection<ReplicaId> replicas) {
+    int good = 0;
+    for (ReplicaId replica : replicas) {
+      good += isGood(replica) ? 1 : 0;
+    }
+    return good;
+  }
+
+  /// Registered nodes that are live and do not drain, in id order.
+  List<NodeRecord> takers() {
+    return nodes(false);
+  }
+
+  /// Those of them that are not to be spared: for what is being written.
+  List<NodeRecord> openTakers() {
+    List<NodeRecord> nodes = takers();
+    nodes.removeIf(node -> isSpared(node.id()));
+    return nodes;
+  }
+
+  /// Registered nodes that are live, those that drain at the end.
+  List<NodeRecord> liveNodes() {
+    List<NodeRecord> nodes = nodes(false);
+    nodes.addAll(nodes(true));
+    return nodes;
+  }
+
+  private List<NodeRecord> nodes(boolean isDraining) {
+    List<NodeRecord> nodes = new ArrayList<>();
+    for (NodeRecord node : metadata.nodes()) {
+      if (isLive(node.id()) && node.isDraining() == isDraining) {
+        nodes.add(node);
+      }
+    }
+    return nodes;
+  }
+}

@@ -1,0 +1,162 @@
+package io.floe.gateway.kafka.admin;
+
+import io.floe.actors.log.LogService;
+import io.floe.actors.node.HostPort;
+import io.floe.gateway.GatewaySettings;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.TopicConfig;
+import io.floe.model.metadata.TopicConfigs;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
+import org.apache.kafka.common.utils.AppInfoParser;
+
+/// What this node shows of its settings to tools that ask for a broker's configs: those that have a
+/// Kafka name, under that name. To look at only; they are set in the node's configuration.
+public final class BrokerConfigs {
+  private final LogService log;
+  private final List<Entry> entries;
+
+  /// One setting.
+  record Entry(String name, String value, ConfigType type, String describe) {}
+
+  public BrokerConfigs(LogService log, GatewaySettings settings) {
+    this.log = log;
+    entries =
+        List.of(
+            new Entry(
+                "auto.create.topics.enable",
+                Boolean.toString(settings.isAutoCreateTopics()),
+                ConfigType.BOOLEAN,
+                "Whether topics are created by being used (floe.gateway.auto-create-topics)."),
+            new Entry(
+                "connections.max.idle.ms",
+                Long.toString(settings.network().idleTimeout().toMillis()),
+                ConfigType.LONG,
+                "When an idle connection is closed (floe.gateway.idle-timeout)."),
+            number(
+                "default.replication.factor",
+                settings.defaultReplicationFactor(),
+                "Copies of a topic that does not say (floe.gateway.default-replication-factor)."),
+            new Entry(
+                "delete.topic.enable",
+                "true",
+                ConfigType.BOOLEAN,
+                "Topics can be deleted. User interfaces look here before they offer it."),
+            new Entry(
+                "inter.broker.protocol.version",
+                AppInfoParser.getVersion(),
+                ConfigType.STRING,
+                "Level of the Kafka protocol that clients are offered, for tools that go by it;"
+                    + " nodes have a protocol of their own."),
+            number(
+                "max.incremental.fetch.session.cache.slots",
+                settings.fetchSessions().slots(),
+                "Fetch sessions that are kept (floe.gateway.fetch-session-slots)."),
+            number(
+                "fetch.max.bytes",
+                settings.fetchBytesMax(),
+                "Bound on the records of one fetch answer (floe.gateway.fetch-bytes-max)."),
+            number(
+                "max.connections",
+                settings.network().connectionsMax(),
+                "Open connections (floe.gateway.connections-max)."),
+            number(
+                "max.connections.per.ip",
+                settings.network().connectionsPerAddressMax(),
+                "Open connections from one address (floe.gateway.connections-per-address-max)."),
+            number(
+                "message.max.bytes",
+                settings.batchBytesMax(),
+                "Largest batch of any topic (floe.gateway.batch-bytes-max)."),
+            number(
+                "num.network.threads",
+                settings.network().networkThreads(),
+                "Threads that read and send (floe.gateway.network-threads)."),
+            number(
+                "num.partitions",
+                settings.defaultPartitions(),
+                "Partitions of a topic that does not say (floe.gateway.default-partitions)."),
+            number(
+                "socket.request.max.bytes",
+                settings.network().requestBytesMax(),
+                "Largest request (floe.gateway.request-bytes-max)."));
+  }
+
+  /// Defaults of topics, and the names under which Kafka has them among a broker's settings.
+  private static final Map<String, String> BROKER_NAME_OF =
+      Map.ofEntries(
+          Map.entry("cleanup.policy", "log.cleanup.policy"),
+          Map.entry("compression.type", "compression.type"),
+          Map.entry("delete.retention.ms", "log.cleaner.delete.retention.ms"),
+          Map.entry("flush.messages", "log.flush.interval.messages"),
+          Map.entry("flush.ms", "log.flush.interval.ms"),
+          Map.entry("max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"),
+          Map.entry("message.timestamp.type", "log.message.timestamp.type"),
+          Map.entry("min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio"),
+          Map.entry("min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms"),
+          Map.entry("min.insync.replicas", "min.insync.replicas"),
+          Map.entry("retention.bytes", "log.retention.bytes"),
+          Map.entry("retention.ms", "log.retention.ms"),
+          Map.entry("segment.bytes", "log.segment.bytes"),
+          Map.entry("segment.ms", "log.roll.ms"),
+          Map.entry("unclean.leader.election.enable", "unclean.leader.election.enable"));
+
+  /// What a topic gets that does not say.
+  private static List<Entry> ofTopics() {
+    List<Entry> entries = new ArrayList<>();
+    for (TopicConfig config : TopicConfigs.all()) {
+      String name = BROKER_NAME_OF.get(config.name());
+      if (name != null) {
+        entries.add(
+            new Entry(
+                name,
+                config.defaultValue(),
+                ConfigRequests.type(config.type()),
+                "Default of the topic config " + config.name() + ". " + config.describe()));
+      }
+    }
+    return entries;
+  }
+
+  /// Who this node is, by its record in the metadata.
+  private static List<Entry> ofNode(LogService log) {
+    String id = log.nodeId().toString();
+    List<Entry> entries =
+        new ArrayList<>(
+            List.of(
+                new Entry("broker.id", id, ConfigType.INT, "Number of the node (--node-id)."),
+                new Entry("node.id", id, ConfigType.INT, "Number of the node (--node-id).")));
+    NodeRecord node = log.metadata().node(log.nodeId());
+    if (node != null) {
+      String listener = "PLAINTEXT://" + new HostPort(node.kafkaHost(), node.kafkaPort());
+      entries.add(
+          new Entry(
+              "advertised.listeners",
+              listener,
+              ConfigType.LIST,
+              "Where clients connect (floe.gateway.advertised-host, advertised-port)."));
+      if (node.rack() != null) {
+        entries.add(
+            new Entry(
+                "broker.rack", node.rack(), ConfigType.STRING, "Failure domain (floe.node.rack)."));
+      }
+    }
+    return entries;
+  }
+
+  private static Entry number(String name, int value, String describe) {
+    return new Entry(name, Integer.toString(value), ConfigType.INT, describe);
+  }
+
+  /// In the order of their names.
+  List<Entry> all() {
+    List<Entry> all = new ArrayList<>(entries);
+    all.addAll(ofTopics());
+    all.addAll(ofNode(log));
+    all.sort(Comparator.comparing(Entry::name));
+    return all;
+  }
+}

@@ -1,0 +1,115 @@
+package io.floe.gateway.kafka.admin;
+
+import io.floe.actors.log.LogService;
+import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
+import io.floe.gateway.group.GroupConfigs;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.jspecify.annotations.Nullable;
+
+/// The configs of consumer groups, which need not exist yet.
+///
+/// Thread-safety: stateless.
+final class GroupConfigRequests {
+  private static final int ALTER_TIMEOUT_MILLIS = 30_000;
+
+  private final LogService log;
+  private final TopicRequests commands;
+  private final GroupConfigs configs;
+
+  GroupConfigRequests(LogService log, TopicRequests commands, GroupConfigs configs) {
+    this.log = log;
+    this.commands = commands;
+    this.configs = configs;
+  }
+
+  List<DescribeConfigsResourceResult> describe(
+      DescribeConfigsRequest request, DescribeConfigsResource resource) {
+    Map<String, String> set = inForce(resource.resourceName());
+    List<DescribeConfigsResourceResult> entries = new ArrayList<>();
+    for (ConfigDef.ConfigKey key : configs.all().values()) {
+      if (ConfigRequests.isWanted(resource, key.name)) {
+        entries.add(entry(request, key, set.get(key.name)));
+      }
+    }
+    return entries;
+  }
+
+  private Map<String, String> inForce(String group) {
+    return configs.inForce(group, log.metadata().groupConfigs(group));
+  }
+
+  private DescribeConfigsResourceResult entry(
+      DescribeConfigsRequest request, ConfigDef.ConfigKey key, @Nullable String set) {
+    List<GroupConfigs.Value> values = configs.values(key, set);
+    DescribeConfigsResourceResult entry =
+        new DescribeConfigsResourceResult()
+            .setName(key.name)
+            .setValue(values.getFirst().value())
+            .setReadOnly(false)
+            .setIsSensitive(false)
+            .setConfigSource(values.getFirst().source().id())
+            .setConfigType(DescribeConfigsResponse.ConfigType.valueOf(key.type.name()).id())
+            .setDocumentation(request.data().includeDocumentation() ? key.documentation : null);
+    if (request.data().includeSynonyms()) {
+      values.forEach(value -> entry.synonyms().add(synonym(value)));
+    }
+    return entry;
+  }
+
+  private static DescribeConfigsSynonym synonym(GroupConfigs.Value value) {
+    return new DescribeConfigsSynonym()
+        .setName(value.name())
+        .setValue(value.value())
+        .setSource(value.source().id());
+  }
+
+  CompletableFuture<ApiError> alter(AlterConfigsResource resource, boolean validateOnly) {
+    Map<String, String> after = new TreeMap<>(inForce(resource.resourceName()));
+    List<ConfigChange> changes = new ArrayList<>();
+    for (AlterableConfig config : resource.configs()) {
+      OpType operation = OpType.forId(config.configOperation());
+      String value = config.value();
+      if (operation == OpType.DELETE) {
+        // The metadata has never stored any other name, and refuses some.
+        if (after.remove(config.name()) != null || configs.all().containsKey(config.name())) {
+          changes.add(new ConfigChange(config.name(), null));
+        }
+      } else if (operation == OpType.SET && value != null) {
+        after.put(config.name(), value);
+        changes.add(new ConfigChange(config.name(), value));
+      } else {
+        return done(
+            Errors.INVALID_REQUEST, config.name() + " can be set to a value, or deleted; not more");
+      }
+    }
+    String problem = configs.problem(after);
+    if (problem != null) {
+      return done(Errors.INVALID_CONFIG, problem);
+    }
+    MetadataCommand command =
+        new MetadataCommand.AlterGroupConfigs(resource.resourceName(), changes);
+    return validateOnly
+        ? CompletableFuture.completedFuture(commands.validate(command))
+        : commands.submit(command, ALTER_TIMEOUT_MILLIS);
+  }
+
+  private static CompletableFuture<ApiError> done(Errors error, String message) {
+    return CompletableFuture.completedFuture(new ApiError(error, message));
+  }
+}

@@ -1,0 +1,138 @@
+package io.floe.gateway.kafka.admin;
+
+import io.floe.actors.log.LogService;
+import io.floe.api.admin.StoreUsage;
+import io.floe.gateway.kafka.protocol.Call;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.TopicRecord;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.function.IntPredicate;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeLogDirsRequest;
+import org.apache.kafka.common.requests.DescribeLogDirsResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// DescribeLogDirs: what the copies in this node's store take. A partition's size is the sum of its
+/// segments that have a copy here, whether this node is among the replicas of the last one or not.
+///
+/// Thread-safety: stateless; answers on threads that may wait for the disk.
+public final class LogDirsRequests {
+  private static final Logger LOG = LoggerFactory.getLogger(LogDirsRequests.class);
+
+  private final LogService log;
+  private final Executor readers;
+
+  public LogDirsRequests(LogService log, Executor readers) {
+    this.log = log;
+    this.readers = readers;
+  }
+
+  public void describe(Call<DescribeLogDirsRequest> call) {
+    // In turn: a client that does not read its answers must hold one at most.
+    call.inTurn(() -> call.runOn(readers, () -> answer(call)));
+  }
+
+  private void answer(Call<DescribeLogDirsRequest> call) {
+    try {
+      DescribeLogDirsResponseData data = new DescribeLogDirsResponseData();
+      data.results().add(described(log.storeUsage(), call.request().data().topics()));
+      call.answer(new DescribeLogDirsResponse(data));
+    } catch (IOException | RuntimeException e) {
+      LOG.atWarn().addKeyValue("cause", e.toString()).log("the store was not measured");
+      call.refuse(Errors.KAFKA_STORAGE_ERROR.exception());
+    }
+  }
+
+  /// @param wanted null for all
+  private DescribeLogDirsResult described(
+      StoreUsage usage, @Nullable DescribableLogDirTopicCollection wanted) {
+    DescribeLogDirsResult result =
+        new DescribeLogDirsResult()
+            .setLogDir(usage.directory().toAbsolutePath().toString())
+            .setTotalBytes(usage.totalBytes())
+            .setUsableBytes(usage.usableBytes());
+    for (TopicRecord topic : topics(wanted)) {
+      List<DescribeLogDirsPartition> partitions =
+          partitions(usage.segmentBytes(), topic, isWanted(wanted, topic.name()));
+      if (!partitions.isEmpty()) {
+        result
+            .topics()
+            .add(new DescribeLogDirsTopic().setName(topic.name()).setPartitions(partitions));
+      }
+    }
+    return result;
+  }
+
+  private List<TopicRecord> topics(@Nullable DescribableLogDirTopicCollection wanted) {
+    List<TopicRecord> topics = new ArrayList<>();
+    if (wanted == null) {
+      log.metadata().topics().forEach(topics::add);
+      return topics;
+    }
+    TreeSet<String> names = new TreeSet<>();
+    wanted.forEach(topic -> names.add(topic.topic()));
+    for (String name : names) {
+      TopicRecord topic = log.metadata().topic(name);
+      // Kafka, too, is silent about what it has not.
+      if (topic != null) {
+        topics.add(topic);
+      }
+    }
+    return topics;
+  }
+
+  private static IntPredicate isWanted(
+      @Nullable DescribableLogDirTopicCollection wanted, String topic) {
+    if (wanted == null) {
+      return index -> true;
+    }
+    Map<Integer, Boolean> indexes = new HashMap<>();
+    for (DescribableLogDirTopic each : wanted.findAll(topic)) {
+      each.partitions().forEach(index -> indexes.put(index, true));
+    }
+    return indexes::containsKey;
+  }
+
+  private List<DescribeLogDirsPartition> partitions(
+      Map<?, Long> segmentBytes, TopicRecord topic, IntPredicate isWanted) {
+    List<DescribeLogDirsPartition> partitions = new ArrayList<>();
+    for (PartitionRecord partition : topic.partitions()) {
+      if (!isWanted.test(partition.index())) {
+        continue;
+      }
+      long bytes = 0;
+      boolean isHere =
+          partition.last().replicas().stream()
+              .anyMatch(replica -> replica.node().equals(log.nodeId()));
+      for (SegmentRecord segment : partition.chain()) {
+        Long its = segmentBytes.get(segment.id());
+        if (its != null) {
+          bytes += its;
+          isHere = true;
+        }
+      }
+      if (isHere) {
+        partitions.add(
+            new DescribeLogDirsPartition()
+                .setPartitionIndex(partition.index())
+                .setPartitionSize(bytes));
+      }
+    }
+    return partitions;
+  }
+}

@@ -1,0 +1,5 @@
+/// Handlers of metadata and admin requests.
+@NullMarked
+package io.floe.gateway.kafka.admin;
+
+import org.jspecify.annotations.NullMarked;

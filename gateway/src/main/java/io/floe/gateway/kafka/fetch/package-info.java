@@ -1,0 +1,5 @@
+/// Handlers of fetch and offset requests.
+@NullMarked
+package io.floe.gateway.kafka.fetch;
+
+import org.jspecify.annotations.NullMarked;

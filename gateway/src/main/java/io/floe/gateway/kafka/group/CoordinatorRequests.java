@@ -1,0 +1,75 @@
+package io.floe.gateway.kafka.group;
+
+import io.floe.gateway.group.ConsumerGroups;
+import io.floe.gateway.kafka.protocol.Call;
+import io.floe.model.metadata.NodeRecord;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FindCoordinatorRequest;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.apache.kafka.common.requests.FindCoordinatorResponse;
+import org.jspecify.annotations.Nullable;
+
+/// FindCoordinator: which node keeps a group. The first question of a cluster's life creates the
+/// internal topic.
+///
+/// Thread-safety: any thread.
+public final class CoordinatorRequests {
+  private static final short SEVERAL_SINCE = 4;
+  private static final int NO_NODE = -1;
+
+  private final ConsumerGroups groups;
+
+  public CoordinatorRequests(ConsumerGroups groups) {
+    this.groups = groups;
+  }
+
+  public void find(Call<FindCoordinatorRequest> call) {
+    if (call.request().data().keyType() != CoordinatorType.GROUP.id()) {
+      // Listed as served all the same: librdkafka waits for ever for what it cannot ask for.
+      call.refuse(
+          Errors.UNSUPPORTED_VERSION.exception("transactions and share groups are not supported"));
+      return;
+    }
+    call.whenComplete(
+        groups.ensureTopic(),
+        (_, _) ->
+            call.answerInTurn(
+                () ->
+                    new FindCoordinatorResponse(
+                        find(call.version() >= SEVERAL_SINCE, call.request()))));
+  }
+
+  private FindCoordinatorResponseData find(boolean isSeveral, FindCoordinatorRequest request) {
+    FindCoordinatorResponseData data = new FindCoordinatorResponseData();
+    if (isSeveral) {
+      return data.setCoordinators(
+          request.data().coordinatorKeys().stream().map(this::coordinator).toList());
+    }
+    Coordinator one = coordinator(request.data().key());
+    return data.setErrorCode(one.errorCode())
+        .setErrorMessage(one.errorMessage())
+        .setNodeId(one.nodeId())
+        .setHost(one.host())
+        .setPort(one.port());
+  }
+
+  private Coordinator coordinator(String group) {
+    NodeRecord node = groups.coordinatorOf(group);
+    return node == null || node.kafkaPort() == 0
+        ? answer(group, Errors.COORDINATOR_NOT_AVAILABLE, NO_NODE, "", -1)
+        : answer(group, Errors.NONE, node.id().value(), node.kafkaHost(), node.kafkaPort());
+  }
+
+  private static Coordinator answer(
+      String group, Errors error, int node, @Nullable String host, int port) {
+    return new Coordinator()
+        .setKey(group)
+        .setErrorCode(error.code())
+        .setErrorMessage(error.message())
+        .setNodeId(node)
+        .setHost(host)
+        .setPort(port);
+  }
+}

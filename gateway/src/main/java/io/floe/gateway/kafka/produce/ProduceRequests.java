@@ -1,0 +1,496 @@
+package io.floe.gateway.kafka.produce;
+
+import io.floe.actors.log.LogService;
+import io.floe.api.log.Admission;
+import io.floe.api.log.AppendResult;
+import io.floe.gateway.GatewaySettings;
+import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.protocol.KafkaErrors;
+import io.floe.gateway.kafka.protocol.Partitions;
+import io.floe.gateway.kafka.protocol.Partitions.Lookup;
+import io.floe.gateway.network.Answer;
+import io.floe.gateway.network.Exchange;
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.batch.BatchHeader;
+import io.floe.model.batch.BatchInfo;
+import io.floe.model.batch.Compression;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
+import org.apache.kafka.common.message.ProduceResponseData.LeaderIdAndEpoch;
+import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.BaseRecords;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.ProduceResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Produce: checks each batch and hands it, where it lies in the request's buffer, to its
+/// partition's log.
+///
+/// A connection's appends begin in the order of its requests, so that the batches of one producer
+/// keep their order while several requests wait for the quorum. Uncompressed batches are validated
+/// and appended on the network thread. A request with a compressed batch goes to the validation
+/// threads, and so does every request that follows it before the connection's queue is empty.
+///
+/// `acks=1` waits for the quorum as well: a safe superset.
+///
+/// Thread-safety: [#produce] on network threads.
+public final class ProduceRequests {
+  private static final Logger LOG = LoggerFactory.getLogger(ProduceRequests.class);
+
+  /// First version with topic ids instead of names.
+  private static final short TOPIC_ID_SINCE = 13;
+
+  /// First version with the leader's address beside "not leader" (KIP-951).
+  private static final short LEADER_HINT_SINCE = 10;
+
+  private static final short ZSTD_SINCE = 7;
+
+  /// How long a producer that is sent elsewhere waits for the new writer to know of it. Longer than
+  /// a metadata entry takes to reach every node, shorter than clients notice.
+  private static final long HAND_OVER_MILLIS = 500;
+
+  private final LogService log;
+  private final Partitions partitions;
+  private final Admission admission;
+  private final ConnectionQueues queues;
+
+  /// @param validators threads that decompress
+  public ProduceRequests(LogService log, GatewaySettings settings, Executor validators) {
+    this.queues = new ConnectionQueues(validators);
+    this.log = log;
+    this.partitions = new Partitions(log);
+    this.admission = new Admission(settings.batchBytesMax());
+  }
+
+  public void produce(Call<ProduceRequest> call) {
+    Pending pending = new Pending(call);
+    short acks = call.request().acks();
+    Errors refusal = Errors.NONE;
+    if (acks < -1 || acks > 1) {
+      refusal = Errors.INVALID_REQUIRED_ACKS;
+    } else if (call.request().transactionalId() != null) {
+      // Nothing begins a transaction here (InitProducerId refuses), so this client is lost.
+      refusal = Errors.INVALID_TXN_STATE;
+    }
+    if (refusal == Errors.NONE
+        && (pending.needsDecompression() || !queues.isIdle(call.exchange().connectionNumber()))) {
+      appendOnValidationThreads(pending);
+      return;
+    }
+    for (int i = 0; i < pending.size(); i++) {
+      if (refusal == Errors.NONE) {
+        append(pending, i);
+      } else {
+        pending.fail(i, refusal, refusal.message());
+      }
+    }
+    pending.begun();
+  }
+
+  /// As in Kafka, the request's timeout starts after validation. The request therefore counts
+  /// against its connection's limits for as long as it is queued.
+  private void appendOnValidationThreads(Pending pending) {
+    Exchange exchange = pending.call.exchange();
+    exchange.hold();
+    for (int i = 0; i < pending.size(); i++) {
+      int index = i;
+      enqueue(exchange, () -> append(pending, index));
+    }
+    enqueue(
+        exchange,
+        () -> {
+          try {
+            pending.begun();
+          } finally {
+            exchange.letGo();
+          }
+        });
+  }
+
+  /// A failure closes the connection: the outcome is unknown, and the client must not wait for it.
+  private void enqueue(Exchange exchange, Runnable step) {
+    queues.add(
+        exchange.connectionNumber(),
+        () -> {
+          try {
+            step.run();
+          } catch (RuntimeException | Error e) {
+            exchange.answer(new Answer.Hangup("a produce request failed: " + e));
+            LOG.atWarn()
+                .addKeyValue("peer", exchange.connectionId())
+                .setCause(e)
+                .log("a produce request failed");
+          }
+        });
+  }
+
+  private void append(Pending pending, int i) {
+    Item item = pending.items.get(i);
+    Lookup lookup =
+        pending.call.version() >= TOPIC_ID_SINCE
+            ? partitions.find(item.topicId(), item.index())
+            : partitions.find(item.topicName(), item.index());
+    switch (lookup) {
+      case Lookup.NotServed not -> pending.fail(i, not);
+      case Lookup.Served served -> {
+        PartitionId id = served.log().id();
+        if (!pending.isFirstOf(id)) {
+          pending.fail(i, Errors.INVALID_REQUEST, "partition " + id + " is twice in the request");
+          return;
+        }
+        BatchInfo info = checked(pending, i, served);
+        if (info != null) {
+          ByteBuffer batch = bytes(item.records());
+          Exchange exchange = pending.call.exchange();
+          exchange.hold();
+          served
+              .log()
+              .append(
+                  batch,
+                  info,
+                  exchange.connectionNumber(),
+                  exchange::letGo,
+                  result -> pending.finish(i, new Outcome.Answered(id, result)));
+        }
+      }
+    }
+  }
+
+  private static ByteBuffer bytes(@Nullable BaseRecords records) {
+    return records instanceof MemoryRecords memory ? memory.buffer() : ByteBuffer.allocate(0);
+  }
+
+  /// Facts about the one batch, or null after saying what is wrong with it.
+  private @Nullable BatchInfo checked(Pending pending, int i, Lookup.Served served) {
+    ByteBuffer batch = bytes(pending.items.get(i).records());
+    return switch (admission.check(served.topic(), batch)) {
+      case Admission.Refused refused -> {
+        Outcome.Failed failed = failed(refused);
+        BatchInfo first = firstToComeAgain(batch, failed.error());
+        if (first == null) {
+          pending.finish(i, failed);
+        } else {
+          served.log().refused(first, () -> pending.finish(i, failed));
+        }
+        yield null;
+      }
+      case Admission.Admitted admitted -> {
+        short version = pending.call.version();
+        if (version < ZSTD_SINCE
+            && Compression.of(BatchHeader.attributes(batch, batch.position()))
+                == Compression.ZSTD) {
+          pending.fail(
+              i,
+              Errors.UNSUPPORTED_COMPRESSION_TYPE,
+              "zstd needs Produce version " + ZSTD_SINCE + ", this is " + version);
+          yield null;
+        }
+        yield admitted.info();
+      }
+    };
+  }
+
+  private static Outcome.Failed failed(Admission.Refused refused) {
+    List<BatchIndexAndErrorMessage> records = new ArrayList<>();
+    if (refused instanceof Admission.Keyless keyless) {
+      for (int record : keyless.records()) {
+        records.add(
+            new BatchIndexAndErrorMessage()
+                .setBatchIndex(record)
+                .setBatchIndexErrorMessage("a record of a compacted topic needs a key"));
+      }
+    }
+    return new Outcome.Failed(KafkaErrors.of(refused), refused.message(), records, null);
+  }
+
+  /// A refused batch with which a producer begins and which it sends again, whole or in parts; or
+  /// null.
+  private static @Nullable BatchInfo firstToComeAgain(ByteBuffer batch, Errors error) {
+    int position = batch.position();
+    boolean comesAgain = error == Errors.MESSAGE_TOO_LARGE || error == Errors.CORRUPT_MESSAGE;
+    if (!comesAgain
+        || batch.remaining() < BatchHeader.SIZE_BYTES
+        || BatchHeader.producerId(batch, position) < 0
+        || BatchHeader.baseSequence(batch, position) != 0) {
+      return null;
+    }
+    return new BatchInfo(
+        BatchHeader.SIZE_BYTES,
+        1,
+        0,
+        BatchHeader.producerId(batch, position),
+        BatchHeader.producerEpoch(batch, position),
+        0);
+  }
+
+  /// One partition's part of a request.
+  private record Item(String topicName, Uuid topicId, PartitionProduceData part) {
+    int index() {
+      return part.index();
+    }
+
+    @Nullable BaseRecords records() {
+      return part.records();
+    }
+  }
+
+  /// What became of one part.
+  private sealed interface Outcome {
+
+    record Answered(PartitionId partition, AppendResult result) implements Outcome {}
+
+    record Failed(
+        Errors error,
+        @Nullable String message,
+        List<BatchIndexAndErrorMessage> recordErrors,
+        Lookup.@Nullable NotServed hint)
+        implements Outcome {
+      Failed(Errors error, @Nullable String message) {
+        this(error, message, List.of(), null);
+      }
+    }
+  }
+
+  /// A request whose appends are under way. Results arrive from threads of the log in any order;
+  /// whoever brings the last one, or the deadline, has it answered.
+  private final class Pending {
+    private final Call<ProduceRequest> call;
+    private final List<Item> items = new ArrayList<>();
+    private final AtomicReferenceArray<@Nullable Outcome> outcomes;
+
+    /// One more than there are parts, so that it is not finished before all were begun.
+    private final AtomicInteger missing;
+
+    private final Set<PartitionId> seen = new HashSet<>();
+
+    Pending(Call<ProduceRequest> call) {
+      this.call = call;
+      for (TopicProduceData topic : call.request().data().topicData()) {
+        for (PartitionProduceData partition : topic.partitionData()) {
+          items.add(new Item(topic.name(), topic.topicId(), partition));
+        }
+      }
+      outcomes = new AtomicReferenceArray<>(items.size());
+      missing = new AtomicInteger(items.size() + 1);
+    }
+
+    int size() {
+      return items.size();
+    }
+
+    boolean needsDecompression() {
+      for (Item item : items) {
+        if (Admission.needsDecompression(bytes(item.records()))) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    boolean isFirstOf(PartitionId id) {
+      return seen.add(id);
+    }
+
+    void fail(int i, Errors error, @Nullable String message) {
+      finish(i, new Outcome.Failed(error, message));
+    }
+
+    void fail(int i, Lookup.NotServed not) {
+      finish(i, new Outcome.Failed(not.error(), not.error().message(), List.of(), not));
+    }
+
+    void finish(int i, Outcome outcome) {
+      outcomes.set(i, outcome);
+      countDown();
+    }
+
+    void begun() {
+      // The log may give the request's memory back long before the answer: nothing here may keep
+      // it.
+      items.forEach(item -> item.part().setRecords(null));
+      long timeoutNanos = Duration.ofMillis(Math.max(0, call.request().timeout())).toNanos();
+      call.onDeadline(
+          System.nanoTime() + timeoutNanos,
+          call.request().acks() == 0
+              // Without an answer nothing behind it on the connection gets one.
+              ? () -> call.exchange().answer(silenceOrHangup())
+              : () -> call.answerInTurn(this::response));
+      countDown();
+    }
+
+    private void countDown() {
+      if (missing.decrementAndGet() == 0) {
+        call.run(this::respond);
+      }
+    }
+
+    private void respond() {
+      if (call.request().acks() == 0) {
+        call.exchange().answer(silenceOrHangup());
+        return;
+      }
+      Set<NodeId> leaders = leadersElsewhere();
+      if (leaders.isEmpty()) {
+        call.answerInTurn(this::response);
+        return;
+      }
+      CompletableFuture<?>[] shown =
+          leaders.stream()
+              .map(leader -> log.shownBy(leader).toCompletableFuture())
+              .toArray(CompletableFuture[]::new);
+      call.whenComplete(
+          CompletableFuture.allOf(shown).orTimeout(HAND_OVER_MILLIS, TimeUnit.MILLISECONDS),
+          (_, _) -> call.answerInTurn(this::response));
+    }
+
+    /// Whom the answer sends the producer to. Right after a hand-over that node may not know of it
+    /// yet, and would send the producer back.
+    private Set<NodeId> leadersElsewhere() {
+      Set<NodeId> leaders = new HashSet<>();
+      MetadataState state = log.metadata();
+      for (int i = 0; i < size(); i++) {
+        Lookup.NotServed hint =
+            switch (outcomes.get(i)) {
+              case Outcome.Failed failed -> failed.hint();
+              case Outcome.Answered(PartitionId partition, AppendResult.Refused refused)
+                  when refused.reason() == AppendResult.Reason.NOT_WRITER ->
+                  partitions.notLeader(state, state.partition(partition));
+              case null, default -> null;
+            };
+        if (hint != null && hint.leader() != null) {
+          leaders.add(hint.leader().id());
+        }
+      }
+      return leaders;
+    }
+
+    /// Nobody reads an answer; a failure is told by closing, so that the producer looks up the
+    /// metadata again. What is not known yet is no failure.
+    private Answer silenceOrHangup() {
+      for (int i = 0; i < size(); i++) {
+        if (outcomes.get(i) == null) {
+          continue;
+        }
+        PartitionProduceResponse response = response(i, new ProduceResponseData());
+        if (response.errorCode() != Errors.NONE.code()) {
+          return new Answer.Hangup(
+              "produce with acks=0 failed: "
+                  + Errors.forCode(response.errorCode())
+                  + " "
+                  + response.errorMessage());
+        }
+      }
+      return new Answer.Silence();
+    }
+
+    private ProduceResponse response() {
+      ProduceResponseData data = new ProduceResponseData();
+      int i = 0;
+      for (TopicProduceData topic : call.request().data().topicData()) {
+        TopicProduceResponse answered =
+            new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
+        for (int end = i + topic.partitionData().size(); i < end; i++) {
+          answered.partitionResponses().add(response(i, data));
+        }
+        data.responses().add(answered);
+      }
+      return new ProduceResponse(data);
+    }
+
+    private PartitionProduceResponse response(int i, ProduceResponseData data) {
+      PartitionProduceResponse response =
+          new PartitionProduceResponse()
+              .setIndex(items.get(i).index())
+              .setBaseOffset(ProduceResponse.INVALID_OFFSET)
+              .setErrorMessage(null);
+      switch (outcomes.get(i)) {
+        case null ->
+            response
+                .setErrorCode(Errors.REQUEST_TIMED_OUT.code())
+                .setErrorMessage("not acknowledged in time; it may still be written");
+        case Outcome.Failed failed -> {
+          response
+              .setErrorCode(failed.error().code())
+              .setErrorMessage(failed.message())
+              .setRecordErrors(failed.recordErrors());
+          if (failed.hint() != null) {
+            hint(response, data, failed.hint());
+          }
+        }
+        case Outcome.Answered answered -> fill(response, data, answered);
+      }
+      return response;
+    }
+
+    private void fill(
+        PartitionProduceResponse response, ProduceResponseData data, Outcome.Answered answered) {
+      switch (answered.result()) {
+        case AppendResult.Acked acked ->
+            response
+                .setErrorCode(KafkaErrors.of(acked).code())
+                .setBaseOffset(acked.baseOffset())
+                .setLogStartOffset(acked.logStartOffset());
+        case AppendResult.Unknown unknown ->
+            response
+                .setErrorCode(KafkaErrors.ofUnknownOutcome().code())
+                .setErrorMessage(unknown.message());
+        case AppendResult.Refused refused -> {
+          Errors error = KafkaErrors.of(refused.reason());
+          if (error == Errors.UNKNOWN_TOPIC_OR_PARTITION && call.version() >= TOPIC_ID_SINCE) {
+            error = Errors.UNKNOWN_TOPIC_ID;
+          }
+          response.setErrorCode(error.code()).setErrorMessage(refused.message());
+          if (error == Errors.NOT_LEADER_OR_FOLLOWER) {
+            var state = log.metadata();
+            hint(
+                response, data, partitions.notLeader(state, state.partition(answered.partition())));
+          }
+        }
+      }
+    }
+
+    private void hint(
+        PartitionProduceResponse response, ProduceResponseData data, Lookup.NotServed not) {
+      NodeRecord leader = not.leader();
+      if (leader == null || call.version() < LEADER_HINT_SINCE) {
+        return;
+      }
+      response.setCurrentLeader(
+          new LeaderIdAndEpoch()
+              .setLeaderId(leader.id().value())
+              .setLeaderEpoch(not.leaderEpoch()));
+      if (data.nodeEndpoints().find(leader.id().value()) == null) {
+        data.nodeEndpoints()
+            .add(
+                new NodeEndpoint()
+                    .setNodeId(leader.id().value())
+                    .setHost(leader.kafkaHost())
+                    .setPort(leader.kafkaPort())
+                    .setRack(leader.rack()));
+      }
+    }
+  }
+}

@@ -1,7 +1,0 @@
-package io.floe.gateway.tool;
-
-/// A consumer group in a list.
-///
-/// @param type `classic`, `consumer` or `streams`
-/// @param state in Kafka's words: `Stable`, `Empty`, `PreparingRebalance`, …
-public record GroupLine(String group, String type, String state) {}

@@ -1,0 +1,400 @@
+package io.floe.adminclient;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.floe.adminclient.ConsumeOptions.Start;
+import io.floe.adminclient.RemoteException.Kind;
+import io.floe.api.log.LogRead;
+import io.floe.consensus.placement.NodeStatus;
+import io.floe.gateway.GatewayFixture;
+import io.floe.gateway.MemoryLog;
+import io.floe.model.NodeId;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+final class RemoteLogTest {
+  private GatewayFixture fixture;
+  private RemoteLog remote;
+
+  @BeforeEach
+  void start() throws Exception {
+    fixture = GatewayFixture.start();
+    remote = RemoteLog.connect(fixture.bootstrap());
+  }
+
+  @AfterEach
+  void stop() {
+    remote.close();
+    fixture.close();
+  }
+
+  private static void assertKind(Kind kind, ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(RemoteException.class, e -> assertThat(e.kind()).isEqualTo(kind));
+  }
+
+  private void produce(String topic, int partition, String... values) {
+    try (RemoteProducer producer = remote.producer(ProduceOptions.defaults())) {
+      List<CompletableFuture<Position>> sent = new ArrayList<>();
+      for (int i = 0; i < values.length; i++) {
+        sent.add(
+            producer.send(
+                topic,
+                partition,
+                ("key " + i).getBytes(UTF_8),
+                values[i].getBytes(UTF_8),
+                List.of(new RemoteHeader("h", new byte[] {1})),
+                1_000 + i));
+      }
+      producer.flush();
+      assertThat(sent).allMatch(CompletableFuture::isDone);
+      for (int i = 0; i < values.length; i++) {
+        assertThat(sent.get(i).join()).isEqualTo(new Position(partition, i));
+      }
+    }
+  }
+
+  private List<String> consume(ConsumeOptions options) {
+    List<String> values = new ArrayList<>();
+    try (RemoteRecords records = remote.consume(options)) {
+      records.forEachRemaining(
+          record -> values.add(new String(Objects.requireNonNull(record.value()), UTF_8)));
+    }
+    return values;
+  }
+
+  @Test
+  void createsListsDescribesAndDeletesTopics() {
+    CreatedTopic created = remote.createTopic("b", 3, 2, Map.of("retention.ms", "5000"));
+    assertThat(created.partitions()).isEqualTo(3);
+    assertThat(created.replicas()).as("asked for 2, there is one node").isEqualTo(1);
+    remote.createTopic("a", -1, -1, Map.of());
+    assertThat(remote.listTopics()).containsExactly("a", "b");
+    produce("b", 1, "x", "y");
+    TopicDescription described = remote.describeTopic("b");
+    assertThat(described.configs()).isEqualTo(Map.of("retention.ms", "5000"));
+    assertThat(described.retentionDefaults()).isEqualTo(Map.of("retention.bytes", "-1"));
+    assertThat(described.id()).isEqualTo(created.id());
+    assertThat(described.replicasWished()).isEqualTo(2);
+    assertThat(described.damagedSegments()).isEmpty();
+    assertThat(described.partitions()).hasSize(3);
+    TopicDescription.PartitionDescription partition = described.partitions().get(1);
+    assertThat(partition.leader()).isEqualTo(7);
+    assertThat(partition.epoch()).isEqualTo(fixture.log.memory("b", 1).epoch());
+    assertThat(partition.replicas()).containsExactly(7);
+    assertThat(partition.earliest()).isZero();
+    assertThat(partition.latest()).isEqualTo(2);
+    remote.deleteTopic("b");
+    assertThat(remote.listTopics()).containsExactly("a");
+  }
+
+  @Test
+  void altersTheNumberOfCopiesWithTheSettings() {
+    remote.createTopic("t", 1, 1, Map.of());
+    fixture.log.register(new NodeId(3), "127.0.0.1", fixture.port());
+    remote.alterTopic("t", 3, Map.of("min.insync.replicas", "2"), List.of());
+    TopicDescription altered = remote.describeTopic("t");
+    assertThat(altered.replicasWished()).isEqualTo(3);
+    assertThat(altered.configs()).isEqualTo(Map.of("min.insync.replicas", "2"));
+    assertKind(Kind.INVALID, () -> remote.alterTopic("t", 1, Map.of(), List.of()));
+    assertKind(Kind.INVALID, () -> remote.alterTopic("t", 99, Map.of(), List.of()));
+    remote.alterTopic("t", -1, Map.of(), List.of("min.insync.replicas"));
+    assertThat(remote.describeTopic("t").replicasWished()).isEqualTo(3);
+  }
+
+  @Test
+  void reportsAnAckQuorumBelowMinInsyncReplicas() {
+    Map<String, String> two = Map.of("min.insync.replicas", "2");
+    assertKind(Kind.INVALID, () -> remote.createTopic("t", 1, 3, two));
+    remote.createTopic("t", 1, -1, two);
+    assertThat(remote.describeTopic("t").quorumShortfall())
+        .isEqualTo(new TopicDescription.QuorumShortfall(1, 2));
+    assertThat(remote.diagnose().findings().getFirst().kind()).isEqualTo("QUORUM_BELOW_MIN_INSYNC");
+    remote.alterTopic("t", -1, Map.of(), two.keySet());
+    assertThat(remote.describeTopic("t").quorumShortfall()).isNull();
+    assertThat(remote.diagnose().isHealthy()).isTrue();
+  }
+
+  @Test
+  void compressesWithoutAUsableTemporaryDirectory(@TempDir Path directory) throws Exception {
+    remote.createTopic("t", 1, 1, Map.of());
+    // Not even root can create anything below a file.
+    Path output = Files.createFile(directory.resolve("output"));
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Djava.io.tmpdir=" + output.resolve("tmp"),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                SnappyProducer.class.getName(),
+                fixture.bootstrap())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(process.waitFor()).as(Files.readString(output)).isZero();
+    } finally {
+      process.destroyForcibly();
+    }
+    assertThat(remote.describeTopic("t").partitions().getFirst().latest()).isEqualTo(1);
+  }
+
+  /// A native library is loaded once in a JVM, so this runs in a process of its own.
+  static final class SnappyProducer {
+    private SnappyProducer() {}
+
+    public static void main(String[] args) {
+      ProduceOptions options =
+          ProduceOptions.defaults().withCompression(ProduceOptions.Compression.SNAPPY);
+      try (RemoteLog log = RemoteLog.connect(args[0]);
+          RemoteProducer producer = log.producer(options)) {
+        var _ = producer.send("t", 0, null, new byte[100], List.of(), 1_000).join();
+      }
+    }
+  }
+
+  @Test
+  void addsPartitionsAndTakesNoneAway() {
+    remote.createTopic("t", 2, 1, Map.of());
+    remote.addPartitions("t", 3);
+    assertThat(remote.describeTopic("t").partitions()).hasSize(3);
+    assertKind(Kind.INVALID, () -> remote.addPartitions("t", 3));
+    assertKind(Kind.INVALID, () -> remote.addPartitions("t", 0));
+    assertKind(Kind.UNKNOWN_TOPIC, () -> remote.addPartitions("none", 3));
+  }
+
+  @Test
+  void aPartitionWithoutAWriterDoesNotHideTheOthers() {
+    remote.createTopic("t", 2, 1, Map.of());
+    produce("t", 0, "a", "b");
+    fixture.log.register(new NodeId(3), "elsewhere", 9);
+    fixture.log.handOver("t", 1, new NodeId(3), Duration.ZERO);
+    fixture.log.down(new NodeId(3));
+
+    List<TopicDescription.PartitionDescription> partitions = remote.describeTopic("t").partitions();
+    assertThat(partitions.get(0).latest()).isEqualTo(2);
+    assertThat(partitions.get(1).leader()).isEqualTo(-1);
+    assertThat(partitions.get(1).earliest()).isEqualTo(-1);
+    assertThat(partitions.get(1).latest()).isEqualTo(-1);
+    remote.requirePartition("t", 1);
+    remote.requirePartition("t", -1);
+    assertKind(Kind.UNKNOWN_PARTITION, () -> remote.requirePartition("t", 2));
+    assertKind(Kind.UNKNOWN_PARTITION, () -> remote.requirePartition("t", -2));
+    assertThat(consume(ConsumeOptions.earliest("t").withCount(2))).containsExactly("a", "b");
+  }
+
+  @Test
+  void tellsMistakesByTheirKind() {
+    remote.createTopic("a", 1, 1, Map.of());
+    assertKind(Kind.TOPIC_EXISTS, () -> remote.createTopic("a", 1, 1, Map.of()));
+    assertKind(Kind.INVALID, () -> remote.createTopic("no spaces", 1, 1, Map.of()));
+    assertKind(Kind.INVALID, () -> remote.createTopic("b", 0, 1, Map.of()));
+    assertKind(Kind.INVALID, () -> remote.createTopic("b", 1, 1, Map.of("no.such", "1")));
+    assertKind(Kind.UNKNOWN_TOPIC, () -> remote.deleteTopic("none"));
+    assertKind(Kind.UNKNOWN_TOPIC, () -> remote.describeTopic("none"));
+    assertThatThrownBy(() -> remote.requireTopic("none"))
+        .hasMessageContaining("there is no such topic");
+    assertKind(Kind.UNKNOWN_TOPIC, () -> remote.consume(ConsumeOptions.earliest("none")));
+    assertKind(
+        Kind.UNKNOWN_PARTITION,
+        () -> remote.consume(ConsumeOptions.earliest("a").withPartitions(Set.of(5))));
+    assertKind(
+        Kind.OUT_OF_RANGE,
+        () -> remote.consume(ConsumeOptions.earliest("a").withFrom(new Start.Offset(9))));
+    assertKind(Kind.INVALID, () -> RemoteLog.connect("nonsense"));
+    assertKind(Kind.UNREACHABLE, () -> RemoteLog.connect("127.0.0.1:1"));
+    assertThatThrownBy(() -> RemoteLog.connect("nowhere.invalid:9092"))
+        .hasMessage("no node answers at nowhere.invalid:9092: unknown host nowhere.invalid");
+  }
+
+  @Test
+  void consumesFromEveryStartUntilTheEnd() {
+    remote.createTopic("t", 1, 1, Map.of());
+    produce("t", 0, "a", "b", "c", "d");
+    ConsumeOptions all = ConsumeOptions.earliest("t").withUntilEnd(true);
+    assertThat(consume(all)).containsExactly("a", "b", "c", "d");
+    assertThat(consume(all.withCount(2))).containsExactly("a", "b");
+    assertThat(consume(all.withFrom(new Start.Offset(2)))).containsExactly("c", "d");
+    assertThat(consume(all.withFrom(new Start.Timestamp(1_003)))).containsExactly("d");
+    assertThat(consume(all.withFrom(new Start.Timestamp(9_999)))).isEmpty();
+    assertThat(consume(all.withFrom(new Start.Latest()))).isEmpty();
+  }
+
+  @Test
+  void givesUpWhenNothingComesBeforeTheEnd() {
+    remote.createTopic("t", 1, 1, Map.of());
+    produce("t", 0, "a");
+    fixture.log.memory("t", 0).readAs(new LogRead.AtEnd(0));
+    try (RemoteRecords records =
+        RemoteRecords.open(
+            fixture.bootstrap(),
+            ConsumeOptions.earliest("t").withUntilEnd(true),
+            Duration.ofMillis(100))) {
+      assertKind(Kind.TIMEOUT, records::hasNext);
+    }
+  }
+
+  @Test
+  void aMemberWithoutAPartitionEndsWhenTheOthersHaveReadAll() {
+    remote.createTopic("t", 1, 1, Map.of());
+    ConsumeOptions inGroup =
+        new ConsumeOptions("t", "g", Set.of(), new Start.Earliest(), -1, false);
+    assertThat(consume(inGroup.withUntilEnd(true))).isEmpty();
+    produce("t", 0, "a", "b");
+    try (RemoteRecords reader = remote.consume(inGroup);
+        RemoteRecords idle = remote.consume(inGroup.withUntilEnd(true))) {
+      reader.next();
+      reader.next();
+      reader.processed();
+      CompletableFuture<Boolean> more = CompletableFuture.supplyAsync(reader::hasNext);
+      assertThat(idle.hasNext()).isFalse();
+      assertThat(more).isNotDone();
+    }
+  }
+
+  @Test
+  void keepsKeyHeadersAndTimestamp() {
+    remote.createTopic("t", 1, 1, Map.of());
+    produce("t", 0, "a");
+    try (RemoteRecords records = remote.consume(ConsumeOptions.earliest("t").withCount(1))) {
+      RemoteRecord record = records.next();
+      assertThat(record.key()).isEqualTo("key 0".getBytes(UTF_8));
+      assertThat(record.timestamp()).isEqualTo(1_000);
+      assertThat(record.headers()).hasSize(1);
+      assertThat(record.headers().get(0).name()).isEqualTo("h");
+      assertThat(records.hasNext()).isFalse();
+    }
+  }
+
+  @Test
+  void endsTheIterationWhenClosedMeanwhile() throws Exception {
+    remote.createTopic("t", 1, 1, Map.of());
+    RemoteRecords records = remote.consume(ConsumeOptions.earliest("t"));
+    CompletableFuture<Boolean> next = CompletableFuture.supplyAsync(records::hasNext);
+    Thread.sleep(200);
+    records.close();
+    assertThat(next.get(60, TimeUnit.SECONDS)).isFalse();
+  }
+
+  @Test
+  void failsTheFutureOfARecordThatIsTooLarge() {
+    remote.createTopic("t", 1, 1, Map.of("max.message.bytes", "2000"));
+    try (RemoteProducer producer = remote.producer(ProduceOptions.defaults())) {
+      CompletableFuture<Position> sent =
+          producer.send("t", 0, null, new byte[5_000], List.of(), -1);
+      producer.flush();
+      assertThatThrownBy(sent::join)
+          .hasCauseInstanceOf(RemoteException.class)
+          .cause()
+          .satisfies(e -> assertThat(((RemoteException) e).kind()).isEqualTo(Kind.TOO_LARGE));
+    }
+  }
+
+  @Test
+  void theTopicDecidesHowLargeARecordMayBe() {
+    remote.createTopic("t", 1, 1, Map.of("max.message.bytes", Integer.toString(16 << 20)));
+    remote.createTopic("small", 1, 1, Map.of());
+    byte[] value = new byte[(16 << 20) - 1_000];
+    try (RemoteProducer producer = remote.producer(ProduceOptions.defaults())) {
+      assertThat(producer.send("t", 0, null, value, List.of(), -1).join().offset()).isZero();
+      assertThatThrownBy(() -> producer.send("small", 0, null, value, List.of(), -1).join())
+          .hasCauseInstanceOf(RemoteException.class)
+          .hasMessageContaining("the limit is 1048588 bytes");
+    }
+  }
+
+  @Test
+  void drainsNodesAndEndsIt() {
+    fixture.log.register(new NodeId(3), "elsewhere", 9);
+    remote.setDraining(3, true);
+    assertThat(isDraining(3)).isTrue();
+    remote.setDraining(3, true);
+    assertThat(remote.diagnose().findings())
+        .extracting(ClusterHealth.HealthFinding::kind)
+        .contains("DRAINED");
+    // The last one that takes copies: refused at once, with the reason.
+    assertThatThrownBy(() -> remote.setDraining(MemoryLog.NODE.value(), true))
+        .hasMessageContaining("the last that does not drain");
+    remote.setDraining(3, false);
+    assertThat(isDraining(3)).isFalse();
+    assertThatThrownBy(() -> remote.setDraining(8, true))
+        .hasMessageContaining("there is no node 8");
+  }
+
+  private boolean isDraining(int id) {
+    return Objects.requireNonNull(fixture.log.metadata().node(new NodeId(id))).isDraining();
+  }
+
+  @Test
+  void saysWhatIsWrong() {
+    assertThat(remote.diagnose().isHealthy()).isTrue();
+    assertThat(remote.diagnose().safeToStop()).as("the only voter").isEmpty();
+    remote.createTopic("t", 3, 3, Map.of());
+    ClusterHealth.HealthFinding lowered = remote.diagnose().findings().getFirst();
+    assertThat(lowered.kind()).isEqualTo("FACTOR_LOWERED");
+    assertThat(lowered.severity()).isEqualTo("INFO");
+    assertThat(lowered.partitionCount()).isEqualTo(3);
+    assertThat(lowered.partitions()).containsExactly("t-0", "t-1", "t-2");
+    fixture.log.sealDamaged("t", 1, 9);
+    assertThat(remote.diagnose().isHealthy()).isFalse();
+    assertThat(remote.diagnose().findings().getFirst().kind()).isEqualTo("DATA_DAMAGED");
+    assertThat(remote.plannedMoves()).isEmpty();
+  }
+
+  @Test
+  void saysWhoseDiskIsFull() {
+    fixture.log.said(new NodeStatus("write of /a\tb/1.log failed: no space left", new TreeMap<>()));
+    ClusterHealth health = remote.diagnose();
+    assertThat(health.isHealthy()).isFalse();
+    assertThat(health.findings().getFirst().kind()).isEqualTo("DISK_FULL");
+    assertThat(health.findings().getFirst().nodes()).containsExactly(MemoryLog.NODE.value());
+    assertThat(health.findings().getFirst().what()).contains("/a b/1.log failed: no space left");
+  }
+
+  /// Kafka's protocol has no strings above 32,767 bytes.
+  @Test
+  void listsMoreSegmentsThanAStringHolds() {
+    remote.createTopic("wide", 2_000, 1, Map.of());
+    assertThat(remote.segments("wide").segments())
+        .extracting(TopicSegments.SegmentLine::partition)
+        .containsExactlyElementsOf(IntStream.range(0, 2_000).boxed().toList());
+  }
+
+  @Test
+  void listsSegments() {
+    remote.createTopic("t", 2, 1, Map.of());
+    fixture.log.sealDamaged("t", 1, 9);
+    TopicSegments segments = remote.segments("t");
+    assertThat(segments.segments()).hasSize(3);
+    TopicSegments.SegmentLine sealed = segments.segments().get(1);
+    assertThat(sealed.partition()).isEqualTo(1);
+    assertThat(sealed.baseOffset()).isZero();
+    assertThat(sealed.endOffset()).isEqualTo(9);
+    assertThat(sealed.state()).isEqualTo("sealed, damaged");
+    assertThat(sealed.replicas()).containsExactly(MemoryLog.NODE.toString());
+    assertThat(segments.segments().get(2).endOffset()).isEqualTo(-1);
+    assertThat(segments.segments().get(2).state()).isEqualTo("open");
+    assertThat(segments.gaps()).isEmpty();
+    assertKind(Kind.UNKNOWN_TOPIC, () -> remote.segments("nowhere"));
+  }
+}

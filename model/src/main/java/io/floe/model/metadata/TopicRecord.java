@@ -1,0 +1,63 @@
+package io.floe.model.metadata;
+
+import io.floe.model.TopicId;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PSortedMap;
+import org.pcollections.PVector;
+
+/// A topic.
+///
+/// @param configs only what was set, by Kafka's names, in name order; defaults are not here
+/// @param partitions by index, dense
+/// @param version number of the last metadata entry that changed the topic or one of its settings
+///   (segments do not count)
+public record TopicRecord(
+    TopicId id,
+    String name,
+    int replicationFactor,
+    PSortedMap<String, String> configs,
+    PVector<PartitionRecord> partitions,
+    long version) {
+
+  /// The partition, or null when the index is not one of the topic's.
+  public @Nullable PartitionRecord partition(int index) {
+    return index >= 0 && index < partitions.size() ? partitions.get(index) : null;
+  }
+
+  /// The value that counts: what was set, else the default.
+  public String config(TopicConfig config) {
+    return configs.getOrDefault(config.name(), config.defaultValue());
+  }
+
+  /// Bytes of the largest batch that it takes.
+  public int batchBytesMax() {
+    return Integer.parseInt(config(TopicConfigs.MAX_MESSAGE_BYTES));
+  }
+
+  /// Whether a record is acknowledged when the ack quorum has written it, and synced later.
+  public boolean isSyncedLater() {
+    return config(TopicConfigs.FLOE_DURABILITY).equals(TopicConfigs.WRITTEN);
+  }
+
+  /// How many copies there are to be when this many nodes can take one: the replication factor,
+  /// lowered to their number.
+  ///
+  /// @param takers [MetadataState#takerCount()]: registered nodes, whoever is down
+  public int copies(int takers) {
+    return Math.max(1, Math.min(replicationFactor, takers));
+  }
+
+  /// How many copies must have synced a record before its ack, when this many nodes can take copies
+  /// (Qa): a majority of the copies that there can be, or `min.insync.replicas` when that is more.
+  ///
+  /// @param takers [MetadataState#takerCount()]: registered nodes, whoever is down
+  public int ackQuorum(int takers) {
+    int copies = copies(takers);
+    return Math.min(copies, Math.max(copies / 2 + 1, minInsyncReplicas()));
+  }
+
+  /// The value of `min.insync.replicas`. The ack quorum is below it when there are too few nodes.
+  public int minInsyncReplicas() {
+    return Integer.parseInt(config(TopicConfigs.MIN_INSYNC_REPLICAS));
+  }
+}

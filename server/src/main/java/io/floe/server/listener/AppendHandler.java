@@ -1,0 +1,74 @@
+package io.floe.server.listener;
+
+import io.floe.actors.log.LogService;
+import io.floe.api.log.Admission;
+import io.floe.api.log.AppendResult;
+import io.floe.api.log.PartitionLog;
+import io.floe.api.wire.Reply;
+import io.floe.api.wire.Request;
+import io.floe.model.PartitionId;
+import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.TopicRecord;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+/// Checks what clients append and gives it to the log.
+///
+/// Thread-safety: any thread. Each connection calls it on its own reading thread, so decompression
+/// delays no other connection's requests and the connection's batches keep their order.
+final class AppendHandler {
+  private final LogService log;
+  private final Admission admission;
+
+  AppendHandler(LogService log, int batchBytesMax) {
+    this.log = log;
+    this.admission = new Admission(batchBytesMax);
+  }
+
+  /// @param answer called once, on this thread or one of the log
+  void append(Request.Produce produce, Consumer<Reply> answer) {
+    PartitionId id = produce.partition();
+    TopicRecord topic = log.metadata().topic(id.topic());
+    if (topic == null || topic.partition(id.index()) == null) {
+      answer.accept(
+          new Reply.AppendRefused(Reply.Refusal.UNKNOWN_PARTITION, "there is no such partition"));
+      return;
+    }
+    switch (admission.check(topic, produce.batch())) {
+      case Admission.Refused refused ->
+          answer.accept(new Reply.AppendRefused(Reply.Refusal.INVALID, refused.message()));
+      case Admission.Admitted admitted -> append(id, produce.batch(), admitted.info(), answer);
+    }
+  }
+
+  private void append(PartitionId id, ByteBuffer batch, BatchInfo info, Consumer<Reply> answer) {
+    PartitionLog partition = log.partition(id);
+    if (partition == null) {
+      answer.accept(
+          new Reply.AppendRefused(
+              Reply.Refusal.NOT_WRITER, "node " + log.nodeId() + " does not serve the partition"));
+      return;
+    }
+    partition.append(batch, info, result -> answer.accept(reply(result)));
+  }
+
+  private static Reply reply(AppendResult result) {
+    return switch (result) {
+      case AppendResult.Acked acked ->
+          new Reply.Appended(acked.baseOffset(), acked.logStartOffset(), acked.isDuplicate());
+      case AppendResult.Unknown unknown -> new Reply.AppendUnknown(unknown.message());
+      case AppendResult.Refused refused ->
+          new Reply.AppendRefused(
+              switch (refused.reason()) {
+                case OUT_OF_ORDER_SEQUENCE -> Reply.Refusal.OUT_OF_ORDER_SEQUENCE;
+                case PRODUCER_FENCED -> Reply.Refusal.PRODUCER_FENCED;
+                case NOT_WRITER -> Reply.Refusal.NOT_WRITER;
+                case UNKNOWN_PARTITION -> Reply.Refusal.UNKNOWN_PARTITION;
+                case OVERLOADED -> Reply.Refusal.OVERLOADED;
+                case NO_SPACE -> Reply.Refusal.NO_SPACE;
+                case STORE_FAILED -> Reply.Refusal.STORE_FAILED;
+              },
+              refused.message());
+    };
+  }
+}

@@ -1,0 +1,54 @@
+package io.floe.server.listener;
+
+import io.floe.actors.log.LogService;
+import io.floe.api.group.GroupError;
+import io.floe.api.group.GroupException;
+import io.floe.api.wire.Reply;
+import io.floe.api.wire.Request;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Hands what clients ask of groups to the node's groups.
+///
+/// Thread-safety: stateless.
+final class GroupHandler {
+  private final LogService log;
+
+  GroupHandler(LogService log) {
+    this.log = log;
+  }
+
+  void commit(Request.Commit commit, Consumer<Reply> answer) {
+    answer(log.groups().commit(commit.commit()), Reply.CommitDone::new, answer);
+  }
+
+  void committed(Request.Committed committed, Consumer<Reply> answer) {
+    answer(
+        log.groups().committed(committed.query()),
+        offsets -> new Reply.Committed(new TreeMap<>(offsets)),
+        answer);
+  }
+
+  void heartbeat(Request.Heartbeat beat, Consumer<Reply> answer) {
+    answer(log.groups().heartbeat(beat.heartbeat()), Reply.Member::new, answer);
+  }
+
+  private static <T> void answer(
+      CompletionStage<T> stage, Function<T, Reply> reply, Consumer<Reply> answer) {
+    stage.thenApply(reply).exceptionally(GroupHandler::not).thenAccept(answer);
+  }
+
+  private static Reply not(@Nullable Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException wrapped && wrapped.getCause() != null
+            ? wrapped.getCause()
+            : failure;
+    return cause instanceof GroupException refused
+        ? new Reply.GroupRefused(refused.error(), refused.reason())
+        : new Reply.GroupRefused(GroupError.INTERNAL, String.valueOf(cause));
+  }
+}

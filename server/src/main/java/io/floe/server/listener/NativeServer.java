@@ -1,0 +1,199 @@
+package io.floe.server.listener;
+
+import io.floe.actors.log.LogService;
+import io.floe.actors.node.HostPort;
+import java.io.IOException;
+import java.net.StandardSocketOptions;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A running native listener on a node's log.
+///
+/// Two threads for each connection, since a read may block on the disk and a send on the client;
+/// `connections-max` bounds them. One more accepts, one more tells about changed topics and closes
+/// connections that are stuck.
+///
+/// Thread-safety: any thread.
+public final class NativeServer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(NativeServer.class);
+  private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
+
+  /// Changes of the metadata that follow each other faster are told together.
+  private static final long TELL_GAP_MILLIS = 5;
+
+  private static final long SWEEP_MILLIS = 500;
+  private static final long REFUSAL_LOG_NANOS = Duration.ofSeconds(10).toNanos();
+
+  private final LogService log;
+  private final NativeServerSettings settings;
+  private final NativeListener listener;
+  private final ByteBound requestMemory;
+  private final Set<ServerConnection> connections = ConcurrentHashMap.newKeySet();
+  private final Semaphore changed = new Semaphore(0);
+  private final Thread accepting;
+  private final Thread telling;
+  private int nextNumber;
+  private long nextRefusalLogNanos = System.nanoTime();
+  private volatile boolean isClosing;
+
+  private NativeServer(LogService log, NativeServerSettings settings, NativeListener listener) {
+    this.log = log;
+    this.settings = settings;
+    this.listener = listener;
+    this.requestMemory = new ByteBound(settings.requestMemoryBytes());
+    this.accepting = new Thread(this::accept, "floe-native-accept");
+    this.telling = new Thread(this::tell, "floe-native-tell");
+    accepting.setDaemon(true);
+    telling.setDaemon(true);
+  }
+
+  /// Serves a bound listener, which the server then owns.
+  public static NativeServer start(
+      LogService log, NativeServerSettings settings, NativeListener listener) {
+    NativeServer server = new NativeServer(log, settings, listener);
+    log.onMetadataChange(server.changed::release);
+    server.accepting.start();
+    server.telling.start();
+    return server;
+  }
+
+  /// Where it listens, with the real port.
+  public HostPort address() {
+    return listener.address();
+  }
+
+  /// Connections that are open.
+  public int connections() {
+    return connections.size();
+  }
+
+  /// Bytes of appends that are being received or written.
+  public long requestMemoryUsed() {
+    return requestMemory.usedBytes();
+  }
+
+  private void accept() {
+    while (!isClosing) {
+      try {
+        adopt(listener.channel().accept());
+      } catch (ClosedChannelException e) {
+        return;
+      } catch (IOException | RuntimeException | Error e) {
+        // Most likely for want of file descriptors, threads or memory: time for some to be freed.
+        LOG.atWarn().addKeyValue("cause", e.getMessage()).log("a connection was not accepted");
+        pause(ACCEPT_PAUSE.toMillis());
+      }
+    }
+  }
+
+  private void adopt(SocketChannel channel) throws IOException {
+    ServerConnection[] self = new ServerConnection[1];
+    ServerConnection connection;
+    try {
+      if (connections.size() >= settings.connectionsMax()) {
+        logRefusal();
+        channel.close();
+        return;
+      }
+      channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+      channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+      connection =
+          new ServerConnection(
+              nextNumber++,
+              log,
+              settings,
+              channel,
+              requestMemory,
+              () -> connections.remove(self[0]));
+    } catch (IOException e) {
+      // The client went away at once: its business.
+      channel.close();
+      return;
+    } catch (RuntimeException | Error e) {
+      channel.close();
+      throw e;
+    }
+    self[0] = connection;
+    connections.add(connection);
+    try {
+      connection.start();
+    } catch (RuntimeException | Error e) {
+      connection.close("it got no thread");
+      throw e;
+    }
+    if (isClosing) {
+      connection.close("the node stops");
+    }
+  }
+
+  private void logRefusal() {
+    long now = System.nanoTime();
+    if (now - nextRefusalLogNanos >= 0) {
+      nextRefusalLogNanos = now + REFUSAL_LOG_NANOS;
+      LOG.atWarn()
+          .addKeyValue("limit", settings.connectionsMax())
+          .log("native connection refused: floe.native.connections-max are open");
+    }
+  }
+
+  private void tell() {
+    while (!isClosing) {
+      try {
+        if (changed.tryAcquire(SWEEP_MILLIS, TimeUnit.MILLISECONDS)) {
+          Thread.sleep(TELL_GAP_MILLIS);
+          changed.drainPermits();
+        }
+      } catch (InterruptedException e) {
+        return;
+      }
+      long now = System.nanoTime();
+      for (ServerConnection connection : connections) {
+        connection.run(
+            () -> {
+              connection.tellTopics();
+              connection.sweep(now);
+            });
+      }
+    }
+  }
+
+  private static void pause(long millis) {
+    try {
+      Thread.sleep(millis);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Stops accepting and reading, answers what is in flight for at most the shutdown timeout, and
+  /// closes all connections.
+  @Override
+  public void close() {
+    isClosing = true;
+    try {
+      listener.close();
+    } catch (IOException e) {
+      LOG.debug("close failed", e);
+    }
+    telling.interrupt();
+    Set<ServerConnection> left = Set.copyOf(connections);
+    left.forEach(ServerConnection::drain);
+    long deadlineNanos = System.nanoTime() + settings.shutdownTimeout().toNanos();
+    try {
+      for (ServerConnection connection : left) {
+        connection.join(deadlineNanos);
+      }
+      accepting.join(1_000);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    left.forEach(connection -> connection.close("the node stops"));
+  }
+}

@@ -1,0 +1,110 @@
+package io.floe.server.listener;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import io.floe.actors.node.HostPort;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The listener's settings, from `floe.native`; meanings, units and reasons stand in
+/// `reference.conf`.
+///
+/// Errors: `IllegalArgumentException` with all mistakes together.
+public record NativeServerSettings(
+    String advertisedHost,
+    int advertisedPort,
+    int connectionsMax,
+    int requestsMax,
+    int awaitsMax,
+    int frameBytesMax,
+    int batchBytesMax,
+    int fetchBytesMax,
+    long connectionBytesMax,
+    long requestMemoryBytes,
+    Duration receiveTimeout,
+    Duration sendTimeout,
+    Duration idleTimeout,
+    Duration shutdownTimeout) {
+  /// Where the settings are.
+  public static final String CONFIG_PATH = "floe.native";
+
+  private static final int BYTES_MIN = 1 << 10;
+
+  /// Head and partition of a produce.
+  private static final int PRODUCE_OVERHEAD_BYTES = 64;
+
+  public NativeServerSettings {
+    List<String> mistakes = new ArrayList<>();
+    atLeast(mistakes, "connections-max", connectionsMax, 1);
+    atLeast(mistakes, "requests-max", requestsMax, 1);
+    atLeast(mistakes, "awaits-max", awaitsMax, 0);
+    atLeast(mistakes, "batch-bytes-max", batchBytesMax, BYTES_MIN);
+    atLeast(mistakes, "fetch-bytes-max", fetchBytesMax, BYTES_MIN);
+    atLeast(mistakes, "connection-bytes-max", connectionBytesMax, BYTES_MIN);
+    atLeast(mistakes, "request-memory", requestMemoryBytes, BYTES_MIN);
+    if (frameBytesMax < (long) batchBytesMax + PRODUCE_OVERHEAD_BYTES) {
+      mistakes.add(
+          "frame-bytes-max "
+              + frameBytesMax
+              + " has no room for a batch (batch-bytes-max "
+              + batchBytesMax
+              + " and "
+              + PRODUCE_OVERHEAD_BYTES
+              + ")");
+    }
+    if (!advertisedHost.isEmpty()) {
+      try {
+        HostPort.requireHost(new HostPort(advertisedHost, 0).host());
+      } catch (IllegalArgumentException e) {
+        mistakes.add("advertised-host " + e.getMessage());
+      }
+    }
+    if (advertisedPort < 0 || advertisedPort > 65_535) {
+      mistakes.add("advertised-port is " + advertisedPort + ", must be 0 to 65535");
+    }
+    positive(mistakes, "receive-timeout", receiveTimeout);
+    positive(mistakes, "send-timeout", sendTimeout);
+    positive(mistakes, "idle-timeout", idleTimeout);
+    positive(mistakes, "shutdown-timeout", shutdownTimeout);
+    if (!mistakes.isEmpty()) {
+      throw new IllegalArgumentException(CONFIG_PATH + ": " + String.join("; ", mistakes));
+    }
+  }
+
+  private static void atLeast(List<String> mistakes, String key, long value, long min) {
+    if (value < min) {
+      mistakes.add(key + " is " + value + ", must be at least " + min);
+    }
+  }
+
+  private static void positive(List<String> mistakes, String key, Duration value) {
+    if (value.isZero() || value.isNegative()) {
+      mistakes.add(key + " is " + value + ", must be positive");
+    }
+  }
+
+  /// Reads `floe.native` of a resolved configuration.
+  public static NativeServerSettings of(Config whole) {
+    try {
+      Config config = whole.getConfig(CONFIG_PATH);
+      return new NativeServerSettings(
+          config.getString("advertised-host"),
+          config.getInt("advertised-port"),
+          config.getInt("connections-max"),
+          config.getInt("requests-max"),
+          config.getInt("awaits-max"),
+          Math.toIntExact(config.getBytes("frame-bytes-max")),
+          Math.toIntExact(config.getBytes("batch-bytes-max")),
+          Math.toIntExact(config.getBytes("fetch-bytes-max")),
+          config.getBytes("connection-bytes-max"),
+          config.getBytes("request-memory"),
+          config.getDuration("receive-timeout"),
+          config.getDuration("send-timeout"),
+          config.getDuration("idle-timeout"),
+          config.getDuration("shutdown-timeout"));
+    } catch (ConfigException | ArithmeticException e) {
+      throw new IllegalArgumentException(CONFIG_PATH + ": " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.floe.server.listener;
+
+import io.floe.actors.log.LogService;
+import io.floe.actors.node.HostPort;
+import io.floe.api.wire.Reply;
+import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Tells one connection what changes of the topics, in pieces of bounded size.
+///
+/// Thread-safety: none; its connection guards it.
+final class TopicTeller {
+  /// Bounds one reply to some hundred kilobytes.
+  private static final int PARTITIONS_MAX = 50_000;
+
+  private static final int TOPICS_MAX = 1_000;
+
+  private final LogService log;
+  private final ArrayDeque<Reply.Topic> changed = new ArrayDeque<>();
+  private final ArrayDeque<TopicId> gone = new ArrayDeque<>();
+  private @Nullable MetadataState told;
+  private List<Reply.Node> toldNodes = List.of();
+
+  TopicTeller(LogService log) {
+    this.log = log;
+  }
+
+  /// The next piece, or null when the client knows everything.
+  Reply.@Nullable Topics next() {
+    List<Reply.Node> nodes = nodes();
+    MetadataState newest = log.metadata();
+    boolean isFirst = told == null;
+    if (changed.isEmpty() && gone.isEmpty()) {
+      TopicChanges changes = TopicChanges.between(told, newest);
+      changed.addAll(changes.changed());
+      gone.addAll(changes.gone());
+      told = newest;
+    }
+    if (!isFirst && changed.isEmpty() && gone.isEmpty() && nodes.equals(toldNodes)) {
+      return null;
+    }
+    return piece(nodes);
+  }
+
+  /// The next piece, which may be empty.
+  Reply.Topics nextOrNothing() {
+    Reply.Topics next = next();
+    return next == null ? piece(toldNodes) : next;
+  }
+
+  private Reply.Topics piece(List<Reply.Node> nodes) {
+    List<Reply.Topic> topics = new ArrayList<>();
+    int partitions = 0;
+    while (topics.size() < TOPICS_MAX && partitions < PARTITIONS_MAX && !changed.isEmpty()) {
+      Reply.Topic topic = changed.remove();
+      topics.add(topic);
+      partitions += topic.writers().size();
+    }
+    List<TopicId> deleted = new ArrayList<>();
+    while (deleted.size() < TOPICS_MAX && !gone.isEmpty()) {
+      deleted.add(gone.remove());
+    }
+    toldNodes = nodes;
+    return new Reply.Topics(
+        told == null ? 0 : told.version(),
+        !changed.isEmpty() || !gone.isEmpty(),
+        nodes,
+        topics,
+        deleted);
+  }
+
+  private List<Reply.Node> nodes() {
+    List<Reply.Node> nodes = new ArrayList<>();
+    for (NodeRecord node : log.metadata().nodes()) {
+      String told = log.nativeAddress(node.id());
+      if (told != null) {
+        HostPort address = HostPort.parse(told);
+        nodes.add(new Reply.Node(node.id(), address.host(), address.port()));
+      }
+    }
+    return nodes;
+  }
+}

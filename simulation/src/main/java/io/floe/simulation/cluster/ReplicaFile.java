@@ -1,0 +1,156 @@
+package io.floe.simulation.cluster;
+
+import io.floe.consensus.replication.core.ProducerState;
+import io.floe.consensus.replication.message.OffsetRange;
+import io.floe.consensus.replication.message.SegmentDescription;
+import io.floe.model.batch.ChainDigest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// A segment's file in a store, with its tail journal, marks, fence and footer: what was written,
+/// and how much of that is synced.
+final class ReplicaFile {
+  final SegmentDescription segment;
+  final List<StoredBatch> batches = new ArrayList<>();
+
+  /// Base offsets of batches whose bytes are torn or flipped.
+  final TreeSet<Long> bad = new TreeSet<>();
+
+  /// Batches that are durable: on the disk for good, or, of a segment that is synced later,
+  /// written.
+  int synced;
+
+  /// Of those, what a loss of power leaves for certain.
+  int safe;
+
+  /// Whether the power went and the store was not opened since.
+  boolean wasPowerLost;
+
+  /// Batches of the group that is on its way.
+  int group;
+
+  /// The tail journal: end of the last group that it names, and where that group began.
+  long journalEnd;
+
+  long journalGroupBase;
+
+  /// The producer table at the base.
+  byte @Nullable [] table;
+
+  boolean isTableSynced;
+  boolean isNamed;
+
+  /// Attempt of the fence: on the disk, and asked for.
+  long fence;
+
+  long fenceWanted;
+  boolean isFenceInGroup;
+  boolean isTableInGroup;
+
+  /// Persistent marks: [E, recordedEnd) was perhaps acked.
+  long recordedEnd;
+
+  List<OffsetRange> damaged = List.of();
+  List<OffsetRange> inDoubt = List.of();
+
+  /// Footer, when there is one.
+  long sealedEnd = -1;
+
+  ReplicaFile(SegmentDescription segment) {
+    this.segment = segment;
+    journalEnd = segment.baseOffset();
+    journalGroupBase = segment.baseOffset();
+    recordedEnd = segment.baseOffset();
+  }
+
+  boolean isSealed() {
+    return sealedEnd >= 0;
+  }
+
+  long endOf(int count) {
+    return count == 0 ? segment.baseOffset() : batches.get(count - 1).endOffset();
+  }
+
+  long endOffset() {
+    return endOf(batches.size());
+  }
+
+  long syncedEnd() {
+    return endOf(synced);
+  }
+
+  long digestOf(int count) {
+    long digest = ChainDigest.start(segment.id().value());
+    for (int i = 0; i < count; i++) {
+      digest = batches.get(i).digestAfter(digest);
+    }
+    return digest;
+  }
+
+  /// Batches that end at or before an offset.
+  int countTo(long offset) {
+    int count = 0;
+    while (count < batches.size() && batches.get(count).endOffset() <= offset) {
+      count++;
+    }
+    return count;
+  }
+
+  /// End of what is synced and can be read from the base on.
+  long readableSyncedEnd() {
+    int count = 0;
+    while (count < synced && !bad.contains(batches.get(count).baseOffset())) {
+      count++;
+    }
+    return endOf(count);
+  }
+
+  long sizeBytes() {
+    long bytes = 0;
+    for (StoredBatch batch : batches) {
+      bytes += batch.info().sizeBytes();
+    }
+    return bytes;
+  }
+
+  void cut(int count) {
+    batches.subList(count, batches.size()).clear();
+    synced = Math.min(synced, count);
+    safe = Math.min(safe, count);
+    group = Math.min(group, count);
+    long end = endOffset();
+    bad.removeIf(offset -> offset >= end);
+  }
+
+  /// Producer table at an offset of this file, replayed from the one at its base.
+  ProducerState tableAt(long offset) {
+    if (table == null) {
+      throw new AssertionError("no table in " + this);
+    }
+    ProducerState at = ProducerState.decode(table);
+    for (StoredBatch batch : batches) {
+      if (batch.endOffset() <= offset) {
+        at.replay(batch.info(), batch.baseOffset());
+      }
+    }
+    return at;
+  }
+
+  @Override
+  public String toString() {
+    return "file of "
+        + segment.id()
+        + " ["
+        + segment.baseOffset()
+        + ", "
+        + endOffset()
+        + ") synced "
+        + syncedEnd()
+        + " journal "
+        + journalEnd
+        + (bad.isEmpty() ? "" : " bad " + bad)
+        + (isSealed() ? " sealed " + sealedEnd : "");
+  }
+}

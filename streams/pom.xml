@@ -1,0 +1,26 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.floe</groupId>
+    <artifactId>floe</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>floe-streams</artifactId>
+  <description>Pekko Streams sources, flows and sinks for a Floe cluster, over TCP.</description>
+
+  <properties>
+    <floe.test.jit>1</floe.test.jit>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-api</artifactId></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-actors</artifactId></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream-typed_${scala.suffix}</artifactId></dependency>
+    <!-- Only for those who use Json. -->
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><optional>true</optional></dependency>
+  </dependencies>
+</project>

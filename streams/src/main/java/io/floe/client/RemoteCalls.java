@@ -1,0 +1,239 @@
+package io.floe.client;
+
+import io.floe.actors.node.HostPort;
+import io.floe.api.log.AppendResult;
+import io.floe.api.wire.Reply;
+import io.floe.api.wire.Request;
+import io.floe.client.internal.connection.ConnectionLost;
+import io.floe.client.internal.connection.Connections;
+import io.floe.model.PartitionId;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// What is done with a partition through its writer's native listener.
+///
+/// Whatever a change of the writer or a lost connection brings comes back as "try again" or "fate
+/// unknown": the stages know how to go on from there, and ask anew where the writer is.
+///
+/// Thread-safety: any thread; nothing blocks.
+final class RemoteCalls {
+  private static final String NO_WRITER =
+      "no node that can be reached writes it now; one with --native off cannot be reached";
+
+  private final Connections connections;
+  private final Function<PartitionId, @Nullable HostPort> writers;
+  private final Predicate<PartitionId> exists;
+
+  /// Someone was asked who does not write the partition.
+  private final Runnable misrouted;
+
+  RemoteCalls(
+      Connections connections,
+      Function<PartitionId, @Nullable HostPort> writers,
+      Predicate<PartitionId> exists,
+      Runnable misrouted) {
+    this.connections = connections;
+    this.writers = writers;
+    this.exists = exists;
+    this.misrouted = misrouted;
+  }
+
+  // ---- appends
+
+  void append(PartitionId id, ByteBuffer batch, Consumer<AppendAnswer> onAnswer) {
+    HostPort writer = writers.apply(id);
+    if (writer == null) {
+      misrouted.run();
+      onAnswer.accept(
+          exists.test(id)
+              ? refused(AppendResult.Reason.NOT_WRITER, NO_WRITER)
+              : refused(AppendResult.Reason.UNKNOWN_PARTITION, "there is no such partition"));
+      return;
+    }
+    var _ =
+        connections
+            .ask(writer, new Request.Produce(id, batch))
+            .whenComplete(
+                (reply, failure) -> onAnswer.accept(reply == null ? lost(failure) : answer(reply)));
+  }
+
+  private AppendAnswer lost(Throwable failure) {
+    misrouted.run();
+    return cause(failure) instanceof ConnectionLost lost && !lost.isSent()
+        ? refused(AppendResult.Reason.NOT_WRITER, String.valueOf(lost.getMessage()))
+        : unknown(String.valueOf(failure.getMessage()));
+  }
+
+  private AppendAnswer answer(Reply reply) {
+    return switch (reply) {
+      case Reply.Appended appended ->
+          new AppendAnswer.Of(
+              new AppendResult.Acked(
+                  appended.baseOffset(), appended.logStartOffset(), appended.isDuplicate()));
+      case Reply.AppendUnknown unknown -> unknown(unknown.message());
+      case Reply.AppendRefused not -> refused(not);
+      default -> unknown("an append was answered by " + reply);
+    };
+  }
+
+  private AppendAnswer refused(Reply.AppendRefused not) {
+    AppendResult.Reason reason =
+        switch (not.reason()) {
+          case OUT_OF_ORDER_SEQUENCE -> AppendResult.Reason.OUT_OF_ORDER_SEQUENCE;
+          case PRODUCER_FENCED -> AppendResult.Reason.PRODUCER_FENCED;
+          case NOT_WRITER -> AppendResult.Reason.NOT_WRITER;
+          case UNKNOWN_PARTITION -> AppendResult.Reason.UNKNOWN_PARTITION;
+          case OVERLOADED -> AppendResult.Reason.OVERLOADED;
+          case NO_SPACE -> AppendResult.Reason.NO_SPACE;
+          case STORE_FAILED -> AppendResult.Reason.STORE_FAILED;
+          case INVALID -> null;
+        };
+    if (reason == AppendResult.Reason.NOT_WRITER
+        || reason == AppendResult.Reason.UNKNOWN_PARTITION) {
+      misrouted.run();
+    }
+    return reason == null
+        ? new AppendAnswer.Invalid(not.message())
+        : refused(reason, not.message());
+  }
+
+  private static AppendAnswer refused(AppendResult.Reason reason, String message) {
+    return new AppendAnswer.Of(new AppendResult.Refused(reason, message));
+  }
+
+  private static AppendAnswer unknown(String message) {
+    return new AppendAnswer.Of(new AppendResult.Unknown(message));
+  }
+
+  // ---- reads
+
+  CompletionStage<StartAt> pinned(PartitionId id, StartAt start) {
+    return locate(id, start)
+        .thenApply(reply -> reply instanceof Reply.Located at ? place(at) : start)
+        .exceptionally(failure -> start);
+  }
+
+  CompletionStage<PartitionReader.Outcome> read(
+      Partitions.Assigned assigned, StartAt from, int bytesMax, Executor computing) {
+    CompletableFuture<PartitionReader.Outcome> outcome =
+        from instanceof StartAt.Offset at
+            ? fetch(assigned, at, bytesMax, computing)
+            : locate(assigned.id(), from)
+                .thenCompose(
+                    reply ->
+                        reply instanceof Reply.Located located
+                            ? fetch(assigned, place(located), bytesMax, computing)
+                            : CompletableFuture.completedFuture(notRead(assigned, -1, reply)));
+    return outcome.exceptionally(
+        failure -> {
+          if (cause(failure) instanceof Error error) {
+            throw error;
+          }
+          misrouted.run();
+          return new PartitionReader.TryAgain(String.valueOf(cause(failure).getMessage()));
+        });
+  }
+
+  private static StartAt.Offset place(Reply.Located located) {
+    return new StartAt.Offset(located.offset(), located.epoch());
+  }
+
+  private CompletableFuture<Reply> ask(PartitionId id, Request request) {
+    HostPort writer = writers.apply(id);
+    return writer == null
+        ? CompletableFuture.completedFuture(
+            exists.test(id)
+                ? Reply.NotRead.of(Reply.Trouble.NOT_SERVED, NO_WRITER)
+                : Reply.NotRead.of(Reply.Trouble.UNKNOWN_PARTITION, "there is no such partition"))
+        : connections.ask(writer, request);
+  }
+
+  private CompletableFuture<Reply> locate(PartitionId id, StartAt start) {
+    return switch (start) {
+      case StartAt.Offset at ->
+          CompletableFuture.completedFuture(new Reply.Located(at.value(), at.epoch()));
+      case StartAt.Committed committed ->
+          throw new IllegalStateException("looked up before: " + committed);
+      case StartAt.Earliest _ -> ask(id, new Request.Locate(id, Request.Place.EARLIEST, 0));
+      case StartAt.Latest _ -> ask(id, new Request.Locate(id, Request.Place.LATEST, 0));
+      case StartAt.Timestamp time ->
+          ask(id, new Request.Locate(id, Request.Place.TIMESTAMP, time.millis()));
+    };
+  }
+
+  private CompletableFuture<PartitionReader.Outcome> fetch(
+      Partitions.Assigned assigned, StartAt.Offset from, int bytesMax, Executor computing) {
+    long offset = from.value();
+    return ask(assigned.id(), new Request.Fetch(assigned.id(), offset, from.epoch(), bytesMax))
+        .thenCompose(
+            reply ->
+                switch (reply) {
+                  // Checksums are not for the thread that reads the socket.
+                  case Reply.Batches found ->
+                      CompletableFuture.supplyAsync(
+                          () ->
+                              PartitionReader.take(
+                                  assigned.name(),
+                                  offset,
+                                  found.bytes(),
+                                  found.nextOffset(),
+                                  false),
+                          computing);
+                  case Reply.AtEnd _ ->
+                      CompletableFuture.completedFuture(new PartitionReader.AtEnd(from));
+                  default -> CompletableFuture.completedFuture(notRead(assigned, offset, reply));
+                });
+  }
+
+  private PartitionReader.Outcome notRead(Partitions.Assigned assigned, long offset, Reply reply) {
+    return switch (reply) {
+      case Reply.NotRead not ->
+          switch (not.trouble()) {
+            case NOT_SERVED -> {
+              misrouted.run();
+              yield new PartitionReader.TryAgain(not.message());
+            }
+            case UNKNOWN_PARTITION -> {
+              misrouted.run();
+              // The node may not have heard of a topic that was just made.
+              yield exists.test(assigned.id())
+                  ? new PartitionReader.TryAgain(not.message())
+                  : new PartitionReader.Failed(
+                      new ConsumerException.TopicDeleted(assigned.name(), offset));
+            }
+            case OUT_OF_RANGE ->
+                new PartitionReader.OutOfRange(
+                    offset, not.logStartOffset(), not.highWatermark(), not.logEndOffset());
+            case DAMAGED ->
+                new PartitionReader.Failed(
+                    new ConsumerException.Damaged(
+                        assigned.name(), offset, not.logEndOffset(), not.message()));
+            case FAILED -> new PartitionReader.TryAgain(not.message());
+            case EPOCH_ENDED -> new PartitionReader.EpochEnded(offset, not.logEndOffset());
+          };
+      default -> new PartitionReader.TryAgain("a read was answered by " + reply);
+    };
+  }
+
+  ClientLog.Await awaitBeyond(PartitionId id, long offset, Runnable wake) {
+    HostPort writer = writers.apply(id);
+    if (writer == null) {
+      wake.run();
+      return () -> {};
+    }
+    return connections.await(writer, new Request.Await(id, offset), wake)::cancel;
+  }
+
+  private static Throwable cause(Throwable failure) {
+    return failure instanceof CompletionException wrapped && wrapped.getCause() != null
+        ? wrapped.getCause()
+        : failure;
+  }
+}

@@ -1,0 +1,282 @@
+package io.floe.client.internal.connection;
+
+import io.floe.actors.node.HostPort;
+import io.floe.api.wire.Frame;
+import io.floe.api.wire.FrameReader;
+import io.floe.api.wire.FrameWriter;
+import io.floe.api.wire.Reply;
+import io.floe.api.wire.ReplyCodec;
+import io.floe.api.wire.Request;
+import io.floe.api.wire.RequestCodec;
+import io.floe.api.wire.Wire;
+import io.floe.api.wire.WireException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One connection to one node. It connects by itself; what is asked meanwhile waits and is sent in
+/// the order in which it was asked. Once it has ended it stays so: every request that has no answer
+/// fails with [ConnectionLost].
+///
+/// Replies are read as soon as they come: whoever asks for much has made room for it before.
+///
+/// Thread-safety: any thread. Futures complete on the connection's own threads; what depends on
+/// them must not block.
+public final class NodeConnection {
+  private static final int ANSWERS_TO_NOBODY = 0;
+
+  private static final class Waiting {
+    final CompletableFuture<Reply> future = new CompletableFuture<>();
+    boolean isSent;
+  }
+
+  private record Outgoing(int correlation, Request request) {}
+
+  private final HostPort address;
+  private final RemoteSettings settings;
+
+  /// Called with the greeting, before any other reply; what it throws ends the connection.
+  private final Consumer<Reply.Welcome> onWelcome;
+
+  private final Runnable onEnd;
+  private final SocketChannel channel;
+  private final LinkedBlockingQueue<Outgoing> outgoing = new LinkedBlockingQueue<>();
+  private final Map<Integer, Waiting> waiting = new HashMap<>();
+  private int lastCorrelation;
+  private boolean isOpen;
+  private @Nullable String endCause;
+  private volatile long heardNanos = System.nanoTime();
+  private volatile long usedNanos = System.nanoTime();
+
+  NodeConnection(
+      HostPort address, RemoteSettings settings, Consumer<Reply.Welcome> onWelcome, Runnable onEnd)
+      throws IOException {
+    this.address = address;
+    this.settings = settings;
+    this.onWelcome = onWelcome;
+    this.onEnd = onEnd;
+    this.channel = SocketChannel.open();
+  }
+
+  void start() {
+    Thread.ofVirtual().name("floe-client-in-" + address).start(this::run);
+  }
+
+  public HostPort address() {
+    return address;
+  }
+
+  /// Sends a request.
+  public CompletableFuture<Reply> ask(Request request) {
+    return ask(request, correlation -> {});
+  }
+
+  /// Sends a request.
+  ///
+  /// @param sent hears its correlation, for a [#cancel]
+  CompletableFuture<Reply> ask(Request request, Consumer<Integer> sent) {
+    Waiting asked = new Waiting();
+    synchronized (waiting) {
+      if (endCause == null) {
+        usedNanos = System.nanoTime();
+        int correlation = nextCorrelation();
+        waiting.put(correlation, asked);
+        sent.accept(correlation);
+        outgoing.add(new Outgoing(correlation, request));
+        return asked.future;
+      }
+    }
+    asked.future.completeExceptionally(new ConnectionLost(address + ": " + endCause, false));
+    return asked.future;
+  }
+
+  private int nextCorrelation() {
+    do {
+      lastCorrelation++;
+    } while (lastCorrelation == ANSWERS_TO_NOBODY || waiting.containsKey(lastCorrelation));
+    return lastCorrelation;
+  }
+
+  /// Gives up an await; its future is not completed.
+  void cancel(int correlation) {
+    synchronized (waiting) {
+      if (waiting.remove(correlation) != null && endCause == null) {
+        outgoing.add(new Outgoing(correlation, new Request.Cancel()));
+      }
+    }
+  }
+
+  // ---- its threads
+
+  private void run() {
+    String cause = "closed by the node";
+    try {
+      int timeoutMillis = Math.toIntExact(settings.connectTimeout().toMillis());
+      channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+      channel
+          .socket()
+          .connect(new InetSocketAddress(address.host(), address.port()), timeoutMillis);
+      heardNanos = System.nanoTime();
+      synchronized (waiting) {
+        isOpen = true;
+      }
+      FrameWriter out = new FrameWriter(channel);
+      out.put(
+          RequestCodec.encode(
+              ANSWERS_TO_NOBODY,
+              new Request.Hello(Wire.VERSION_MIN, Wire.VERSION_MAX, settings.client())));
+      out.flush();
+      FrameReader in = new FrameReader(this::heard, settings.replyBytesMax(), bytes -> {});
+      int frameBytesMax = welcome(in.next()).frameBytesMax();
+      Thread.ofVirtual().name("floe-client-out-" + address).start(() -> write(out, frameBytesMax));
+      ByteBuffer frame;
+      while ((frame = in.next()) != null) {
+        received(ReplyCodec.decode(frame));
+      }
+    } catch (IOException | RuntimeException e) {
+      cause = e.getMessage() == null ? e.toString() : e.getMessage();
+    }
+    end(cause);
+  }
+
+  private int heard(ByteBuffer into) throws IOException {
+    int read = channel.read(into);
+    heardNanos = System.nanoTime();
+    return read;
+  }
+
+  private Reply.Welcome welcome(@Nullable ByteBuffer frame) {
+    if (frame == null) {
+      throw new WireException("closed by the node before a greeting");
+    }
+    return switch (ReplyCodec.decode(frame).reply()) {
+      case Reply.Welcome welcome -> {
+        onWelcome.accept(welcome);
+        yield welcome;
+      }
+      case Reply.Failed failed -> throw new WireException(failed.message());
+      case Reply other -> throw new WireException("greeted by " + other);
+    };
+  }
+
+  private void received(ReplyCodec.Received received) {
+    Waiting asked;
+    synchronized (waiting) {
+      asked = waiting.remove(received.correlation());
+    }
+    if (asked != null) {
+      asked.future.complete(received.reply());
+    } else if (received.reply() instanceof Reply.Failed failed && failed.isFatal()) {
+      throw new WireException(failed.message());
+    }
+    // Else it crossed a cancel.
+  }
+
+  private void write(FrameWriter out, int frameBytesMax) {
+    try {
+      while (true) {
+        Outgoing next = outgoing.poll();
+        if (next == null) {
+          out.flush();
+          next = outgoing.take();
+        }
+        synchronized (waiting) {
+          if (endCause != null) {
+            return;
+          }
+          Waiting asked = waiting.get(next.correlation());
+          if (asked != null) {
+            asked.isSent = true;
+          } else if (!(next.request() instanceof Request.Cancel)) {
+            // Given up before it was sent; its cancel follows and finds nothing.
+            continue;
+          }
+        }
+        Frame frame = RequestCodec.encode(next.correlation(), next.request());
+        int bytes = frame.sizeBytes() - Wire.LENGTH_BYTES;
+        if (bytes <= frameBytesMax) {
+          out.put(frame);
+        } else {
+          // The node would end the connection, and all that others have asked on it.
+          received(
+              new ReplyCodec.Received(
+                  next.correlation(),
+                  tooLarge(next.request(), bytes + " bytes, the node takes " + frameBytesMax)));
+        }
+      }
+    } catch (IOException | RuntimeException e) {
+      end(String.valueOf(e.getMessage()));
+    } catch (InterruptedException e) {
+      end("interrupted");
+    }
+  }
+
+  private static Reply tooLarge(Request request, String message) {
+    return request instanceof Request.Produce
+        ? new Reply.AppendRefused(Reply.Refusal.INVALID, "a batch needs a frame of " + message)
+        : new Reply.Failed(false, "the request needs a frame of " + message);
+  }
+
+  // ---- ends
+
+  /// Looks after a connection that says nothing.
+  ///
+  /// @param idleNanos close it when nobody has used it for this long
+  void sweep(long nowNanos, long idleNanos) {
+    long silentNanos = nowNanos - heardNanos;
+    boolean isOwed;
+    synchronized (waiting) {
+      if (!isOpen) {
+        return;
+      }
+      isOwed = !waiting.isEmpty();
+    }
+    if (isOwed && silentNanos > settings.silenceTimeout().toNanos()) {
+      end("silent for " + silentNanos / 1_000_000 + " ms");
+    } else if (!isOwed && nowNanos - usedNanos > idleNanos) {
+      end("idle");
+    } else if (silentNanos > settings.silenceTimeout().toNanos() / 3) {
+      ping();
+    }
+  }
+
+  private void ping() {
+    long used = usedNanos;
+    var _ = ask(new Request.Ping());
+    // A ping is no use.
+    usedNanos = used;
+  }
+
+  void end(String cause) {
+    List<Waiting> left;
+    synchronized (waiting) {
+      if (endCause != null) {
+        return;
+      }
+      endCause = cause;
+      left = new ArrayList<>(waiting.values());
+      waiting.clear();
+    }
+    try {
+      channel.close();
+    } catch (IOException e) {
+      // It is gone either way.
+    }
+    // Wakes the writing thread.
+    outgoing.add(new Outgoing(ANSWERS_TO_NOBODY, new Request.Cancel()));
+    onEnd.run();
+    for (Waiting asked : left) {
+      asked.future.completeExceptionally(new ConnectionLost(address + ": " + cause, asked.isSent));
+    }
+  }
+}
