@@ -39,10 +39,10 @@ import org.jspecify.annotations.Nullable;
 /// end the iteration.
 public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseable {
   /// With `isUntilEnd`, how long nothing may come before the end: longer than any fail-over.
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
 
   /// The same in a group: one that dies keeps its partitions for 45 s, by Kafka's default.
-  private static final Duration GROUP_PATIENCE = Duration.ofSeconds(60);
+  private static final Duration GROUP_TIMEOUT = Duration.ofSeconds(60);
 
   private final KafkaConsumer<byte[], byte[]> consumer;
   private final ReentrantLock consuming = new ReentrantLock();
@@ -58,7 +58,7 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
   /// Partitions that have not reached their end yet; only with `isUntilEnd`.
   private final Map<TopicPartition, Long> ends = new HashMap<>();
 
-  private final Duration patience;
+  private final Duration timeout;
 
   /// Since when nothing came, while it is waited for.
   private long quietSinceNanos;
@@ -72,9 +72,9 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
   private volatile boolean isClosed;
 
   private RemoteRecords(
-      KafkaConsumer<byte[], byte[]> consumer, ConsumeOptions options, Duration patience) {
+      KafkaConsumer<byte[], byte[]> consumer, ConsumeOptions options, Duration timeout) {
     this.consumer = consumer;
-    this.patience = patience;
+    this.timeout = timeout;
     this.action = "consume " + options.topic();
     this.isUntilEnd = options.isUntilEnd();
     this.isInGroup = options.group() != null;
@@ -82,10 +82,10 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
   }
 
   static RemoteRecords open(String bootstrap, ConsumeOptions options) {
-    return open(bootstrap, options, options.group() == null ? PATIENCE : GROUP_PATIENCE);
+    return open(bootstrap, options, options.group() == null ? OPEN_TIMEOUT : GROUP_TIMEOUT);
   }
 
-  static RemoteRecords open(String bootstrap, ConsumeOptions options, Duration patience) {
+  static RemoteRecords open(String bootstrap, ConsumeOptions options, Duration timeout) {
     Map<String, Object> settings = new HashMap<>();
     settings.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
     settings.put(ConsumerConfig.CLIENT_ID_CONFIG, "floe-tool");
@@ -111,7 +111,7 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
             () ->
                 new KafkaConsumer<>(
                     settings, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
-    RemoteRecords records = new RemoteRecords(consumer, options, patience);
+    RemoteRecords records = new RemoteRecords(consumer, options, timeout);
     try {
       RemoteFailures.translating(
           action,
@@ -235,11 +235,11 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
           if (ends.isEmpty()) {
             return false;
           }
-          if (System.nanoTime() - quietSinceNanos > patience.toNanos()) {
+          if (System.nanoTime() - quietSinceNanos > timeout.toNanos()) {
             throw new RemoteException(
                 action
                     + ": nothing came for "
-                    + patience.toSeconds()
+                    + timeout.toSeconds()
                     + " s and the end is not reached",
                 Kind.TIMEOUT);
           }
@@ -351,7 +351,7 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
     try {
       committed = consumer.committed(ends.keySet());
     } catch (TimeoutException e) {
-      return false; // No coordinator now; the patience with the whole group decides.
+      return false; // No coordinator now; the timeout with the whole group decides.
     }
     long sum = 0;
     boolean isFinished = true;

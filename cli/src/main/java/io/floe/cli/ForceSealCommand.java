@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
     })
 final class ForceSealCommand implements Runnable {
   private static final long POLL_MILLIS = 300;
-  private static final long PATIENCE_NANOS = 60_000_000_000L;
+  private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
   @Mixin HelpOption help = new HelpOption();
 
@@ -146,7 +146,7 @@ final class ForceSealCommand implements Runnable {
         giveUp(log, loss, reachable);
       }
       out.line("");
-      long deadline = System.nanoTime() + PATIENCE_NANOS;
+      long deadline = System.nanoTime() + TIMEOUT_NANOS;
       for (Loss loss : losses) {
         if (!loss.sealed().isEmpty()) {
           out.line(loss.name() + ": gave up " + offsetsOf(loss.sealed()));

@@ -229,15 +229,15 @@ final class RunningNode implements AutoCloseable {
   }
 
   /// Waits until another node may go without harm: until all count this one as a member, the node
-  /// ended, or `patience` is over, since nobody joins while a lost node is not yet given up.
-  void awaitMembership(Duration patience) throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + patience.toNanos();
+  /// ended, or `timeout` is over, since nobody joins while a lost node is not yet given up.
+  void awaitMembership(Duration timeout) throws InterruptedException {
+    long deadlineNanos = System.nanoTime() + timeout.toNanos();
     while (!node.isMember()) {
       if (ended.await(MEMBER_LOOK.toMillis(), TimeUnit.MILLISECONDS)) {
         return;
       }
       if (System.nanoTime() > deadlineNanos) {
-        LOG.warn("the other nodes do not count this one as a member after {}", patience);
+        LOG.warn("the other nodes do not count this one as a member after {}", timeout);
         return;
       }
     }

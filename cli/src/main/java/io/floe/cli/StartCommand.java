@@ -134,7 +134,7 @@ final class StartCommand implements Callable<Integer> {
 
   /// READY waits so long for the other nodes; clients are served before it. A lost node keeps new
   /// ones out until it is given up, which takes some 10 s.
-  private static final Duration MEMBERSHIP_PATIENCE = Duration.ofSeconds(15);
+  private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofSeconds(15);
 
   /// How long a stop may take before it is cut short.
   private static final Duration STOP_LIMIT = Duration.ofSeconds(9);
@@ -168,7 +168,7 @@ final class StartCommand implements Callable<Integer> {
                       nativeClients,
                       config));
       end.owns(node);
-      node.awaitMembership(MEMBERSHIP_PATIENCE);
+      node.awaitMembership(MEMBERSHIP_TIMEOUT);
       try (StandardOutput out = StandardOutput.open()) {
         out.line(node.ready().format());
       }

@@ -286,17 +286,17 @@ public final class MemoryLog implements LogService, AutoCloseable {
   }
 
   /// What every node says of itself from now on.
-  public void said(NodeStatus standing) {
-    said = standing;
+  public void said(NodeStatus status) {
+    said = status;
   }
 
   @Override
-  public ClusterStatus standing() {
-    ClusterStatus standing = ClusterStatus.UNKNOWN;
+  public ClusterStatus status() {
+    ClusterStatus status = ClusterStatus.UNKNOWN;
     for (NodeRecord node : state.nodes()) {
-      standing = standing.with(node.id(), said, 0);
+      status = status.with(node.id(), said, 0);
     }
-    return standing;
+    return status;
   }
 
   /// From now on another node has a replica of the partition, which this node goes on writing.
@@ -430,7 +430,7 @@ public final class MemoryLog implements LogService, AutoCloseable {
     return new PeerRpc() {
       @Override
       public CompletionStage<ByteBuffer> call(
-          NodeId node, PeerService service, ByteBuffer request, Duration patience) {
+          NodeId node, PeerService service, ByteBuffer request, Duration timeout) {
         CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
         PeerRpc.Handler handler = handlers.get(service);
         if (handler == null) {

@@ -47,7 +47,7 @@ final class SharedGroupMultiJvmTest {
   private static final String TOPIC = "orders";
   private static final String GROUP = "billing";
   private static final int PARTITIONS = 4;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @RegisterExtension final Nodes nodes = new Nodes();
   @TempDir Path dir;
@@ -84,7 +84,7 @@ final class SharedGroupMultiJvmTest {
     admin
         .createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1)))
         .all()
-        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   @AfterEach
@@ -157,7 +157,7 @@ final class SharedGroupMultiJvmTest {
     stream
         .drainAndShutdown(system.executionContext())
         .toCompletableFuture()
-        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   private KafkaConsumer<String, String> consumer(String protocol) {
@@ -185,7 +185,7 @@ final class SharedGroupMultiJvmTest {
     return admin
         .listConsumerGroupOffsets(GROUP)
         .partitionsToOffsetAndMetadata()
-        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .values()
         .stream()
         .mapToLong(OffsetAndMetadata::offset)
@@ -225,7 +225,7 @@ final class SharedGroupMultiJvmTest {
   }
 
   private static void eventually(Condition condition) throws Exception {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.holds()) {
       assertThat(System.nanoTime()).isLessThan(end);
       Thread.sleep(10);

@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Libraries that people build on Kafka's clients, unchanged, against a node in its own process.
 @Timeout(240)
 final class StreamLibrariesMultiJvmTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final int RECORDS = 3_000;
 
   @RegisterExtension final Nodes nodes = new Nodes();
@@ -109,7 +109,7 @@ final class StreamLibrariesMultiJvmTest {
 
   private void awaitCounts(long total) {
     Map<String, Long> counts = new TreeMap<>();
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     try (KafkaConsumer<String, Long> consumer = reader("counts", new LongDeserializer())) {
       while (counts.values().stream().mapToLong(Long::longValue).sum() < total) {
         assertThat(System.nanoTime()).as("counted until now: " + counts).isLessThan(end);
@@ -146,7 +146,7 @@ final class StreamLibrariesMultiJvmTest {
       copyUntil(system, first.size() + second.size());
     } finally {
       system.terminate();
-      system.getWhenTerminated().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      system.getWhenTerminated().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
     List<String> all = new ArrayList<>(first);
     all.addAll(second);
@@ -178,7 +178,7 @@ final class StreamLibrariesMultiJvmTest {
     control
         .drainAndShutdown(system.dispatcher())
         .toCompletableFuture()
-        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   private static ProducerMessage.Envelope<String, String, ConsumerMessage.Committable> copyOf(
@@ -196,7 +196,7 @@ final class StreamLibrariesMultiJvmTest {
           .createTopics(
               List.of(names).stream().map(name -> new NewTopic(name, 1, (short) 1)).toList())
           .all()
-          .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+          .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
   }
 
@@ -215,7 +215,7 @@ final class StreamLibrariesMultiJvmTest {
   /// Reads until so many are there, and a moment longer: there may be more than should be.
   private List<String> read(String topic, int count) {
     List<String> read = new ArrayList<>();
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     try (KafkaConsumer<String, String> consumer = reader(topic, new StringDeserializer())) {
       while (read.size() < count) {
         assertThat(System.nanoTime()).as("read until now: " + read.size()).isLessThan(end);

@@ -257,7 +257,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
 
   private void open(SegmentRecord segment) {
     ProducerState table = tableAtBase(segment);
-    if (bug == PlantedBug.PRODUCER_TABLE_MISSING && segment.baseOffset() > 0) {
+    if (bug == PlantedBug.PRODUCER_STATE_MISSING && segment.baseOffset() > 0) {
       table = new ProducerState();
       table.replay(
           new BatchInfo(

@@ -40,7 +40,7 @@ class PlantedBugsSimulationTest {
       case ACK_BEFORE_SYNC -> List.of("I3", "I16");
       case OFFSET_REASSIGNED_AFTER_FAILURE -> List.of("I1 ");
       case DUPLICATE_ACKED_BEFORE_COMMIT, WRONG_OFFSET_FOR_DUPLICATE -> List.of("I3", "I16");
-      case PRODUCER_TABLE_MISSING -> List.of("I18");
+      case PRODUCER_STATE_MISSING -> List.of("I18");
       case SEGMENT_RESUMED_AFTER_RESTART,
           EPOCH_KEPT_BY_A_NEW_PROCESS,
           WRITES_BEFORE_THE_ROLL_COMMITS ->

@@ -206,7 +206,7 @@ final class CopyIn implements SegmentCopy {
 
   @Override
   public synchronized CompletionStage<Void> finish(
-      long sealedEnd, long sealedDigest, byte[] producerTable) {
+      long sealedEnd, long sealedDigest, byte[] producerState) {
     refuseBusy();
     StoreException failed = failure;
     if (failed != null) {
@@ -233,7 +233,7 @@ final class CopyIn implements SegmentCopy {
     }
     SegmentFooter footer =
         new SegmentFooter(
-            spec, sealedEnd, position, digest, maxTimestamp, index, producerTable.clone());
+            spec, sealedEnd, position, digest, maxTimestamp, index, producerState.clone());
     last =
         writeLastBlock()
             .thenCompose(open -> place.install(footer, open))

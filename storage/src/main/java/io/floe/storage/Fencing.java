@@ -127,7 +127,7 @@ final class Fencing {
     if (held.stored(id) == null) {
       StoredSegment stored = new StoredSegment(id, layout.log(id), new TailCache(pool));
       // If an OPEN was faster, its tail is fenced instead.
-      held.add(RecoveredTail.empty(request.spec(), request.producerTableAtBase(), stored));
+      held.add(RecoveredTail.empty(request.spec(), request.producerStateAtBase(), stored));
     }
     Fence known = fences.of(id);
     if (known == null || known.attempt() < request.attempt()) {
@@ -147,9 +147,9 @@ final class Fencing {
   private StoreFences.Entry entry(FenceRequest request) {
     SegmentTail tail = held.tail(request.spec().id());
     RecoveredTail recovered = held.recovered(request.spec().id());
-    byte @Nullable [] table = tail == null ? null : tail.producerTableAtBase();
+    byte @Nullable [] table = tail == null ? null : tail.producerStateAtBase();
     if (recovered != null && !recovered.isRecorded()) {
-      table = recovered.segment().producerTableAtBase();
+      table = recovered.segment().producerStateAtBase();
     }
     SegmentSpec spec = request.spec();
     if (tail != null) {
@@ -176,8 +176,8 @@ final class Fencing {
 
   private FenceAnswer fenced(FenceRequest request, StoreIncarnation incarnation)
       throws StoreException {
-    ReplicaStatus standing = standing(request.spec().id());
-    if (standing == null) {
+    ReplicaStatus status = status(request.spec().id());
+    if (status == null) {
       throw new StoreException(
           StoreException.Category.IO, "segment " + request.spec().id() + " went away");
     }
@@ -185,14 +185,14 @@ final class Fencing {
         request.spec().id(),
         request.attempt(),
         incarnation,
-        standing.durableEnd(),
-        standing.digest(),
-        standing.inDoubt(),
-        standing.damaged());
+        status.durableEnd(),
+        status.digest(),
+        status.inDoubt(),
+        status.damaged());
   }
 
   /// Any thread.
-  @Nullable ReplicaStatus standing(SegmentId id) {
+  @Nullable ReplicaStatus status(SegmentId id) {
     SegmentTail tail = held.tail(id);
     RecoveredTail recovered = held.recovered(id);
     if (tail == null && recovered == null) {

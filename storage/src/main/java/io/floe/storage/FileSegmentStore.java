@@ -387,7 +387,7 @@ final class FileSegmentStore implements SegmentStore {
     }
     if (known == null) {
       StoredSegment empty = new StoredSegment(id, layout.log(id), new TailCache(pool));
-      RecoveredTail tail = RecoveredTail.empty(entry.spec(), entry.producerTable(), empty);
+      RecoveredTail tail = RecoveredTail.empty(entry.spec(), entry.producerState(), empty);
       held.add(tail);
       found.add(tail.segment());
     }
@@ -465,13 +465,13 @@ final class FileSegmentStore implements SegmentStore {
 
   @Override
   public OpenSegment open(
-      SegmentSpec spec, byte[] producerTableAtBase, DurabilityListener listener) {
+      SegmentSpec spec, byte[] producerStateAtBase, DurabilityListener listener) {
     StoredSegment segment =
         new StoredSegment(spec.id(), layout.log(spec.id()), new TailCache(pool));
     SegmentTail tail =
         new SegmentTail(
             spec,
-            producerTableAtBase,
+            producerStateAtBase,
             listener,
             thread,
             housekeeping(),
@@ -565,8 +565,8 @@ final class FileSegmentStore implements SegmentStore {
   }
 
   @Override
-  public @Nullable ReplicaStatus standing(SegmentId segment) {
-    return fencing.standing(segment);
+  public @Nullable ReplicaStatus status(SegmentId segment) {
+    return fencing.status(segment);
   }
 
   @Override
@@ -580,8 +580,8 @@ final class FileSegmentStore implements SegmentStore {
   }
 
   @Override
-  public CompletionStage<Void> seal(SegmentId segment, long endOffset, byte[] producerTable) {
-    byte[] table = producerTable.clone();
+  public CompletionStage<Void> seal(SegmentId segment, long endOffset, byte[] producerState) {
+    byte[] table = producerState.clone();
     return housekeeping().submit(() -> sealNow(segment, endOffset, table));
   }
 
@@ -772,28 +772,28 @@ final class FileSegmentStore implements SegmentStore {
   }
 
   @Override
-  public CompletionStage<byte[]> producerTable(SegmentId segment) {
+  public CompletionStage<byte[]> producerState(SegmentId segment) {
     try {
       Path footer = layout.footer(segment);
       return CompletableFuture.completedFuture(
-          SegmentFooter.decode(Files.readAllBytes(footer), footer).producerTable());
+          SegmentFooter.decode(Files.readAllBytes(footer), footer).producerState());
     } catch (StoreException | IOException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
   @Override
-  public CompletionStage<byte[]> producerTableAtBase(SegmentId segment) {
+  public CompletionStage<byte[]> producerStateAtBase(SegmentId segment) {
     SegmentTail tail = held.tail(segment);
     RecoveredTail found = held.recovered(segment);
     if (tail != null) {
-      byte[] table = tail.producerTableAtBase();
+      byte[] table = tail.producerStateAtBase();
       return table == null
           ? storedTableAtBase(segment)
           : CompletableFuture.completedFuture(table.clone());
     }
     if (found != null) {
-      return CompletableFuture.completedFuture(found.segment().producerTableAtBase().clone());
+      return CompletableFuture.completedFuture(found.segment().producerStateAtBase().clone());
     }
     return CompletableFuture.failedFuture(
         new StoreException(
@@ -807,7 +807,7 @@ final class FileSegmentStore implements SegmentStore {
       return CompletableFuture.completedFuture(
           SegmentDescriptor.decode(
                   FileNames.openPatiently(() -> Files.readAllBytes(descriptor)), descriptor)
-              .producerTable());
+              .producerState());
     } catch (StoreException | IOException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -487,7 +487,7 @@ final class Housekeeping implements Runnable {
     preparation.allocated = to;
     Path temporary = StoreLayout.temporary(layout.open(spec.id()));
     disk.delete(temporary);
-    byte[] table = Objects.requireNonNull(tail.producerTableAtBase());
+    byte[] table = Objects.requireNonNull(tail.producerStateAtBase());
     byte[] bytes = new SegmentDescriptor(spec, table).encode();
     StorageFile descriptor = openSmall(temporary);
     preparation.temporary = descriptor;

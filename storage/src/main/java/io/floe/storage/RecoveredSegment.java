@@ -11,14 +11,14 @@ import java.util.List;
 /// @param inDoubt what the last recorded group held beyond `endOffset` and could not be read:
 ///   perhaps acknowledged, perhaps not; empty (from = to) normally
 /// @param damaged acknowledged ranges below `endOffset` that cannot be read
-/// @param producerTableAtBase bytes that were given when the segment was opened
+/// @param producerStateAtBase bytes that were given when the segment was opened
 public record RecoveredSegment(
     SegmentSpec spec,
     long endOffset,
     long digest,
     OffsetRange inDoubt,
     List<OffsetRange> damaged,
-    @SuppressWarnings("ArrayRecordComponent") byte[] producerTableAtBase) {
+    @SuppressWarnings("ArrayRecordComponent") byte[] producerStateAtBase) {
   public RecoveredSegment {
     damaged = List.copyOf(damaged);
   }

@@ -20,7 +20,7 @@ record RecoveredTail(
     implements StoreThread.Journaled {
 
   /// A segment without a byte, made by a fence.
-  static RecoveredTail empty(SegmentSpec spec, byte[] producerTable, StoredSegment stored) {
+  static RecoveredTail empty(SegmentSpec spec, byte[] producerState, StoredSegment stored) {
     long base = spec.baseOffset();
     SparseIndex index = new SparseIndex();
     stored.show(base, base, 0, index);
@@ -31,7 +31,7 @@ record RecoveredTail(
             ChainDigest.start(spec.id().value()),
             new OffsetRange(base, base),
             List.of(),
-            producerTable),
+            producerState),
         stored,
         index,
         0,

@@ -31,9 +31,9 @@ public interface SegmentCopy {
   /// whose marks and fence go. Slices that were taken from the old copy stay valid. A crash at any
   /// point leaves one of the two, whole.
   ///
-  /// @param producerTable at `endOffset`, kept in the footer
+  /// @param producerState at `endOffset`, kept in the footer
   /// @return completes when the new copy is durable; fails with DAMAGED when end or digest differ
-  CompletionStage<Void> finish(long endOffset, long digest, byte[] producerTable);
+  CompletionStage<Void> finish(long endOffset, long digest, byte[] producerState);
 
   /// Gives up and removes what was copied. Idempotent; without effect after a finish that
   /// succeeded.

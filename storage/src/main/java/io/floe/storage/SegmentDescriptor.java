@@ -18,16 +18,16 @@ import java.util.UUID;
 ///
 /// `flags`: 1 = hot, 2 = synced later.
 record SegmentDescriptor(
-    SegmentSpec spec, @SuppressWarnings("ArrayRecordComponent") byte[] producerTable) {
+    SegmentSpec spec, @SuppressWarnings("ArrayRecordComponent") byte[] producerState) {
   static final int SPEC_BYTES = 41;
 
   private static final int FLAG_HOT = 1;
   private static final int FLAG_SYNCED_LATER = 2;
 
   byte[] encode() {
-    ByteBuffer payload = ByteBuffer.allocate(SPEC_BYTES + producerTable.length);
+    ByteBuffer payload = ByteBuffer.allocate(SPEC_BYTES + producerState.length);
     putSpec(payload, spec);
-    payload.put(producerTable);
+    payload.put(producerState);
     return SealedFile.encode(SealedFile.Kind.DESCRIPTOR, payload.array());
   }
 

@@ -21,16 +21,16 @@ record SegmentFooter(
     long digest,
     long maxTimestamp,
     SparseIndex index,
-    @SuppressWarnings("ArrayRecordComponent") byte[] producerTable) {
+    @SuppressWarnings("ArrayRecordComponent") byte[] producerState) {
 
   byte[] encode() {
     byte[] entries = index.encode(sizeBytes);
     ByteBuffer payload =
         ByteBuffer.allocate(
-            SegmentDescriptor.SPEC_BYTES + 36 + entries.length + producerTable.length);
+            SegmentDescriptor.SPEC_BYTES + 36 + entries.length + producerState.length);
     SegmentDescriptor.putSpec(payload, spec);
     payload.putLong(endOffset).putLong(sizeBytes).putLong(digest).putLong(maxTimestamp);
-    payload.putInt(entries.length / SparseIndex.ENTRY_BYTES).put(entries).put(producerTable);
+    payload.putInt(entries.length / SparseIndex.ENTRY_BYTES).put(entries).put(producerState);
     return SealedFile.encode(SealedFile.Kind.FOOTER, payload.array());
   }
 

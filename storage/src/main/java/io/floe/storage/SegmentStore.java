@@ -47,8 +47,8 @@ public interface SegmentStore extends AutoCloseable {
 
   /// Begins a segment. Cheap: nothing is created before the first append.
   ///
-  /// @param producerTableAtBase durable with the segment before its first batch is
-  OpenSegment open(SegmentSpec spec, byte[] producerTableAtBase, DurabilityListener listener);
+  /// @param producerStateAtBase durable with the segment before its first batch is
+  OpenSegment open(SegmentSpec spec, byte[] producerStateAtBase, DurabilityListener listener);
 
   /// Opens a segment again that was found without a footer, or that a fence created: cuts it at its
   /// durable end and goes on from there. For the follower of a segment whose writer lives, or, when
@@ -83,7 +83,7 @@ public interface SegmentStore extends AutoCloseable {
   List<Fence> fences();
 
   /// How the store stands with a segment without a footer; null when it is sealed or not here.
-  @Nullable ReplicaStatus standing(SegmentId segment);
+  @Nullable ReplicaStatus status(SegmentId segment);
 
   /// Begins to copy a sealed segment into this store. Cheap: the file is made with the first bytes.
   ///
@@ -105,7 +105,7 @@ public interface SegmentStore extends AutoCloseable {
   /// from [#recovered()]. A segment that is short refuses with IO and stays as it is, to be
   /// completed by recovery writes or replaced by a copy. Its fence goes, and its mark of doubt,
   /// once the footer is durable.
-  CompletionStage<Void> seal(SegmentId segment, long endOffset, byte[] producerTable);
+  CompletionStage<Void> seal(SegmentId segment, long endOffset, byte[] producerState);
 
   /// Forgets a segment and recycles or frees its file after the last slice of it was closed.
   /// Idempotent. A copy of it that is on its way fails when it is finished.
@@ -113,11 +113,11 @@ public interface SegmentStore extends AutoCloseable {
 
   /// Producer table that the footer of a sealed segment holds. Reads the disk on the calling
   /// thread.
-  CompletionStage<byte[]> producerTable(SegmentId segment);
+  CompletionStage<byte[]> producerState(SegmentId segment);
 
   /// Producer table at the base of a segment without a footer, as it was given when the segment was
   /// opened, or fenced before that. May read the disk on the calling thread.
-  CompletionStage<byte[]> producerTableAtBase(SegmentId segment);
+  CompletionStage<byte[]> producerStateAtBase(SegmentId segment);
 
   /// Every segment that the store holds, in id order.
   List<SegmentId> segments();

@@ -78,7 +78,7 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
 
   /// Null from the first durable batch on: then the descriptor has it for good, and thousands of
   /// segments with many producers would take gigabytes.
-  private byte @Nullable [] producerTableAtBase;
+  private byte @Nullable [] producerStateAtBase;
 
   private State state;
   private @Nullable StorageFile file;
@@ -147,14 +147,14 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
 
   SegmentTail(
       SegmentSpec spec,
-      byte[] producerTableAtBase,
+      byte[] producerStateAtBase,
       DurabilityListener listener,
       StoreThread thread,
       Housekeeping housekeeping,
       StoredSegment stored,
       int indexIntervalBytes) {
     this(
-        new Origin(spec, producerTableAtBase.clone(), stored, new SparseIndex(), null),
+        new Origin(spec, producerStateAtBase.clone(), stored, new SparseIndex(), null),
         listener,
         thread,
         housekeeping,
@@ -179,7 +179,7 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
   /// @param index without entries at or behind the start
   private record Origin(
       SegmentSpec spec,
-      @SuppressWarnings("ArrayRecordComponent") byte[] producerTableAtBase,
+      @SuppressWarnings("ArrayRecordComponent") byte[] producerStateAtBase,
       StoredSegment stored,
       SparseIndex index,
       @Nullable Start start) {}
@@ -196,7 +196,7 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
     SparseIndex index = found.index().below(start.position());
     SegmentTail tail =
         new SegmentTail(
-            new Origin(segment.spec(), segment.producerTableAtBase(), found.stored(), index, start),
+            new Origin(segment.spec(), segment.producerStateAtBase(), found.stored(), index, start),
             listener,
             thread,
             housekeeping,
@@ -223,7 +223,7 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
       start =
           new Start(spec.baseOffset(), 0, ChainDigest.start(spec.id().value()), false, 0, () -> {});
     }
-    this.producerTableAtBase = start.position > 0 ? null : origin.producerTableAtBase;
+    this.producerStateAtBase = start.position > 0 ? null : origin.producerStateAtBase;
     this.endOffset = start.end;
     this.durableEnd = start.end;
     this.digest = start.digest;
@@ -257,8 +257,8 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
   }
 
   /// Null when only the descriptor has it.
-  synchronized byte @Nullable [] producerTableAtBase() {
-    return producerTableAtBase;
+  synchronized byte @Nullable [] producerStateAtBase() {
+    return producerStateAtBase;
   }
 
   @Override
@@ -788,7 +788,7 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
       durableDigest = groupDigest;
       durableEnd = groupEnd;
       if (groupPosition > before) {
-        producerTableAtBase = null;
+        producerStateAtBase = null;
       }
       if (!isInJournalOnly) {
         writtenPosition = groupPosition;

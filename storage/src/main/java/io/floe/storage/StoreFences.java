@@ -21,11 +21,11 @@ record StoreFences(SortedMap<SegmentId, Entry> bySegment) {
   /// One segment's fence.
   ///
   /// @param attempt as in [Fence]
-  /// @param producerTable at base, of a segment that has no descriptor; else empty
+  /// @param producerState at base, of a segment that has no descriptor; else empty
   record Entry(
       SegmentSpec spec,
       long attempt,
-      @SuppressWarnings("ArrayRecordComponent") byte[] producerTable) {
+      @SuppressWarnings("ArrayRecordComponent") byte[] producerState) {
     private static final int FIXED_BYTES = SegmentDescriptor.SPEC_BYTES + 12;
 
     Fence fence() {
@@ -36,14 +36,14 @@ record StoreFences(SortedMap<SegmentId, Entry> bySegment) {
   static byte[] encode(Collection<Entry> entries) {
     int sizeBytes = 4;
     for (Entry entry : entries) {
-      sizeBytes += Entry.FIXED_BYTES + entry.producerTable.length;
+      sizeBytes += Entry.FIXED_BYTES + entry.producerState.length;
     }
     ByteBuffer payload = ByteBuffer.allocate(sizeBytes);
     payload.putInt(entries.size());
     for (Entry entry : entries) {
       SegmentDescriptor.putSpec(payload, entry.spec);
       payload.putLong(entry.attempt);
-      payload.putInt(entry.producerTable.length).put(entry.producerTable);
+      payload.putInt(entry.producerState.length).put(entry.producerState);
     }
     return SealedFile.encode(SealedFile.Kind.FENCES, payload.array());
   }

@@ -128,7 +128,7 @@ final class StoreRecovery {
   /// One segment's verdict, before anything was changed.
   private record Verdict(
       SegmentSpec spec,
-      @SuppressWarnings("ArrayRecordComponent") byte[] producerTable,
+      @SuppressWarnings("ArrayRecordComponent") byte[] producerState,
       long end,
       long position,
       long digest,
@@ -363,7 +363,7 @@ final class StoreRecovery {
           .log("segment is damaged");
       return new Verdict(
           last.spec(),
-          descriptor == null ? new byte[0] : descriptor.producerTable(),
+          descriptor == null ? new byte[0] : descriptor.producerState(),
           last.end(),
           last.position(),
           last.digest(),
@@ -412,7 +412,7 @@ final class StoreRecovery {
     SegmentSpec spec = descriptor.spec();
     return new Verdict(
         spec,
-        descriptor.producerTable(),
+        descriptor.producerState(),
         spec.baseOffset(),
         0,
         ChainDigest.start(spec.id().value()),
@@ -592,7 +592,7 @@ final class StoreRecovery {
       }
       return new Verdict(
           spec,
-          descriptor.producerTable(),
+          descriptor.producerState(),
           end,
           position,
           digest,
@@ -863,7 +863,7 @@ final class StoreRecovery {
                 // What was written again since, and verified now, is in doubt no more.
                 marked.inDoubt().behind(verdict.end),
                 marked.damaged(),
-                verdict.producerTable),
+                verdict.producerState),
             stored,
             verdict.index,
             verdict.position,

@@ -237,7 +237,7 @@ class FenceTest {
         assertThat(store.segments()).containsExactly(ID);
         assertThat(store.recovered()).hasSize(1);
         assertThat(store.recovered().getFirst().endOffset()).isEqualTo(100);
-        assertThat(store.producerTableAtBase(ID).toCompletableFuture().join())
+        assertThat(store.producerStateAtBase(ID).toCompletableFuture().join())
             .isEqualTo(TestLog.TABLE);
         assertThatThrownBy(() -> TestLog.open(store, TestLog.spec(1)))
             .isInstanceOf(IllegalArgumentException.class);
@@ -564,26 +564,26 @@ class FenceTest {
   @Test
   void standsWhereItSays() throws Exception {
     try (FileSegmentStore store = open()) {
-      assertThat(store.standing(ID)).isNull();
+      assertThat(store.status(ID)).isNull();
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
-      ReplicaStatus standing = java.util.Objects.requireNonNull(store.standing(ID));
-      assertThat(standing.durableEnd()).isEqualTo(101);
-      assertThat(standing.digest()).isEqualTo(log.segment().digest());
-      assertThat(standing.fence()).isNull();
-      assertThat(standing.isOpen()).isTrue();
+      ReplicaStatus status = java.util.Objects.requireNonNull(store.status(ID));
+      assertThat(status.durableEnd()).isEqualTo(101);
+      assertThat(status.digest()).isEqualTo(log.segment().digest());
+      assertThat(status.fence()).isNull();
+      assertThat(status.isOpen()).isTrue();
       fenced(store, 1, 2);
-      assertThat(java.util.Objects.requireNonNull(store.standing(ID)).fence())
+      assertThat(java.util.Objects.requireNonNull(store.status(ID)).fence())
           .isEqualTo(new Fence(ID, 2));
     }
     try (FileSegmentStore store = open()) {
-      ReplicaStatus standing = java.util.Objects.requireNonNull(store.standing(ID));
-      assertThat(standing.isOpen()).isFalse();
-      assertThat(standing.durableEnd()).isEqualTo(101);
-      assertThat(standing.fence()).isEqualTo(new Fence(ID, 2));
+      ReplicaStatus status = java.util.Objects.requireNonNull(store.status(ID));
+      assertThat(status.isOpen()).isFalse();
+      assertThat(status.durableEnd()).isEqualTo(101);
+      assertThat(status.fence()).isEqualTo(new Fence(ID, 2));
       store.seal(ID, 101, new byte[0]).toCompletableFuture().join();
-      assertThat(store.standing(ID)).isNull();
+      assertThat(store.status(ID)).isNull();
     }
   }
 

@@ -75,7 +75,7 @@ class FormatTest {
     assertThat(bytes).isEqualTo(envelope(1, 2, SPEC + "0908"));
     SegmentDescriptor decoded = SegmentDescriptor.decode(bytes, "x");
     assertThat(decoded.spec()).isEqualTo(spec());
-    assertThat(decoded.producerTable()).containsExactly(9, 8);
+    assertThat(decoded.producerState()).containsExactly(9, 8);
   }
 
   @Test
@@ -132,7 +132,7 @@ class FormatTest {
             StoreFences.decode(bytes, "x").bySegment().get(new SegmentId(0x102)));
     assertThat(decoded.spec()).isEqualTo(spec());
     assertThat(decoded.fence()).isEqualTo(new Fence(new SegmentId(0x102), 3));
-    assertThat(decoded.producerTable()).containsExactly(9, 8);
+    assertThat(decoded.producerState()).containsExactly(9, 8);
   }
 
   @Test

@@ -47,7 +47,7 @@ class HeldSegmentsTest {
     int count = 0;
     while (!isDone.get()) {
       SegmentId id = new SegmentId(opening.get());
-      if (store.holds(id) && store.standing(id) == null) {
+      if (store.holds(id) && store.status(id) == null) {
         count++;
       }
     }

@@ -274,7 +274,7 @@ class OpenSegmentTest {
           @Override
           public void delete(Path path) throws IOException {
             if (path.toString().endsWith(".open")) {
-              wasUnsealed.add(opened.get().standing(TestLog.spec(1).id()) != null);
+              wasUnsealed.add(opened.get().status(TestLog.spec(1).id()) != null);
             }
             super.delete(path);
           }
@@ -284,11 +284,11 @@ class OpenSegmentTest {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       SegmentTail tail = (SegmentTail) log.segment();
       for (int i = 0; i < 2; i++) {
-        assertThat(store.producerTableAtBase(tail.spec().id()).toCompletableFuture().join())
+        assertThat(store.producerStateAtBase(tail.spec().id()).toCompletableFuture().join())
             .isEqualTo(TestLog.TABLE);
         log.append(TestLog.batch(10, i, 1));
         log.awaitDurable();
-        assertThat(tail.producerTableAtBase()).isNull();
+        assertThat(tail.producerStateAtBase()).isNull();
       }
       store.seal(tail.spec().id(), 102, new byte[0]).toCompletableFuture().join();
       assertThat(wasUnsealed).as("when the descriptor went").containsExactly(false);

@@ -371,7 +371,7 @@ class PowerLossTest {
         if (recovered == null) {
           assertThat(model.sealAt).as(name + " is sealed").isGreaterThanOrEqualTo(0);
           end = model.sealAt;
-          assertThat(store.producerTable(id).toCompletableFuture())
+          assertThat(store.producerState(id).toCompletableFuture())
               .as(name + " producer table")
               .succeedsWithin(Duration.ofSeconds(20))
               .isEqualTo(TestLog.TABLE);

@@ -523,29 +523,29 @@ class ReplicaPowerLossTest {
           // Half deleted: it may have any of its states.
           continue;
         }
-        ReplicaStatus standing = store.standing(id);
+        ReplicaStatus status = store.status(id);
         long end;
-        if (standing == null) {
+        if (status == null) {
           assertThat(model.sealAt).as(name + " is sealed").isGreaterThanOrEqualTo(0);
           assertThat(fences).as(name + " needs no fence").doesNotContainKey(id.value());
           end = model.sealAt;
           model.isSealDone = true;
         } else {
           assertThat(model.isSealDone).as(name + " is sealed").isFalse();
-          end = checkUnsealed(model, standing, name);
+          end = checkUnsealed(model, status, name);
         }
         checkBytes(store, model, end, name);
         assertThat(store.reads().digestAt(id, end)).as(name).isEqualTo(model.digest(end));
       }
     }
 
-    private static long checkUnsealed(Model model, ReplicaStatus standing, String name) {
-      long end = standing.durableEnd();
-      assertThat(standing.damaged()).as(name + " damaged").isEmpty();
+    private static long checkUnsealed(Model model, ReplicaStatus status, String name) {
+      long end = status.durableEnd();
+      assertThat(status.damaged()).as(name + " damaged").isEmpty();
       assertThat(end).as(name + " end").isGreaterThanOrEqualTo(model.reported);
-      assertThat(standing.digest()).as(name + " digest").isEqualTo(model.digest(end));
-      assertThat(standing.inDoubt().from()).as(name).isGreaterThanOrEqualTo(model.reported);
-      Fence fence = standing.fence();
+      assertThat(status.digest()).as(name + " digest").isEqualTo(model.digest(end));
+      assertThat(status.inDoubt().from()).as(name).isGreaterThanOrEqualTo(model.reported);
+      Fence fence = status.fence();
       long attempt = fence == null ? 0 : fence.attempt();
       assertThat(attempt).as(name + " fence").isBetween(model.fenced, model.fenceAsked);
       if (model.fenced > 0) {

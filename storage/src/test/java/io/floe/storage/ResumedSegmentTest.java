@@ -108,7 +108,7 @@ class ResumedSegmentTest {
         if (opening > 0) {
           assertThat(log.segment().digest()).isEqualTo(digest);
           assertThat(store.reads().digestAt(ID, end)).isEqualTo(digest);
-          assertThat(store.producerTableAtBase(ID).toCompletableFuture().join())
+          assertThat(store.producerStateAtBase(ID).toCompletableFuture().join())
               .isEqualTo(TestLog.TABLE);
         }
         for (int i = random.nextInt(6); i >= 0; i--) {
@@ -211,7 +211,7 @@ class ResumedSegmentTest {
       assertThat(log.segment().endOffset()).as("cut").isEqualTo(102);
       log.append(batches[2]);
       log.awaitDurable();
-      assertThat(java.util.Objects.requireNonNull(store.standing(ID)).inDoubt())
+      assertThat(java.util.Objects.requireNonNull(store.status(ID)).inDoubt())
           .isEqualTo(new OffsetRange(103, 104));
       assertThat(marks()).as("half of it is not all").isEqualTo(doubt);
     }
@@ -319,7 +319,7 @@ class ResumedSegmentTest {
       log.append(TestLog.batch(10, 2, 1));
       log.awaitDurable();
       store.seal(ID, 102, new byte[0]).toCompletableFuture().join();
-      assertThat(store.standing(ID)).isNull();
+      assertThat(store.status(ID)).isNull();
     }
   }
 
@@ -394,7 +394,7 @@ class ResumedSegmentTest {
       log.append(batches[5]);
       log.awaitDurable();
       digest = log.segment().digest();
-      assertThat(java.util.Objects.requireNonNull(store.standing(ID)).damaged())
+      assertThat(java.util.Objects.requireNonNull(store.status(ID)).damaged())
           .containsExactly(damage);
       assertThat(read(store, 102, 106).length).isEqualTo(4 * batches[0].remaining());
       assertThatThrownBy(() -> read(store, 101, 106)).isInstanceOf(StoreException.class);

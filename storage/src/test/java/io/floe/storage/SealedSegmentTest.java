@@ -111,7 +111,7 @@ class SealedSegmentTest {
       Files.write(file(".footer"), wrong);
       try (FileSegmentStore store = open()) {
         checkWhole(store, data, 50);
-        assertThatThrownBy(() -> store.producerTable(SEGMENT).toCompletableFuture().get())
+        assertThatThrownBy(() -> store.producerState(SEGMENT).toCompletableFuture().get())
             .as("byte " + at)
             .isInstanceOf(ExecutionException.class)
             .rootCause()

@@ -123,9 +123,9 @@ class SegmentCopyTest {
 
   private static void checkWhole(SegmentStore store) throws Exception {
     assertThat(read(store)).isEqualTo(bytes());
-    assertThat(store.producerTable(ID).toCompletableFuture().join()).isEqualTo(TABLE_AT_END);
+    assertThat(store.producerState(ID).toCompletableFuture().join()).isEqualTo(TABLE_AT_END);
     assertThat(store.reads().digestAt(ID, END)).isEqualTo(digest());
-    assertThat(store.standing(ID)).isNull();
+    assertThat(store.status(ID)).isNull();
     assertThat(store.fences()).isEmpty();
     assertThat(store.verify(ID, 1L << 30).toCompletableFuture().get())
         .isInstanceOf(ScrubResult.Healthy.class);
@@ -361,7 +361,7 @@ class SegmentCopyTest {
       return store.segments().contains(ID);
     }
     try {
-      return Arrays.equals(store.producerTable(ID).toCompletableFuture().join(), TABLE_AT_END);
+      return Arrays.equals(store.producerState(ID).toCompletableFuture().join(), TABLE_AT_END);
     } catch (java.util.concurrent.CompletionException e) {
       return false;
     }
@@ -373,10 +373,10 @@ class SegmentCopyTest {
       case DAMAGED_SEALED ->
           assertThat(read(store).length).as(name + " up to its damage").isBetween(1, 6_000);
       default -> {
-        ReplicaStatus standing = java.util.Objects.requireNonNull(store.standing(ID));
-        assertThat(standing.durableEnd()).as(name).isEqualTo(105);
-        assertThat(standing.damaged()).as(name).isEmpty();
-        assertThat(standing.fence() != null).as(name).isEqualTo(old == Old.FENCED);
+        ReplicaStatus status = java.util.Objects.requireNonNull(store.status(ID));
+        assertThat(status.durableEnd()).as(name).isEqualTo(105);
+        assertThat(status.damaged()).as(name).isEmpty();
+        assertThat(status.fence() != null).as(name).isEqualTo(old == Old.FENCED);
       }
     }
   }
@@ -505,8 +505,7 @@ class SegmentCopyTest {
       }
       try (FileSegmentStore store = open()) {
         assertThat(names()).containsExactly("1.log", "1.open");
-        assertThat(java.util.Objects.requireNonNull(store.standing(ID)).durableEnd())
-            .isEqualTo(105);
+        assertThat(java.util.Objects.requireNonNull(store.status(ID)).durableEnd()).isEqualTo(105);
       }
     }
   }
@@ -622,7 +621,7 @@ class SegmentCopyTest {
               Errno.ENOSPC));
       assertThat(second.finish(END, digest(), TABLE_AT_END).toCompletableFuture())
           .failsWithin(SOON);
-      assertThat(java.util.Objects.requireNonNull(store.standing(ID)).durableEnd()).isEqualTo(106);
+      assertThat(java.util.Objects.requireNonNull(store.status(ID)).durableEnd()).isEqualTo(106);
       io.heal();
       finish(second);
       checkWhole(store);

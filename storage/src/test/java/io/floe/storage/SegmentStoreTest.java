@@ -80,7 +80,7 @@ class SegmentStoreTest {
       assertThat(recovered.digest()).isEqualTo(digest);
       assertThat(recovered.damaged()).isEmpty();
       assertThat(recovered.inDoubt().from()).isEqualTo(recovered.inDoubt().to());
-      assertThat(recovered.producerTableAtBase()).isEqualTo(TestLog.TABLE);
+      assertThat(recovered.producerStateAtBase()).isEqualTo(TestLog.TABLE);
       try (LogSlice slice = store.reads().read(new SegmentId(1), 100, end, 1 << 30)) {
         assertThat(bytes(slice)).isEqualTo(joined(expected));
       }
@@ -95,7 +95,7 @@ class SegmentStoreTest {
       assertThat(store.sizes().get(new SegmentId(1)))
           .as("cut to the batches when it was sealed")
           .isEqualTo(joined(expected).length);
-      assertThat(store.producerTable(new SegmentId(1)).toCompletableFuture().join())
+      assertThat(store.producerState(new SegmentId(1)).toCompletableFuture().join())
           .containsExactly(9);
       try (LogSlice slice = store.reads().read(new SegmentId(1), 100, end, 1 << 30)) {
         assertThat(bytes(slice)).isEqualTo(joined(expected));

@@ -38,13 +38,13 @@ final class RemoteGroups implements Groups {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteGroups.class);
 
   private final RemoteCluster cluster;
-  private final Duration patience;
+  private final Duration timeout;
   private final Map<String, Way> ways = new ConcurrentHashMap<>();
 
-  /// @param patience how long a node may find no coordinator before others are asked
-  RemoteGroups(RemoteCluster cluster, Duration patience) {
+  /// @param timeout how long a node may find no coordinator before others are asked
+  RemoteGroups(RemoteCluster cluster, Duration timeout) {
     this.cluster = cluster;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   @Override
@@ -145,7 +145,7 @@ final class RemoteGroups implements Groups {
         awaySinceNanos = askedNanos;
       }
       // What was asked before the last change of nodes is no reason for another one.
-      if (System.nanoTime() - awaySinceNanos > patience.toNanos() && Objects.equals(node, node())) {
+      if (System.nanoTime() - awaySinceNanos > timeout.toNanos() && Objects.equals(node, node())) {
         if (!isLogged) {
           LOG.atWarn()
               .addKeyValue("group", groupId)

@@ -25,7 +25,7 @@ final class RemoteLog extends ClientLog {
   private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
   /// Longer than a coordinator is mostly replaced in, and a fraction of a member's session timeout.
-  private static final Duration COORDINATOR_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration COORDINATOR_TIMEOUT = Duration.ofSeconds(5);
 
   private final RemoteCluster cluster;
   private final Duration answerTimeout;
@@ -38,7 +38,7 @@ final class RemoteLog extends ClientLog {
   RemoteLog(RemoteCluster cluster, Duration answerTimeout) {
     this.cluster = cluster;
     this.answerTimeout = answerTimeout;
-    this.groups = new RemoteGroups(cluster, COORDINATOR_PATIENCE);
+    this.groups = new RemoteGroups(cluster, COORDINATOR_TIMEOUT);
     this.calls =
         new RemoteCalls(
             cluster.connections(),

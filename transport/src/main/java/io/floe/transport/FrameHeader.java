@@ -36,7 +36,7 @@ final class FrameHeader {
   static final int BYTES = 48;
   static final int VERSION = 1;
 
-  static final int GREETING = 1;
+  static final int HANDSHAKE = 1;
   static final int OPEN = 2;
   static final int MESSAGE = 3;
   static final int FIRST_PIECE = 4;

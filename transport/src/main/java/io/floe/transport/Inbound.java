@@ -22,7 +22,7 @@ final class Inbound implements ControlledFragmentHandler {
     /// The session that has this id with this node; null if it is over or was never here.
     @Nullable Session session(int node, long id);
 
-    void onGreeting(FrameHeader header, byte[] payload, int length, byte[] tag);
+    void onHandshake(FrameHeader header, byte[] payload, int length, byte[] tag);
 
     /// A greeting with a header that rules out everything else.
     void onAlien(FrameHeader header, HandshakeRefusal reason, String detail);
@@ -139,25 +139,25 @@ final class Inbound implements ControlledFragmentHandler {
   private boolean begin() {
     frame = Frame.DROPPED;
     int kind = header.kind();
-    boolean isGreeting = kind == FrameHeader.GREETING && lane == Lane.CONTROL;
+    boolean isHandshake = kind == FrameHeader.HANDSHAKE && lane == Lane.CONTROL;
     if (!header.isOurs()) {
       receiver.onFrameRefused();
       return true;
     }
     if (header.version() != FrameHeader.VERSION) {
       alien(
-          isGreeting,
+          isHandshake,
           HandshakeRefusal.WRONG_VERSION,
           "it speaks version " + header.version() + ", this node " + FrameHeader.VERSION);
       return true;
     }
     if (header.cluster() != cluster) {
-      alien(isGreeting, HandshakeRefusal.WRONG_CLUSTER, "it belongs to another cluster");
+      alien(isHandshake, HandshakeRefusal.WRONG_CLUSTER, "it belongs to another cluster");
       return true;
     }
     if (header.modeNumber() != mode.number) {
       alien(
-          isGreeting,
+          isHandshake,
           HandshakeRefusal.WRONG_AUTHENTICATION,
           "its authentication mode has number " + header.modeNumber() + ", here it is " + mode);
       return true;
@@ -166,7 +166,7 @@ final class Inbound implements ControlledFragmentHandler {
       receiver.onFrameRefused();
       return true;
     }
-    if (isGreeting) {
+    if (isHandshake) {
       if (header.payloadBytes() > Handshake.BYTES_MAX) {
         receiver.onFrameRefused();
       } else {
@@ -177,9 +177,9 @@ final class Inbound implements ControlledFragmentHandler {
     return beginOfSession(kind);
   }
 
-  private void alien(boolean isGreeting, HandshakeRefusal reason, String detail) {
+  private void alien(boolean isHandshake, HandshakeRefusal reason, String detail) {
     receiver.onFrameRefused();
-    if (isGreeting) {
+    if (isHandshake) {
       receiver.onAlien(header, reason, detail);
     }
   }
@@ -286,7 +286,7 @@ final class Inbound implements ControlledFragmentHandler {
 
   /// Whether the payload on the wire is encrypted.
   private boolean isSecret() {
-    return mode == Authentication.Mode.AES_GCM && header.kind() != FrameHeader.GREETING;
+    return mode == Authentication.Mode.AES_GCM && header.kind() != FrameHeader.HANDSHAKE;
   }
 
   private boolean isOfMessage() {
@@ -299,8 +299,8 @@ final class Inbound implements ControlledFragmentHandler {
       malformed();
       return;
     }
-    if (header.kind() == FrameHeader.GREETING) {
-      receiver.onGreeting(header, scratch, header.payloadBytes(), tag);
+    if (header.kind() == FrameHeader.HANDSHAKE) {
+      receiver.onHandshake(header, scratch, header.payloadBytes(), tag);
       return;
     }
     Session of = session;
@@ -369,7 +369,7 @@ final class Inbound implements ControlledFragmentHandler {
 
   /// A frame whose Aeron message has another length than its header says.
   private void malformed() {
-    if (header.kind() == FrameHeader.GREETING) {
+    if (header.kind() == FrameHeader.HANDSHAKE) {
       receiver.onFrameRefused();
       frame = Frame.DROPPED;
     } else {

@@ -14,7 +14,7 @@ import javax.crypto.spec.HKDFParameterSpec;
 ///
 /// Source: RFC 5869.
 final class Keys {
-  private static final byte[] GREETING_SALT = ascii("floe transport 1 greeting");
+  private static final byte[] HANDSHAKE_SALT = ascii("floe transport 1 greeting");
   private static final byte[] SESSION_SALT = ascii("floe transport 1 session");
 
   private final Authentication.Mode mode;
@@ -33,12 +33,12 @@ final class Keys {
     return firstLong(sha256().digest(ascii(clusterId)));
   }
 
-  FrameAuthenticator greeting() {
+  FrameAuthenticator handshake() {
     // Greetings are not secret: GCM has no nonce yet that is sure to be new.
     return mode == Authentication.Mode.NONE
         ? new FrameAuthenticator.None()
         : new FrameAuthenticator.Hmac(
-            derive(GREETING_SALT, clusterId, FrameAuthenticator.KEY_BYTES));
+            derive(HANDSHAKE_SALT, clusterId, FrameAuthenticator.KEY_BYTES));
   }
 
   /// What both ends of a session derive alike.

@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 final class Peer {
   private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
 
-  private static final long GREETING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long HANDSHAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long PUBLICATION_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -63,7 +63,7 @@ final class Peer {
       TransportSettings settings,
       TransportListener listener,
       Keys keys,
-      FrameAuthenticator greetingSeal,
+      FrameAuthenticator handshakeSeal,
       long cluster,
       SecureRandom random,
       SessionNumbers numbers,
@@ -114,7 +114,7 @@ final class Peer {
     this.ownNonce = newNonce();
     this.messageBytesMax = shared.settings().messageBytesMax();
     long now = System.nanoTime();
-    this.greetedNanos = now - GREETING_NANOS;
+    this.greetedNanos = now - HANDSHAKE_NANOS;
     this.aliveNanos = now;
     for (int lane = 0; lane < Lane.COUNT; lane++) {
       send[lane] = new SendLane(lane, shared.settings(), shared.cluster());
@@ -185,7 +185,7 @@ final class Peer {
     boolean isDue =
         mustAnswer
             ? now - greetedNanos >= ANSWER_NANOS
-            : current == null && now - greetedNanos >= GREETING_NANOS;
+            : current == null && now - greetedNanos >= HANDSHAKE_NANOS;
     if (isDue && send[Lane.CONTROL].isConnected()) {
       greet(now);
     }
@@ -406,7 +406,7 @@ final class Peer {
   }
 
   private void greet(long now) {
-    Handshake greeting =
+    Handshake handshake =
         new Handshake(
             node.value(),
             shared.settings().incarnation().value(),
@@ -417,7 +417,7 @@ final class Peer {
             current == null ? 0 : current.id(),
             shared.settings().clusterId());
     if (send[Lane.CONTROL].outside(
-        FrameHeader.GREETING, shared.greetingSeal(), 0, ByteBuffer.wrap(greeting.encode()))) {
+        FrameHeader.HANDSHAKE, shared.handshakeSeal(), 0, ByteBuffer.wrap(handshake.encode()))) {
       greetedNanos = now;
       mustAnswer = false;
       if (forming != null) {
@@ -427,19 +427,19 @@ final class Peer {
   }
 
   /// A greeting that is authentic and for this node.
-  void onGreeting(Handshake greeting) {
-    newestIncarnation = Math.max(newestIncarnation, greeting.incarnation());
-    if (current != null && (current.id() == greeting.session() || current.isMadeBy(greeting))) {
+  void onHandshake(Handshake handshake) {
+    newestIncarnation = Math.max(newestIncarnation, handshake.incarnation());
+    if (current != null && (current.id() == handshake.session() || current.isMadeBy(handshake))) {
       // The peer is content, or was when this left it. Not even answered: the answer would be
       // fresh.
       return;
     }
-    peerNonce = greeting.nonce();
-    if (!greeting.echo().equals(ownNonce)) {
+    peerNonce = handshake.nonce();
+    if (!handshake.echo().equals(ownNonce)) {
       mustAnswer = true;
       return;
     }
-    if (forming != null && forming.isMadeBy(greeting)) {
+    if (forming != null && forming.isMadeBy(handshake)) {
       return;
     }
     if (forming != null) {
@@ -457,9 +457,9 @@ final class Peer {
                 shared.settings().node().value(),
                 shared.settings().incarnation().value(),
                 ownNonce),
-            new Keys.End(node.value(), greeting.incarnation(), greeting.nonce()),
-            greeting,
-            Math.min(shared.settings().messageBytesMax(), greeting.messageBytesMax()),
+            new Keys.End(node.value(), handshake.incarnation(), handshake.nonce()),
+            handshake,
+            Math.min(shared.settings().messageBytesMax(), handshake.messageBytesMax()),
             System.nanoTime());
     mustAnswer = true;
   }

@@ -34,20 +34,20 @@ final class Session {
   private State state = State.FORMING;
   private long number;
 
-  /// @param greeting of the peer, which was made for us and just now
+  /// @param handshake of the peer, which was made for us and just now
   /// @param messageBytesMax what both ends take
   Session(
       Peer peer,
       Keys keys,
       Keys.End own,
       Keys.End other,
-      Handshake greeting,
+      Handshake handshake,
       int messageBytesMax,
       long nowNanos) {
     this.peer = peer;
     this.ownNonce = own.nonce();
-    this.peerNonce = greeting.nonce();
-    this.peerIncarnation = greeting.incarnation();
+    this.peerNonce = handshake.nonce();
+    this.peerIncarnation = handshake.incarnation();
     this.messageBytesMax = messageBytesMax;
     this.startNanos = nowNanos;
     Keys.Session derived = keys.session(own, other);
@@ -59,8 +59,8 @@ final class Session {
   }
 
   /// Whether a greeting is of the two that made this session.
-  boolean isMadeBy(Handshake greeting) {
-    return greeting.nonce().equals(peerNonce) && greeting.echo().equals(ownNonce);
+  boolean isMadeBy(Handshake handshake) {
+    return handshake.nonce().equals(peerNonce) && handshake.echo().equals(ownNonce);
   }
 
   Peer peer() {

@@ -116,7 +116,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
             settings,
             listener,
             keys,
-            keys.greeting(),
+            keys.handshake(),
             cluster,
             new SecureRandom(),
             new Peer.SessionNumbers(),
@@ -486,31 +486,31 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   }
 
   @Override
-  public void onGreeting(FrameHeader header, byte[] payload, int length, byte[] tag) {
+  public void onHandshake(FrameHeader header, byte[] payload, int length, byte[] tag) {
     int sender = header.sender();
-    if (shared.greetingSeal() instanceof FrameAuthenticator.Hmac hmac
+    if (shared.handshakeSeal() instanceof FrameAuthenticator.Hmac hmac
         && !hmac.matches(header.bytes(), payload, 0, length, tag)) {
       framesRefused.incrementAndGet();
       refuse(sender, HandshakeRefusal.WRONG_KEY, "its greeting is not sealed with this node's key");
       return;
     }
-    Handshake greeting = Handshake.decode(payload, length);
-    if (greeting == null) {
+    Handshake handshake = Handshake.decode(payload, length);
+    if (handshake == null) {
       refuse(sender, HandshakeRefusal.MALFORMED, "its greeting makes no sense");
       return;
     }
     if (!MessageDigest.isEqual(
-        greeting.clusterId().getBytes(StandardCharsets.US_ASCII),
+        handshake.clusterId().getBytes(StandardCharsets.US_ASCII),
         settings.clusterId().getBytes(StandardCharsets.US_ASCII))) {
-      refuse(sender, HandshakeRefusal.WRONG_CLUSTER, "it belongs to " + greeting.clusterId());
+      refuse(sender, HandshakeRefusal.WRONG_CLUSTER, "it belongs to " + handshake.clusterId());
       return;
     }
     int own = settings.node().value();
-    if (greeting.toNode() != own) {
+    if (handshake.toNode() != own) {
       refuse(
           sender,
           HandshakeRefusal.WRONG_NODE,
-          "it looks for node " + greeting.toNode() + " at the address of node " + own);
+          "it looks for node " + handshake.toNode() + " at the address of node " + own);
       return;
     }
     if (sender == own) {
@@ -518,12 +518,12 @@ final class TransportAgent implements Agent, Inbound.Receiver {
       return;
     }
     long ownIncarnation = settings.incarnation().value();
-    if (greeting.toIncarnation() > ownIncarnation) {
+    if (handshake.toIncarnation() > ownIncarnation) {
       refuse(
           sender,
           HandshakeRefusal.NEWER_SELF,
           "it knows process "
-              + greeting.toIncarnation()
+              + handshake.toIncarnation()
               + " of this node, this is the older process "
               + ownIncarnation);
       return;
@@ -533,19 +533,19 @@ final class TransportAgent implements Agent, Inbound.Receiver {
       refuse(sender, HandshakeRefusal.UNKNOWN_NODE, "it is no peer of this node");
       return;
     }
-    if (greeting.incarnation() < peer.newestIncarnation()) {
+    if (handshake.incarnation() < peer.newestIncarnation()) {
       refuse(
           sender,
           HandshakeRefusal.OLD_INCARNATION,
           "it is process "
-              + greeting.incarnation()
+              + handshake.incarnation()
               + ", process "
               + peer.newestIncarnation()
               + " was heard before");
       return;
     }
     reports.removeIf(report -> report.node() == sender);
-    peer.onGreeting(greeting);
+    peer.onHandshake(handshake);
   }
 
   @Override

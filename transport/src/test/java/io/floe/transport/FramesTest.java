@@ -61,7 +61,7 @@ class FramesTest {
 
   @Test
   void theGreetingHasTheseBytes() {
-    Handshake greeting =
+    Handshake handshake =
         new Handshake(
             3,
             7,
@@ -71,7 +71,7 @@ class FramesTest {
             ByteBuffer.wrap(filled(16, 2)),
             5,
             "ab");
-    byte[] bytes = greeting.encode();
+    byte[] bytes = handshake.encode();
     assertThat(HexFormat.of().formatHex(bytes))
         .isEqualTo(
             "03000000"
@@ -82,7 +82,7 @@ class FramesTest {
                 + "02".repeat(16)
                 + "0500000000000000"
                 + "026162");
-    assertThat(Handshake.decode(bytes, bytes.length)).isEqualTo(greeting);
+    assertThat(Handshake.decode(bytes, bytes.length)).isEqualTo(handshake);
     for (int length = 0; length < bytes.length; length++) {
       assertThat(Handshake.decode(bytes, length)).isNull();
     }

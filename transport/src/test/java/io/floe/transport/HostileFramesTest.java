@@ -92,7 +92,7 @@ class HostileFramesTest {
       b.awaitMessages(2);
       List<byte[]> messages = frames(tape, 1, FrameHeader.MESSAGE);
       List<byte[]> opens = frames(tape, 1, FrameHeader.OPEN);
-      List<byte[]> greetings = frames(tape, 0, FrameHeader.GREETING);
+      List<byte[]> greetings = frames(tape, 0, FrameHeader.HANDSHAKE);
       assertThat(messages).hasSizeGreaterThanOrEqualTo(2);
       assertThat(opens).isNotEmpty();
       assertThat(greetings).isNotEmpty();
@@ -232,30 +232,30 @@ class HostileFramesTest {
       // Too short; no frame; a length that is not true; a kind that is none; a negative length.
       frames.add(new byte[] {1, 2, 3});
       frames.add(junk);
-      frames.add(header(FrameHeader.GREETING, 0, mode, 1, 1 << 30, cluster));
-      frames.add(header(FrameHeader.GREETING, 0, mode, 1, -1, cluster));
-      frames.add(header(FrameHeader.GREETING, 3, mode, 1, 0, cluster));
-      frames.add(header(FrameHeader.GREETING, 0, mode, 1, 30, cluster));
+      frames.add(header(FrameHeader.HANDSHAKE, 0, mode, 1, 1 << 30, cluster));
+      frames.add(header(FrameHeader.HANDSHAKE, 0, mode, 1, -1, cluster));
+      frames.add(header(FrameHeader.HANDSHAKE, 3, mode, 1, 0, cluster));
+      frames.add(header(FrameHeader.HANDSHAKE, 0, mode, 1, 30, cluster));
       frames.forEach(frame -> Attacker.send(control, frame));
-      Attacker.send(data, header(FrameHeader.GREETING, 1, mode, 1, 0, cluster ^ 1));
+      Attacker.send(data, header(FrameHeader.HANDSHAKE, 1, mode, 1, 0, cluster ^ 1));
       Station.await("the refusals", () -> b.transport.statistics().framesRefused() >= refused + 7);
       // Sealed by nobody, from a node of any name.
-      byte[] greeting =
+      byte[] handshake =
           Arrays.copyOf(
-              header(FrameHeader.GREETING, 0, mode, 1, 0, cluster),
+              header(FrameHeader.HANDSHAKE, 0, mode, 1, 0, cluster),
               FrameHeader.BYTES + FrameAuthenticator.TAG_BYTES);
-      Attacker.send(control, greeting);
+      Attacker.send(control, handshake);
       Station.await("the report", () -> !b.refused.isEmpty());
       assertThat(b.refused.getFirst().reason()).isEqualTo(HandshakeRefusal.WRONG_KEY);
       // Of another version; the first eight bytes keep their place.
-      byte[] other = greeting.clone();
+      byte[] other = handshake.clone();
       other[1] = 9;
       Attacker.send(control, other);
       Station.await("the other report", () -> b.refused.size() == 2);
       assertThat(b.refused.get(1).reason()).isEqualTo(HandshakeRefusal.WRONG_VERSION);
       assertThat(b.refused.get(1).detail()).contains("version 9");
       Attacker.send(control, other);
-      Attacker.send(control, greeting);
+      Attacker.send(control, handshake);
       a.send(b, StreamKind.DATA, new byte[] {1});
       b.awaitMessage();
       assertThat(b.refused).hasSize(2);

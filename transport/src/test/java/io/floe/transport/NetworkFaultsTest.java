@@ -112,8 +112,8 @@ class NetworkFaultsTest {
   @Test
   void whoIsHeardButDoesNotHearEndsTheSessionAtTheOtherEnd() throws Exception {
     // b is patient: its signs of life go on, and say since when it hears nothing.
-    Duration patience = Duration.ofSeconds(10);
-    try (Link link = Link.of(8, patience, patience.multipliedBy(4))) {
+    Duration timeout = Duration.ofSeconds(10);
+    try (Link link = Link.of(8, timeout, timeout.multipliedBy(4))) {
       link.toB().dropsForward = true;
       Station.await("the loss at a", () -> link.a().sessions.isEmpty());
       assertThat(link.a().events.getLast()).contains("does not hear");

@@ -20,7 +20,7 @@ final class Station implements TransportListener, AutoCloseable {
   static final String CLUSTER = "Zmxv-ZSB0ZXN0IGNsdXN";
   static final DataAddress ANY = new DataAddress("127.0.0.1", 0);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(150);
+  private static final Duration TIMEOUT = Duration.ofSeconds(150);
 
   record Refused(NodeId node, HandshakeRefusal reason, String detail) {}
 
@@ -161,11 +161,11 @@ final class Station implements TransportListener, AutoCloseable {
   }
 
   static void await(String what, BooleanSupplier condition) {
-    await(what, PATIENCE, condition);
+    await(what, TIMEOUT, condition);
   }
 
-  static void await(String what, Duration patience, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + patience.toNanos();
+  static void await(String what, Duration timeout, BooleanSupplier condition) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
         throw new AssertionError("waited in vain for " + what);

@@ -20,7 +20,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 ///
 /// Thread-safety: none.
 final class AppliedEverywhere {
-  private static final long PATIENCE_NANOS = 2_000_000_000L;
+  private static final long TIMEOUT_NANOS = 2_000_000_000L;
   private static final long REPEAT_NANOS = 400_000_000L;
 
   private final Peers peers;
@@ -110,7 +110,7 @@ final class AppliedEverywhere {
     while (all.hasNext()) {
       Map.Entry<Long, Wait> entry = all.next();
       Wait wait = entry.getValue();
-      if (nowNanos - wait.sinceNanos > PATIENCE_NANOS) {
+      if (nowNanos - wait.sinceNanos > TIMEOUT_NANOS) {
         all.remove();
         wait.replyTo.tell(false);
       } else if (nowNanos - wait.askedNanos > REPEAT_NANOS) {

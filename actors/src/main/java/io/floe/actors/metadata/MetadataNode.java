@@ -97,7 +97,7 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
   private final ClusterIdentity identity;
   private final ActorRef<Notice> node;
   private final Consumer<Boolean> isAnswering;
-  private final Supplier<@Nullable LivenessView> sight;
+  private final Supplier<@Nullable LivenessView> livenessView;
   private final WipedNodes wiped;
   private final ActorRef<LogCommand> log;
   private final Peers peers;
@@ -160,10 +160,10 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
       ClusterIdentity identity,
       ActorRef<Notice> node,
       Consumer<Boolean> isAnswering,
-      Supplier<@Nullable LivenessView> sight) {
+      Supplier<@Nullable LivenessView> livenessView) {
     super(context);
     this.isAnswering = isAnswering;
-    this.sight = sight;
+    this.livenessView = livenessView;
     this.wiped = new WipedNodes(settings.replaceWipedAfter().toNanos());
     this.settings = settings;
     this.identity = identity;
@@ -185,19 +185,19 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
   ///
   /// @param node hears of the state at the start, and of every entry after it
   /// @param isAnswering told when a leader is heard, and when none is any more
-  /// @param sight who is there, as this node believes; null as long as it does not serve
+  /// @param livenessView who is there, as this node believes; null as long as it does not serve
   public static Behavior<MetadataProtocol> create(
       MetadataSettings settings,
       ClusterIdentity identity,
       ActorRef<Notice> node,
       Consumer<Boolean> isAnswering,
-      Supplier<@Nullable LivenessView> sight) {
+      Supplier<@Nullable LivenessView> livenessView) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     new MetadataNode(
-                        context, timers, settings, identity, node, isAnswering, sight)));
+                        context, timers, settings, identity, node, isAnswering, livenessView)));
   }
 
   /// The name under which other nodes look for it.
@@ -868,7 +868,7 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
         wiped.asked(
             new ReplicaId(probe.self().node(), probe.self().incarnation()),
             probe.dataHost(),
-            sight.get(),
+            livenessView.get(),
             System.nanoTime());
     if (waitsFor.isEmpty()) {
       long token =

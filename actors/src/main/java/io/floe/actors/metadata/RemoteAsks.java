@@ -12,13 +12,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 ///
 /// @param <T> the answer
 final class RemoteAsks<T> {
-  private final long patienceNanos;
+  private final long timeoutNanos;
   private final Map<Long, Ask<T>> open = new HashMap<>();
 
   private record Ask<T>(ActorRef<T> asker, long sinceNanos) {}
 
-  RemoteAsks(long patienceNanos) {
-    this.patienceNanos = patienceNanos;
+  RemoteAsks(long timeoutNanos) {
+    this.timeoutNanos = timeoutNanos;
   }
 
   /// @param nonce comes back with the answer
@@ -38,7 +38,7 @@ final class RemoteAsks<T> {
     Iterator<Ask<T>> all = open.values().iterator();
     while (all.hasNext()) {
       Ask<T> ask = all.next();
-      if (nowNanos - ask.sinceNanos > patienceNanos) {
+      if (nowNanos - ask.sinceNanos > timeoutNanos) {
         all.remove();
         ask.asker.tell(instead.get());
       }

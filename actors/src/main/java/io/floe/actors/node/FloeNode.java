@@ -433,8 +433,8 @@ public final class FloeNode implements AutoCloseable {
     join(listeners, deadlineNanos);
     close(deadlineNanos);
     // A node that failed is started again in the same process, on the ports that these still hold.
-    Duration patience = failed.isDone() ? LISTENERS_OF_A_FAILED_NODE : LAST_ANSWERS;
-    join(listeners, System.nanoTime() + patience.toNanos());
+    Duration timeout = failed.isDone() ? LISTENERS_OF_A_FAILED_NODE : LAST_ANSWERS;
+    join(listeners, System.nanoTime() + timeout.toNanos());
   }
 
   private static void join(Thread thread, long deadlineNanos) {
@@ -452,8 +452,8 @@ public final class FloeNode implements AutoCloseable {
       return;
     }
     CountDownLatch done = new CountDownLatch(1);
-    Duration patience = drainTimeout.dividedBy(2);
-    system.tell(new NodeGuardian.HandOverPartitions(patience, done::countDown));
+    Duration timeout = drainTimeout.dividedBy(2);
+    system.tell(new NodeGuardian.HandOverPartitions(timeout, done::countDown));
     try {
       // The guardian keeps the time, unless it ends meanwhile.
       var _ = done.await(drainTimeout.toMillis(), TimeUnit.MILLISECONDS);

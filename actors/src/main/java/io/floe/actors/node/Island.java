@@ -14,7 +14,7 @@ import java.util.TreeSet;
 /// Thread-safety: none.
 final class Island {
   /// Longer than the split-brain resolver thinks, and than a node takes to be let in again.
-  private static final long PATIENCE_NANOS = 20_000_000_000L;
+  private static final long TIMEOUT_NANOS = 20_000_000_000L;
 
   /// A node that left has joined another side by then.
   private static final long TURN_NANOS = 5_000_000_000L;
@@ -44,6 +44,6 @@ final class Island {
             || (outside.size() == all.size() && outside.first().compareTo(all.first()) < 0);
     all.addAll(outside);
     int turn = all.tailSet(self, false).size();
-    return isSmaller && nowNanos - wholeNanos >= PATIENCE_NANOS + turn * TURN_NANOS;
+    return isSmaller && nowNanos - wholeNanos >= TIMEOUT_NANOS + turn * TURN_NANOS;
   }
 }

@@ -85,7 +85,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> {
   private static final Duration ENTRY_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration TABLE_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TABLE_TIMEOUT = Duration.ofSeconds(5);
 
   /// What the node's root is told.
   sealed interface Command {}
@@ -107,8 +107,8 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   /// Something failed for good.
   record Fatal(Throwable cause) implements Command {}
 
-  /// Give what this node writes to others, for as long as `patience`, and call back.
-  record HandOverPartitions(Duration patience, Runnable onDone) implements Command {}
+  /// Give what this node writes to others, for as long as `timeout`, and call back.
+  record HandOverPartitions(Duration timeout, Runnable onDone) implements Command {}
 
   /// Stop taking appends and call back when nothing is in flight.
   record Drain(Runnable onDrained) implements Command {}
@@ -171,13 +171,13 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
 
   private @Nullable WriterId self;
   private MetadataCommand.@Nullable RegisterNode registration;
-  private @Nullable StartupRecovery leftOvers;
+  private @Nullable StartupRecovery startupRecovery;
   private @Nullable Footers footers;
   private @Nullable Partitions partitions;
   private @Nullable NodeLog log;
   private @Nullable Replication replication;
-  private final AtomicReference<@Nullable LivenessView> sight = new AtomicReference<>();
-  private final AtomicReference<ClusterStatus> standing =
+  private final AtomicReference<@Nullable LivenessView> livenessView = new AtomicReference<>();
+  private final AtomicReference<ClusterStatus> status =
       new AtomicReference<>(ClusterStatus.UNKNOWN);
   private final AtomicBoolean isMetadataAnswering = new AtomicBoolean(true);
   private MetadataState metadata = MetadataState.EMPTY;
@@ -201,7 +201,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
                 parts.identity(),
                 context.messageAdapter(Notice.class, Noticed::new),
                 isMetadataAnswering::set,
-                sight::get),
+                livenessView::get),
             MetadataNode.actorName());
     context.watch(metadataLog);
   }
@@ -499,22 +499,24 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     if (outcome.reply() instanceof CommandResult.Refused refused
         // Another founder was quicker.
         && !(self == null && metadata.isFounded())) {
-      if (registration != null && leftOvers == null && proposeRegistration(registration.node())) {
+      if (registration != null
+          && startupRecovery == null
+          && proposeRegistration(registration.node())) {
         return this; // The registration of a former store came in between.
       }
       if (self == null
-          || leftOvers == null
+          || startupRecovery == null
           || refused.refusal().reason() != Refusal.Reason.UNKNOWN_TOPIC) {
         return onFatal(new NodeStartException(refused.refusal().message()));
       }
     }
     if (self == null) {
       register();
-    } else if (leftOvers == null) {
-      return planLeftOvers(self);
+    } else if (startupRecovery == null) {
+      return planStartupRecovery(self);
     } else if (isTopicGone(outcome)) {
       sealsLeft.clear(); // It was deleted in between: its files are to go.
-      return planLeftOvers(self);
+      return planStartupRecovery(self);
     } else {
       sealNext(self);
     }
@@ -532,7 +534,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
                                 item -> item.refusal().reason() == Refusal.Reason.UNKNOWN_TOPIC));
   }
 
-  private Behavior<Command> planLeftOvers(WriterId writer) {
+  private Behavior<Command> planStartupRecovery(WriterId writer) {
     StartupRecovery plan =
         StartupRecovery.plan(
             metadata,
@@ -540,7 +542,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
             replica(),
             parts.store().recovered().stream().map(NodeGuardian::judged).toList(),
             parts.store().segments());
-    leftOvers = plan;
+    startupRecovery = plan;
     plan.troubles().forEach(trouble -> getContext().getLog().error(trouble));
     if (!plan.unheardOf().isEmpty()) {
       return onFatal(
@@ -585,7 +587,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   }
 
   private void serve(WriterId writer) {
-    StartupRecovery plan = Objects.requireNonNull(leftOvers);
+    StartupRecovery plan = Objects.requireNonNull(startupRecovery);
     ActorRef<Command> node = getContext().getSelf();
     Consumer<Throwable> onFailed = cause -> node.tell(new Fatal(cause));
     Executor mayBlock =
@@ -595,7 +597,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
         new Footers(
             parts.store(),
             replica(),
-            (from, segment, onTable) -> plane.fetchTable(from, segment, TABLE_PATIENCE, onTable),
+            (from, segment, onTable) -> plane.fetchTable(from, segment, TABLE_TIMEOUT, onTable),
             mayBlock,
             onFailed);
     footers = background;
@@ -613,7 +615,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
             onFailed,
             parts.diskStallMax(),
             plane,
-            sight::get,
+            livenessView::get,
             isMetadataAnswering::get,
             mayBlock,
             (partition, segment) ->
@@ -655,7 +657,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
             new WritersHere(here, node),
             metadata,
             members.reachableNodes(),
-            sight,
+            livenessView,
             this::spawnWatched);
     WritersHere writers = new WritersHere(here, node);
     plan.toComplete().forEach(copy -> replication.repairWanted(copy.segment()));
@@ -668,8 +670,8 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
             parts.store(),
             metadataLog,
             getContext().getSystem().scheduler(),
-            sight::get,
-            standing::get,
+            livenessView::get,
+            status::get,
             plane.calls(),
             replication.upkeep(getContext().getSystem().scheduler()),
             id -> NativeRole.of(cluster, id));
@@ -685,7 +687,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
         "retention");
     spawnWatched(
         StatusExchange.create(
-            shared, parts.directory(), plane.calls(), served::metadata, standing::set),
+            shared, parts.directory(), plane.calls(), served::metadata, status::set),
         "standing");
     publishLive();
     mayLeavePekkoCluster(new Island(parts.identity().nodeId(), System.nanoTime()), plane);
@@ -736,7 +738,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     if (partitions == null || self == null) {
       handOver.onDone().run();
     } else {
-      long deadlineNanos = System.nanoTime() + handOver.patience().toNanos();
+      long deadlineNanos = System.nanoTime() + handOver.timeout().toNanos();
       step(new PartitionHandOver(partitions, self, deadlineNanos, handOver.onDone()));
     }
     return this;
@@ -745,7 +747,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   private void step(PartitionHandOver handOver) {
     // Without the metadata group nothing moves: then no other node is seen.
     Set<NodeId> reachable = isMetadataAnswering.get() ? members.reachableNodes() : Set.of();
-    LivenessView seen = sight.get();
+    LivenessView seen = livenessView.get();
     // A process that Pekko reaches may not be the registered one: a wiped node that waits, say.
     LivenessView now =
         seen == null ? LivenessView.of(metadata, reachable) : seen.with(metadata).among(reachable);

@@ -60,8 +60,8 @@ final class NodeLog implements LogService {
   private final List<Runnable> metadataWakes = new CopyOnWriteArrayList<>();
   private final ActorRef<MetadataProtocol> metadataLog;
   private final Scheduler scheduler;
-  private final Supplier<@Nullable LivenessView> sight;
-  private final Supplier<ClusterStatus> standing;
+  private final Supplier<@Nullable LivenessView> livenessView;
+  private final Supplier<ClusterStatus> status;
   private final ProducerIds producerIds;
   private final RecordDeletions deletions;
   private final PeerRpc peers;
@@ -80,8 +80,8 @@ final class NodeLog implements LogService {
       SegmentStore store,
       ActorRef<MetadataProtocol> metadataLog,
       Scheduler scheduler,
-      Supplier<@Nullable LivenessView> sight,
-      Supplier<ClusterStatus> standing,
+      Supplier<@Nullable LivenessView> livenessView,
+      Supplier<ClusterStatus> status,
       PeerRpc peers,
       Upkeep upkeep,
       Function<NodeId, @Nullable HostPort> nativeAddresses) {
@@ -94,8 +94,8 @@ final class NodeLog implements LogService {
     this.store = store;
     this.metadataLog = metadataLog;
     this.scheduler = scheduler;
-    this.sight = sight;
-    this.standing = standing;
+    this.livenessView = livenessView;
+    this.status = status;
     this.nativeAddresses = nativeAddresses;
     this.producerIds = new ProducerIds(nodeId, this::propose);
     this.deletions = new RecordDeletions(this::metadata, partitions::get, this::submit);
@@ -123,13 +123,13 @@ final class NodeLog implements LogService {
       return true;
     }
     // A process that Pekko reaches may not be the registered one: a wiped node that waits, say.
-    LivenessView seen = sight.get();
+    LivenessView seen = livenessView.get();
     return seen == null ? live.contains(node) : seen.isLive(node);
   }
 
   @Override
-  public ClusterStatus standing() {
-    return standing.get();
+  public ClusterStatus status() {
+    return status.get();
   }
 
   @Override
@@ -173,11 +173,11 @@ final class NodeLog implements LogService {
 
   /// First segments go to nodes that are up and have room, as far as their number allows.
   private MetadataCommand avoidingTheUnfit(MetadataCommand command) {
-    LivenessView seen = sight.get();
+    LivenessView seen = livenessView.get();
     List<NodeId> down =
         metadata.nodes().stream().map(NodeRecord::id).filter(node -> !isLive(node)).toList();
     // While some are down the others are needed, whatever they have room for.
-    List<NodeId> unfit = down.isEmpty() && seen != null ? List.copyOf(seen.spared()) : down;
+    List<NodeId> unfit = down.isEmpty() && seen != null ? List.copyOf(seen.deprioritized()) : down;
     if (unfit.isEmpty()) {
       return command;
     }

@@ -54,22 +54,22 @@ final class RecordDeletions {
   CompletionStage<Map<PartitionId, TrimResult>> delete(Map<PartitionId, Long> below) {
     SortedMap<PartitionId, TrimResult> results = new TreeMap<>();
     SortedMap<PartitionId, Long> wanted = new TreeMap<>(below);
-    List<CompletableFuture<Boolean>> tenures = new ArrayList<>();
+    List<CompletableFuture<Boolean>> leaderships = new ArrayList<>();
     List<PartitionId> asked = new ArrayList<>();
     for (PartitionId id : wanted.keySet()) {
       PartitionLog log = partitions.apply(id);
-      tenures.add(
+      leaderships.add(
           log == null
               ? CompletableFuture.completedFuture(false)
-              : log.confirmTenure().toCompletableFuture());
+              : log.confirmLeadership().toCompletableFuture());
       asked.add(id);
     }
-    return CompletableFuture.allOf(tenures.toArray(CompletableFuture[]::new))
+    return CompletableFuture.allOf(leaderships.toArray(CompletableFuture[]::new))
         .handle(
             (done, failure) -> {
               for (int i = 0; i < asked.size(); i++) {
-                CompletableFuture<Boolean> tenure = tenures.get(i);
-                if (tenure.isCompletedExceptionally() || !tenure.join()) {
+                CompletableFuture<Boolean> leadership = leaderships.get(i);
+                if (leadership.isCompletedExceptionally() || !leadership.join()) {
                   results.put(asked.get(i), new TrimResult.NotWriter());
                 }
               }

@@ -211,8 +211,8 @@ final class FollowerLink implements FollowerEffects {
   }
 
   @Override
-  public void askStanding() {
-    plane.send(node(), new ReplicationMessage.AskStanding(record.id(), record.epoch()));
+  public void askStatus() {
+    plane.send(node(), new ReplicationMessage.AskStatus(record.id(), record.epoch()));
   }
 
   @Override

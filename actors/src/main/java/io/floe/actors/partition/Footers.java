@@ -74,9 +74,9 @@ public final class Footers implements Finishing {
   }
 
   /// Writes a footer. What keeps it from that for good is fatal for the node.
-  void write(SegmentId segment, long endOffset, byte[] producerTable) {
+  void write(SegmentId segment, long endOffset, byte[] producerState) {
     var _ =
-        sealed(segment, endOffset, producerTable)
+        sealed(segment, endOffset, producerState)
             .whenComplete(
                 (done, failure) -> {
                   if (failure != null) {
@@ -167,20 +167,20 @@ public final class Footers implements Finishing {
   }
 
   /// Deletes what no partition lists, and writes the footers that are missing.
-  public void settle(StartupRecovery leftOvers) {
-    leftOvers.toDelete().forEach(this::delete);
-    if (!leftOvers.toFinish().isEmpty()) {
+  public void settle(StartupRecovery startupRecovery) {
+    startupRecovery.toDelete().forEach(this::delete);
+    if (!startupRecovery.toFinish().isEmpty()) {
       Map<SegmentId, byte[]> tablesAtBase = new HashMap<>();
       for (RecoveredSegment recovered : store.recovered()) {
-        tablesAtBase.put(recovered.spec().id(), recovered.producerTableAtBase());
+        tablesAtBase.put(recovered.spec().id(), recovered.producerStateAtBase());
       }
-      leftOvers
+      startupRecovery
           .toFinish()
           .forEach(
               finish ->
                   tables.add(finish, Objects.requireNonNull(tablesAtBase.get(finish.segment()))));
-      Iterator<StartupRecovery.Finish> left = leftOvers.toFinish().iterator();
-      mayBlock.execute(() -> finishNext(left, leftOvers.toFinish().size()));
+      Iterator<StartupRecovery.Finish> left = startupRecovery.toFinish().iterator();
+      mayBlock.execute(() -> finishNext(left, startupRecovery.toFinish().size()));
     }
   }
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param onFatal called when the store failed: the node has to stop
 /// @param diskStallMax a disk that takes nothing for so long counts as failed
 /// @param plane the way to followers; null where there never are any
-/// @param sight what this node believes of the others; null before it knows
+/// @param livenessView what this node believes of the others; null before it knows
 /// @param isMetadataAnswering whether a roll that is proposed now is likely to be answered
 /// @param mayBlock runs what reads the disk
 /// @param onWriterFenced called when a writer ended although nobody may be sealing its segment
@@ -45,7 +45,7 @@ public record PartitionShared(
     Consumer<Throwable> onFatal,
     Duration diskStallMax,
     @Nullable DataPlane plane,
-    Supplier<@Nullable LivenessView> sight,
+    Supplier<@Nullable LivenessView> livenessView,
     BooleanSupplier isMetadataAnswering,
     Executor mayBlock,
     BiConsumer<PartitionId, SegmentId> onWriterFenced,

@@ -38,7 +38,7 @@ public final class Partitions {
   private MetadataState metadata;
 
   /// Makes the names of actors different: one may still end when the next one begins.
-  private long tenures;
+  private long leaderships;
 
   public Partitions(
       PartitionShared shared,
@@ -132,7 +132,7 @@ public final class Partitions {
     ActorRef<PartitionCommand> router =
         spawner.spawn(
             PartitionRouter.create(shared, served, PartitionSettings.of(topic)),
-            "partition-" + id + "-" + tenures++);
+            "partition-" + id + "-" + leaderships++);
     served.routeTo(router);
     routers.put(id, router);
     directory.put(served);

@@ -54,7 +54,7 @@ final class ProducerStates {
   private final Executor later;
 
   /// Left-over segments that have no footer yet.
-  private final ConcurrentHashMap<SegmentId, LeftOver> leftOvers = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<SegmentId, LeftOver> startupRecovery = new ConcurrentHashMap<>();
 
   /// @param tableAtBase as it was given when the segment was opened
   private record LeftOver(
@@ -87,12 +87,12 @@ final class ProducerStates {
   }
 
   void add(StartupRecovery.Finish leftOver, byte[] tableAtBase) {
-    leftOvers.put(leftOver.segment(), new LeftOver(leftOver.endOffset(), tableAtBase));
+    startupRecovery.put(leftOver.segment(), new LeftOver(leftOver.endOffset(), tableAtBase));
   }
 
   /// From now on the footer has the segment's table.
   void remove(SegmentId segment) {
-    leftOvers.remove(segment);
+    startupRecovery.remove(segment);
   }
 
   /// The table at the base of a partition's last segment; belongs to the caller.
@@ -271,7 +271,7 @@ final class ProducerStates {
       ProducerState table =
           ProducerState.decode(
               tableAtBase == null
-                  ? store.producerTableAtBase(segment).toCompletableFuture().join()
+                  ? store.producerStateAtBase(segment).toCompletableFuture().join()
                   : tableAtBase);
       replay(table, segment, endOffset);
       return table;
@@ -284,17 +284,17 @@ final class ProducerStates {
 
   /// A table at the segment's end or, for one without a footer, at its base.
   private @Nullable ProducerState stored(SegmentRecord segment, boolean isWanted) {
-    LeftOver leftOver = leftOvers.get(segment.id());
+    LeftOver leftOver = startupRecovery.get(segment.id());
     // A segment that was sealed a moment ago may get its footer just now.
-    boolean hasNoFooter = leftOver != null || store.standing(segment.id()) != null;
+    boolean hasNoFooter = leftOver != null || store.status(segment.id()) != null;
     try {
       ProducerState table =
           ProducerState.decode(
               leftOver != null
                   ? leftOver.tableAtBase()
                   : hasNoFooter
-                      ? store.producerTableAtBase(segment.id()).toCompletableFuture().join()
-                      : store.producerTable(segment.id()).toCompletableFuture().join());
+                      ? store.producerStateAtBase(segment.id()).toCompletableFuture().join()
+                      : store.producerState(segment.id()).toCompletableFuture().join());
       long expected = hasNoFooter ? segment.baseOffset() : endOf(segment);
       if (table.endOffset() == expected) {
         return table;
@@ -317,7 +317,7 @@ final class ProducerStates {
     if (segment.state() instanceof SegmentState.Sealed sealed) {
       return sealed.endOffset();
     }
-    LeftOver leftOver = leftOvers.get(segment.id());
+    LeftOver leftOver = startupRecovery.get(segment.id());
     if (leftOver == null) {
       throw new IllegalArgumentException("segment " + segment.id() + " has no end yet");
     }

@@ -74,7 +74,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   private static final long OVERFULL_BYTES_MIN = 64L << 20;
 
   /// The room that a full disk lacks is often there a moment later: old segments go all the time.
-  private static final Duration FULL_PATIENCE = Duration.ofSeconds(3);
+  private static final Duration FULL_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration TICK_MIN = Duration.ofMillis(20);
   private static final Duration TICK_MAX = Duration.ofSeconds(1);
@@ -238,7 +238,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       case SegmentWriterCommand.SettingsChanged changed -> onSettingsChanged(changed);
       case SegmentWriterCommand.HandOver handOver -> onHandOver();
       case SegmentWriterCommand.Followed followed -> onFollowed(followed);
-      case SegmentWriterCommand.TenureAnswered answered -> onTenureAnswered(answered);
+      case SegmentWriterCommand.LeadershipAnswered answered -> onLeadershipAnswered(answered);
       case SegmentWriterCommand.Run run -> {
         run.action().run();
         yield afterStep();
@@ -333,12 +333,12 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       isDiskFull = true;
       diskFullNanos = now;
     }
-    LivenessView sight = shared.sight().get();
+    LivenessView livenessView = shared.livenessView().get();
     NodeId here = shared.self().node();
-    if (sight == null
+    if (livenessView == null
         || !shared.isMetadataAnswering().getAsBoolean()
-        || (!sight.isUnable(here) && now - diskFullNanos < FULL_PATIENCE.toNanos())
-        || !new SuccessorPlanner(sight).isPossibleWithout(served.id(), here)) {
+        || (!livenessView.isExcluded(here) && now - diskFullNanos < FULL_TIMEOUT.toNanos())
+        || !new SuccessorPlanner(livenessView).isPossibleWithout(served.id(), here)) {
       return false;
     }
     nextWriter = null;
@@ -347,7 +347,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     return next != null
         && next.replicas().stream()
             .map(ReplicaId::node)
-            .anyMatch(node -> !node.equals(here) && !sight.isUnable(node));
+            .anyMatch(node -> !node.equals(here) && !livenessView.isExcluded(node));
   }
 
   private boolean isOverfull() {
@@ -417,14 +417,14 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     return afterStep();
   }
 
-  private Behavior<SegmentWriterCommand> onTenureAnswered(
-      SegmentWriterCommand.TenureAnswered answered) {
-    ReplicationMessage.TenureReply reply = answered.reply();
+  private Behavior<SegmentWriterCommand> onLeadershipAnswered(
+      SegmentWriterCommand.LeadershipAnswered answered) {
+    ReplicationMessage.LeadershipReply reply = answered.reply();
     for (FollowerLink follower : followers) {
       if (follower.node().equals(answered.from())
           && core.segment().replicas().get(follower.index()).incarnation().equals(reply.store())) {
         step(
-            new WriterEvent.TenureAnswered(
+            new WriterEvent.LeadershipAnswered(
                 reply.segment(), follower.index(), reply.nonce(), reply.fencedAttempt()));
       }
     }
@@ -518,11 +518,11 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       tick = TICK_MIN;
       timers.startSingleTimer(SegmentWriterCommand.Tick.TICK, tick);
     }
-    step(new WriterEvent.TenureAsked(token));
+    step(new WriterEvent.LeadershipAsked(token));
     return afterStep();
   }
 
-  private void answerTenure(long token, boolean isHeld) {
+  private void answerLeadership(long token, boolean isHeld) {
     CompletableFuture<Boolean> question = questions.remove(token);
     if (question != null) {
       question.complete(isHeld);
@@ -531,16 +531,17 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
 
   /// Where the next segment goes; null when it cannot be opened now.
   private @Nullable NextSegment placement(List<ReplicaId> holders) {
-    LivenessView sight = shared.sight().get();
-    if (sight == null) {
+    LivenessView livenessView = shared.livenessView().get();
+    if (livenessView == null) {
       return null;
     }
     List<NodeId> slow = core.laggards().stream().map(ReplicaId::node).toList();
-    List<NodeId> unable = new ArrayList<>(core.idle().stream().map(ReplicaId::node).toList());
+    List<NodeId> excluded = new ArrayList<>(core.idle().stream().map(ReplicaId::node).toList());
     if (isDiskFull) {
-      unable.add(shared.self().node());
+      excluded.add(shared.self().node());
     }
-    SuccessorPlanner planner = new SuccessorPlanner(sight.sparing(slow).withUnable(unable));
+    SuccessorPlanner planner =
+        new SuccessorPlanner(livenessView.sparing(slow).withExcluded(excluded));
     NodeId wanted = nextWriter;
     ReplicaExchange exchange = nextExchange;
     NextPlacement next =
@@ -556,11 +557,11 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   /// back. Not those that are down: they are taken back as soon as they return.
   private void spare(List<ReplicaId> replicas) {
     DataPlane plane = shared.plane();
-    LivenessView sight = shared.sight().get();
+    LivenessView livenessView = shared.livenessView().get();
     List<ReplicaId> idle = core.idle();
     for (ReplicaId replica : replicas) {
-      if (plane != null && sight != null && sight.isLive(replica.node())) {
-        plane.spared().leftBehind(replica.node(), System.nanoTime(), idle.contains(replica));
+      if (plane != null && livenessView != null && livenessView.isLive(replica.node())) {
+        plane.deprioritized().leftBehind(replica.node(), System.nanoTime(), idle.contains(replica));
       }
     }
   }
@@ -613,8 +614,11 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
 
   /// The next live node in id order writes the next segment; without one this node goes on.
   private void rotate() {
-    LivenessView sight = shared.sight().get();
-    nextWriter = sight == null ? null : WriterTurn.after(sight, served.id(), shared.self().node());
+    LivenessView livenessView = shared.livenessView().get();
+    nextWriter =
+        livenessView == null
+            ? null
+            : WriterTurn.after(livenessView, served.id(), shared.self().node());
     router.tell(new PartitionCommand.HandingOver(nextWriter));
   }
 
@@ -831,37 +835,37 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     }
 
     @Override
-    public void checkTenure(long nonce) {
+    public void checkLeadership(long nonce) {
       DataPlane plane = shared.plane();
       for (FollowerLink follower : followers) {
         if (plane != null) {
           plane.send(
               follower.node(),
-              new ReplicationMessage.TenureCheck(
+              new ReplicationMessage.LeadershipCheck(
                   core.segment().id(), core.segment().epoch(), nonce));
         }
       }
     }
 
     @Override
-    public void tenureHeld(long token, long highWatermark) {
-      answerTenure(token, true);
+    public void leadershipHeld(long token, long highWatermark) {
+      answerLeadership(token, true);
     }
 
     @Override
-    public void tenureUnknown(long token) {
-      answerTenure(token, false);
+    public void leadershipUnknown(long token) {
+      answerLeadership(token, false);
     }
 
     @Override
     public void quorumStalled(long sinceNanos) {
       List<ReplicaId> idle = core.idle();
-      LivenessView sight = shared.sight().get();
+      LivenessView livenessView = shared.livenessView().get();
       if (!idle.isEmpty()
-          && sight != null
+          && livenessView != null
           && !isOvertaken()
           && shared.isMetadataAnswering().getAsBoolean()
-          && SealTriggers.isQuorumElsewhere(sight, served.id(), idle)) {
+          && SealTriggers.isQuorumElsewhere(livenessView, served.id(), idle)) {
         getContext()
             .getLog()
             .atWarn()
@@ -993,10 +997,10 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     public void onMessage(NodeId from, ReplicationMessage.OfSegment message) {
       switch (message) {
         case ReplicationMessage.Nack m -> followed(from, new FollowerEvent.Nacked(m));
-        case ReplicationMessage.Standing m -> followed(from, new FollowerEvent.StandingTold(m));
+        case ReplicationMessage.Status m -> followed(from, new FollowerEvent.StatusTold(m));
         case ReplicationMessage.Fenced m -> followed(from, new FollowerEvent.FencedTold(m));
-        case ReplicationMessage.TenureReply m ->
-            self.tell(new SegmentWriterCommand.TenureAnswered(from, m));
+        case ReplicationMessage.LeadershipReply m ->
+            self.tell(new SegmentWriterCommand.LeadershipAnswered(from, m));
         default -> {}
       }
     }

@@ -55,7 +55,7 @@ sealed interface SegmentWriterCommand
   record Followed(NodeId from, FollowerEvent event) implements Own {}
 
   /// A follower answered a tenure check.
-  record TenureAnswered(NodeId from, ReplicationMessage.TenureReply reply) implements Own {}
+  record LeadershipAnswered(NodeId from, ReplicationMessage.LeadershipReply reply) implements Own {}
 
   /// Something that the writer left for itself.
   record Run(Runnable action) implements Own {}

@@ -55,7 +55,7 @@ import org.pcollections.PVector;
 ///
 /// Thread-safety: as [PartitionLog]; the methods that are not in it belong to the actors.
 final class ServedPartition implements PartitionLog {
-  private static final long TENURE_SECONDS = 3;
+  private static final long LEADERSHIP_SECONDS = 3;
   static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
   private final PartitionId id;
@@ -384,7 +384,7 @@ final class ServedPartition implements PartitionLog {
     }
     if (offset > Math.max(highWatermark.get(), logEndOffset)) {
       // Another node may have gone on from here and shown more (I20).
-      return isTenureSure()
+      return isLeadershipSure()
           ? new LogRead.OutOfRange(logStart.get(), logEndOffset)
           : new LogRead.AtEnd(committed);
     }
@@ -481,7 +481,7 @@ final class ServedPartition implements PartitionLog {
   }
 
   @Override
-  public CompletionStage<Boolean> confirmTenure() {
+  public CompletionStage<Boolean> confirmLeadership() {
     ActorRef<PartitionCommand> actor = router;
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     if (actor == null || isGone || isMoved || isStopped) {
@@ -489,12 +489,12 @@ final class ServedPartition implements PartitionLog {
     } else {
       actor.tell(new PartitionCommand.Confirm(answer));
     }
-    return answer.completeOnTimeout(false, TENURE_SECONDS, TimeUnit.SECONDS);
+    return answer.completeOnTimeout(false, LEADERSHIP_SECONDS, TimeUnit.SECONDS);
   }
 
   /// Waits for the answer: only for a reader that asks for what is not there.
-  private boolean isTenureSure() {
-    return confirmTenure().toCompletableFuture().join();
+  private boolean isLeadershipSure() {
+    return confirmLeadership().toCompletableFuture().join();
   }
 
   @Override

@@ -35,10 +35,10 @@ public final class StatusExchange extends AbstractMatchingBehavior<StatusExchang
   }
 
   /// What a node said of itself, or null when it did not answer.
-  private record Told(NodeId node, @Nullable NodeStatus standing) implements Command {}
+  private record Told(NodeId node, @Nullable NodeStatus status) implements Command {}
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final PartitionShared shared;
   private final PartitionDirectory directory;
@@ -66,7 +66,7 @@ public final class StatusExchange extends AbstractMatchingBehavior<StatusExchang
     this.calls = calls;
     this.state = state;
     this.publish = publish;
-    calls.serve(PeerService.STANDING, (from, request, reply) -> reply.send(own.duplicate()));
+    calls.serve(PeerService.STATUS, (from, request, reply) -> reply.send(own.duplicate()));
     context.getSelf().tell(Tick.TICK);
     timers.startTimerWithFixedDelay(Tick.TICK, PAUSE);
   }
@@ -94,9 +94,9 @@ public final class StatusExchange extends AbstractMatchingBehavior<StatusExchang
     switch (command) {
       case Tick tick -> onTick();
       case Told told -> {
-        NodeStatus standing = told.standing();
-        if (standing != null) {
-          hear(told.node(), standing);
+        NodeStatus status = told.status();
+        if (status != null) {
+          hear(told.node(), status);
         }
       }
     }
@@ -106,9 +106,9 @@ public final class StatusExchange extends AbstractMatchingBehavior<StatusExchang
   private void onTick() {
     NodeId self = shared.self().node();
     long now = System.nanoTime();
-    NodeStatus standing = new NodeStatus(shortage(now), lateCopies.look(directory.behind(), now));
-    own = standing.encode();
-    hear(self, standing);
+    NodeStatus status = new NodeStatus(shortage(now), lateCopies.look(directory.behind(), now));
+    own = status.encode();
+    hear(self, status);
     for (NodeRecord node : state.get().nodes()) {
       if (!node.id().equals(self)) {
         ask(node.id());
@@ -123,7 +123,7 @@ public final class StatusExchange extends AbstractMatchingBehavior<StatusExchang
     DataPlane plane = shared.plane();
     // This node says so of itself only when its disk is full.
     boolean isFull =
-        plane != null && plane.spared().unable(nowNanos).contains(shared.self().node());
+        plane != null && plane.deprioritized().excluded(nowNanos).contains(shared.self().node());
     return shortage == null && isFull
         ? "its disk is nearly full, and nothing new is written there while other nodes have room"
         : shortage;
@@ -132,12 +132,12 @@ public final class StatusExchange extends AbstractMatchingBehavior<StatusExchang
   private void ask(NodeId node) {
     getContext()
         .pipeToSelf(
-            calls.call(node, PeerService.STANDING, ByteBuffer.allocate(0), PATIENCE),
+            calls.call(node, PeerService.STATUS, ByteBuffer.allocate(0), TIMEOUT),
             (answer, failure) -> new Told(node, answer == null ? null : NodeStatus.decode(answer)));
   }
 
-  private void hear(NodeId node, NodeStatus standing) {
-    heard = heard.with(node, standing, System.nanoTime());
+  private void hear(NodeId node, NodeStatus status) {
+    heard = heard.with(node, status, System.nanoTime());
     publish.accept(heard);
   }
 }

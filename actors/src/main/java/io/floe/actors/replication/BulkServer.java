@@ -39,7 +39,7 @@ final class BulkServer {
   private static final int WAITING_MAX = 20_000;
 
   /// Nobody waits for an answer any more after this.
-  private static final long PATIENCE_NANOS = 5_000_000_000L;
+  private static final long TIMEOUT_NANOS = 5_000_000_000L;
 
   /// Tries to get an answer out while the lane is full, 5 s in all with the pauses of the peer.
   private static final long OFFER_NANOS = 5_000_000_000L;
@@ -93,7 +93,7 @@ final class BulkServer {
   private void answer(Line line) {
     try {
       Asked asked = line.waiting.poll();
-      if (asked != null && System.nanoTime() - asked.atNanos() < PATIENCE_NANOS) {
+      if (asked != null && System.nanoTime() - asked.atNanos() < TIMEOUT_NANOS) {
         answer(asked.from(), asked.request());
       }
     } finally {
@@ -156,14 +156,13 @@ final class BulkServer {
   /// How far the asker may read: all that is durable for a copy, what is committed for a reader. A
   /// sealed copy ends where it ends.
   private long endOf(ReplicationMessage.Fetch fetch) {
-    ReplicaStatus standing = store.standing(fetch.segment());
-    if (standing == null) {
+    ReplicaStatus status = store.status(fetch.segment());
+    if (status == null) {
       return Long.MAX_VALUE;
     }
     return fetch.isRecovery()
-        ? standing.durableEnd()
-        : Math.min(
-            standing.durableEnd(), readable.of(fetch.segment(), standing.spec().baseOffset()));
+        ? status.durableEnd()
+        : Math.min(status.durableEnd(), readable.of(fetch.segment(), status.spec().baseOffset()));
   }
 
   private void table(NodeId from, ReplicationMessage.FetchTable fetch) {
@@ -171,9 +170,9 @@ final class BulkServer {
     try {
       // Of a sealed segment there is the table at its end; each table says where it belongs.
       table =
-          (store.standing(fetch.segment()) == null
-                  ? store.producerTable(fetch.segment())
-                  : store.producerTableAtBase(fetch.segment()))
+          (store.status(fetch.segment()) == null
+                  ? store.producerState(fetch.segment())
+                  : store.producerStateAtBase(fetch.segment()))
               .toCompletableFuture()
               .join();
     } catch (CompletionException | IllegalArgumentException e) {

@@ -41,13 +41,13 @@ public final class DataPlane implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataPlane.class);
 
   /// Who takes longer is asked again.
-  private static final Duration HEARD_PATIENCE = Duration.ofSeconds(1);
+  private static final Duration HEARD_TIMEOUT = Duration.ofSeconds(1);
 
   private final Map<SegmentId, WriterInbox> writers = new ConcurrentHashMap<>();
   private final Map<SegmentId, ReplicaInbox> replicas = new ConcurrentHashMap<>();
   private final Map<NodeId, Boolean> sessions = new ConcurrentHashMap<>();
   private final Fetches fetches = new Fetches();
-  private final DeprioritizedNodes spared = new DeprioritizedNodes();
+  private final DeprioritizedNodes deprioritized = new DeprioritizedNodes();
   private final PlaneCalls calls;
   private final NodeId self;
   private final Consumer<Throwable> onFailed;
@@ -71,7 +71,7 @@ public final class DataPlane implements AutoCloseable {
     calls.serve(
         PeerService.FULL,
         (from, request, reply) -> {
-          spared.full(from, System.nanoTime());
+          deprioritized.full(from, System.nanoTime());
           reply.send(ByteBuffer.allocate(0));
         });
   }
@@ -161,7 +161,7 @@ public final class DataPlane implements AutoCloseable {
     for (NodeId node : sessions.keySet()) {
       var _ =
           calls
-              .call(node, PeerService.HEARD, ByteBuffer.allocate(0), HEARD_PATIENCE)
+              .call(node, PeerService.HEARD, ByteBuffer.allocate(0), HEARD_TIMEOUT)
               .whenComplete(
                   (answer, failure) -> {
                     if (answer != null) {
@@ -172,16 +172,16 @@ public final class DataPlane implements AutoCloseable {
   }
 
   /// Whom this node gives nothing new to write, as they or its own writers said.
-  public DeprioritizedNodes spared() {
-    return spared;
+  public DeprioritizedNodes deprioritized() {
+    return deprioritized;
   }
 
   /// Says to all nodes, this one included, that its disk is full. Holds for
-  /// [DeprioritizedNodes#UNABLE_NANOS].
+  /// [DeprioritizedNodes#EXCLUDED_NANOS].
   void tellFull() {
-    spared.full(self, System.nanoTime());
+    deprioritized.full(self, System.nanoTime());
     for (NodeId node : sessions.keySet()) {
-      var _ = calls.call(node, PeerService.FULL, ByteBuffer.allocate(0), HEARD_PATIENCE);
+      var _ = calls.call(node, PeerService.FULL, ByteBuffer.allocate(0), HEARD_TIMEOUT);
     }
   }
 
@@ -279,11 +279,11 @@ public final class DataPlane implements AutoCloseable {
 
   /// Asks a node for bytes. The answer comes once, on a thread of the data plane, and must not
   /// block it.
-  public void fetch(NodeId from, BulkRequest request, Duration patience, BulkAnswer answer) {
+  public void fetch(NodeId from, BulkRequest request, Duration timeout, BulkAnswer answer) {
     long id =
         fetches.begin(
             from,
-            System.nanoTime() + patience.toNanos(),
+            System.nanoTime() + timeout.toNanos(),
             (message, bytes) -> answer.onAnswer((ReplicationMessage.OfSegment) message, bytes));
     if (offer(from, StreamKind.ACKS, request.withId(id)) != Offer.SENT) {
       fetches.failed(id);
@@ -295,11 +295,11 @@ public final class DataPlane implements AutoCloseable {
   ///
   /// @param onTable called once, as the answer to [#fetch]; with null when none came
   public void fetchTable(
-      NodeId from, SegmentId segment, Duration patience, Consumer<byte @Nullable []> onTable) {
+      NodeId from, SegmentId segment, Duration timeout, Consumer<byte @Nullable []> onTable) {
     fetch(
         from,
         id -> new ReplicationMessage.FetchTable(id, segment),
-        patience,
+        timeout,
         new TablePieces(onTable));
   }
 
@@ -352,11 +352,11 @@ public final class DataPlane implements AutoCloseable {
       case ReplicationMessage.HighWatermarks m -> highWatermarks(m);
       case ReplicationMessage.Nack m -> toWriter(from, m);
       case ReplicationMessage.Fenced m -> toWriter(from, m);
-      case ReplicationMessage.Standing m -> toWriter(from, m);
-      case ReplicationMessage.TenureReply m -> toWriter(from, m);
+      case ReplicationMessage.Status m -> toWriter(from, m);
+      case ReplicationMessage.LeadershipReply m -> toWriter(from, m);
       case ReplicationMessage.Append m -> toReplica(heard, from, m, bytes);
-      case ReplicationMessage.AskStanding m -> toReplica(heard, from, m, null);
-      case ReplicationMessage.TenureCheck m -> toReplica(heard, from, m, null);
+      case ReplicationMessage.AskStatus m -> toReplica(heard, from, m, null);
+      case ReplicationMessage.LeadershipCheck m -> toReplica(heard, from, m, null);
       case ReplicationMessage.Fence m -> toReplica(heard, from, m, null);
       case ReplicationMessage.Recover m -> toReplica(heard, from, m, null);
       case ReplicationMessage.FenceReport m -> heard.onSealerMessage(from, m);

@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Passes what operators ask on to the actors.
 final class NodeUpkeep implements Upkeep {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final ActorRef<Scrubbing.Command> scrubs;
   private final ActorRef<SealOffice.Command> seals;
   private final Replication.Writers writers;
   private final ActorRef<MetadataProtocol> metadataLog;
-  private final AtomicReference<@Nullable LivenessView> sight;
+  private final AtomicReference<@Nullable LivenessView> livenessView;
   private final Scheduler scheduler;
 
   NodeUpkeep(
@@ -40,26 +40,26 @@ final class NodeUpkeep implements Upkeep {
       ActorRef<SealOffice.Command> seals,
       Replication.Writers writers,
       ActorRef<MetadataProtocol> metadataLog,
-      AtomicReference<@Nullable LivenessView> sight,
+      AtomicReference<@Nullable LivenessView> livenessView,
       Scheduler scheduler) {
     this.scrubs = scrubs;
     this.seals = seals;
     this.writers = writers;
     this.metadataLog = metadataLog;
-    this.sight = sight;
+    this.livenessView = livenessView;
     this.scheduler = scheduler;
   }
 
   @Override
   public CompletionStage<VerificationReport> verifyCopies(String token, @Nullable TopicId topic) {
     return AskPattern.ask(
-        scrubs, replyTo -> new Scrubbing.Verify(token, topic, replyTo), PATIENCE, scheduler);
+        scrubs, replyTo -> new Scrubbing.Verify(token, topic, replyTo), TIMEOUT, scheduler);
   }
 
   @Override
   public CompletionStage<List<VerificationReport>> copyReports() {
     return AskPattern.<Scrubbing.Command, Scrubbing.ReportsAnswer>ask(
-            scrubs, Scrubbing.Reports::new, PATIENCE, scheduler)
+            scrubs, Scrubbing.Reports::new, TIMEOUT, scheduler)
         .thenApply(Scrubbing.ReportsAnswer::reports);
   }
 
@@ -80,7 +80,7 @@ final class NodeUpkeep implements Upkeep {
   @Override
   public CompletionStage<ClusterReply> giveUp(
       PartitionId partition, Set<NodeId> lost, String reason) {
-    LivenessView now = sight.get();
+    LivenessView now = livenessView.get();
     if (now == null) {
       return CompletableFuture.completedStage(new ClusterReply(false, "this node is starting"));
     }
@@ -98,7 +98,7 @@ final class NodeUpkeep implements Upkeep {
 
   private CompletionStage<ClusterReply> giveUp(GiveUpSegments run) {
     return AskPattern.<MetadataProtocol, Outcome>ask(
-            metadataLog, replyTo -> new MetadataProtocol.Submit(run, replyTo), PATIENCE, scheduler)
+            metadataLog, replyTo -> new MetadataProtocol.Submit(run, replyTo), TIMEOUT, scheduler)
         .thenApply(
             outcome ->
                 outcome.reply() instanceof CommandResult.Refused refused
@@ -109,6 +109,6 @@ final class NodeUpkeep implements Upkeep {
   @Override
   public CompletionStage<ClusterReply> forceSeal(PartitionId partition, String reason) {
     return AskPattern.ask(
-        seals, replyTo -> new SealOffice.Force(partition, reason, replyTo), PATIENCE, scheduler);
+        seals, replyTo -> new SealOffice.Force(partition, reason, replyTo), TIMEOUT, scheduler);
   }
 }

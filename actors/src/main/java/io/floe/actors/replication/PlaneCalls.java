@@ -70,7 +70,7 @@ final class PlaneCalls implements PeerRpc {
 
   @Override
   public CompletionStage<ByteBuffer> call(
-      NodeId node, PeerService service, ByteBuffer request, Duration patience) {
+      NodeId node, PeerService service, ByteBuffer request, Duration timeout) {
     if (openCount.incrementAndGet() > OPEN_MAX) {
       openCount.decrementAndGet();
       return CompletableFuture.failedStage(
@@ -91,7 +91,7 @@ final class PlaneCalls implements PeerRpc {
       send(node, CALL, service.code(), id, request, answer);
     }
     return answer
-        .orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS)
+        .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
         .exceptionally(
             failure -> {
               throw failure instanceof PeerRpcException known

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread; every method waits for the network, so callers may block.
 public final class RemoteReads implements OtherReplicas {
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int READ_BYTES = 1 << 20;
 
   private final DataPlane plane;
@@ -110,7 +110,7 @@ public final class RemoteReads implements OtherReplicas {
                 Math.min(maxBytes, READ_BYTES),
                 // All of it is committed, though a node that has no footer yet may not know.
                 segment.isSealed()),
-        PATIENCE,
+        TIMEOUT,
         (message, bytes) -> {
           if (message instanceof ReplicationMessage.Fetched fetched && bytes != null) {
             ByteBuffer copy = ByteBuffer.allocate(bytes.bytes().remaining());
@@ -184,7 +184,7 @@ public final class RemoteReads implements OtherReplicas {
     plane.fetch(
         from,
         id -> new ReplicationMessage.AskSummary(id, segment.id()),
-        PATIENCE,
+        TIMEOUT,
         (message, bytes) -> {
           if (bytes != null) {
             bytes.release();

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safety: belongs to the repairer's actor; answers of others come back through `later`.
 final class RepairTask implements RepairEffects {
   private static final Logger LOG = LoggerFactory.getLogger(RepairTask.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int FETCH_BYTES = 1 << 20;
 
   private final Replication.Parts parts;
@@ -132,7 +132,7 @@ final class RepairTask implements RepairEffects {
     }
     parts
         .plane()
-        .fetchTable(source, segment.id(), PATIENCE, bytes -> host.later(() -> hasTable(bytes)));
+        .fetchTable(source, segment.id(), TIMEOUT, bytes -> host.later(() -> hasTable(bytes)));
   }
 
   private void hasTable(byte @Nullable [] bytes) {
@@ -219,7 +219,7 @@ final class RepairTask implements RepairEffects {
         .fetch(
             source,
             id -> new ReplicationMessage.Fetch(id, segment.id(), from, to, FETCH_BYTES, true),
-            PATIENCE,
+            TIMEOUT,
             (message, bytes) -> host.later(() -> arrived(requestId, message, bytes)));
   }
 

@@ -86,7 +86,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   private static final long ROLL_NANOS = 10_000_000_000L;
 
   private final Replication.Parts parts;
-  private final AtomicReference<@Nullable LivenessView> sight;
+  private final AtomicReference<@Nullable LivenessView> livenessView;
   private final Replication.Writers rolls;
   private final Consumer<SegmentId> onInstalled;
   private final BooleanSupplier hasRoom;
@@ -121,7 +121,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   private MetadataState state;
   private Set<NodeId> lastLive = Set.of();
   private Set<NodeId> lastGone = Set.of();
-  private Set<NodeId> lastSpared = Set.of();
+  private Set<NodeId> lastDeprioritized = Set.of();
   private long calmSinceNanos = System.nanoTime();
   private final RepairRate rate;
   private int proposalsUnderWay;
@@ -143,7 +143,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
       TimerScheduler<Command> timers,
       Replication.Parts parts,
       MetadataState state,
-      AtomicReference<@Nullable LivenessView> sight,
+      AtomicReference<@Nullable LivenessView> livenessView,
       Replication.Writers rolls,
       Set<SegmentId> copying,
       Consumer<SegmentId> onInstalled,
@@ -156,7 +156,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     this.parts = parts;
     this.rate = new RepairRate(parts.repairBytesPerSecond(), System.nanoTime());
     this.state = state;
-    this.sight = sight;
+    this.livenessView = livenessView;
     this.rolls = rolls;
     timers.startTimerWithFixedDelay(Tick.TICK, TICK);
   }
@@ -165,7 +165,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   static Behavior<Command> create(
       Replication.Parts parts,
       MetadataState state,
-      AtomicReference<@Nullable LivenessView> sight,
+      AtomicReference<@Nullable LivenessView> livenessView,
       Replication.Writers rolls,
       Set<SegmentId> copying,
       Consumer<SegmentId> onInstalled,
@@ -179,7 +179,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
                         timers,
                         parts,
                         state,
-                        sight,
+                        livenessView,
                         rolls,
                         copying,
                         onInstalled,
@@ -222,7 +222,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   }
 
   private void onTick() {
-    LivenessView now = sight.get();
+    LivenessView now = livenessView.get();
     if (now == null) {
       return;
     }
@@ -234,10 +234,11 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     }
     boolean isCalm = nanos - calmSinceNanos >= CALM_NANOS;
     isPlanDue |= isCalm != wasCalm || !now.gone().equals(lastGone);
-    isPlanDue |= !now.spared().equals(lastSpared) || hasRoom.getAsBoolean() != hadRoom;
+    isPlanDue |=
+        !now.deprioritized().equals(lastDeprioritized) || hasRoom.getAsBoolean() != hadRoom;
     wasCalm = isCalm;
     lastGone = Set.copyOf(now.gone());
-    lastSpared = Set.copyOf(now.spared());
+    lastDeprioritized = Set.copyOf(now.deprioritized());
     hadRoom = hasRoom.getAsBoolean();
     isPlanDue |= deferredUntil.values().removeIf(until -> until - nanos < 0);
     isPlanDue |= rolledAt.values().removeIf(at -> nanos - at > ROLL_NANOS);
@@ -333,7 +334,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
 
   /// @param found null when the store could not look, as at a copy that has no footer yet
   private void verified(MetadataCommand.ReplaceReplica command, @Nullable ScrubResult found) {
-    LivenessView now = sight.get();
+    LivenessView now = livenessView.get();
     boolean isSound =
         found instanceof ScrubResult.Healthy healthy
             && healthy.endOffset() == command.endOffset()
@@ -528,7 +529,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
         failures.merge(segment, 1, Integer::sum);
         deferredUntil.put(segment, System.nanoTime() + DEFER_NANOS);
       }
-      LivenessView now = sight.get();
+      LivenessView now = livenessView.get();
       if (now != null) {
         // A plan looks at every segment: many small copies must not wait for one each.
         beginCopies(now.with(state));

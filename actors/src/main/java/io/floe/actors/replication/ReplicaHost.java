@@ -273,7 +273,7 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
   }
 
   private ReplicaStart start(SegmentDescription described) {
-    return Starts.of(described, shared.store().standing(described.id()));
+    return Starts.of(described, shared.store().status(described.id()));
   }
 
   private ActorRef<ReplicaCommand> spawn(
@@ -332,7 +332,7 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
     if (record == null
         || (!record.replicas().contains(shared.self())
             && !isFinal
-            && shared.store().standing(id) == null)) {
+            && shared.store().status(id) == null)) {
       return;
     }
     boolean isRolled = record.state() instanceof SegmentState.Open && !isForced;
@@ -342,15 +342,15 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
     boolean isEmpty = item.sealed().endOffset() == record.baseOffset();
     ActorRef<ReplicaCommand> actor = actors.get(id);
     if (actor == null) {
-      ReplicaStatus standing = shared.store().standing(id);
-      if (standing == null) {
+      ReplicaStatus status = shared.store().status(id);
+      if (status == null) {
         if (isFinal && !isEmpty) {
           node.repairWanted(id);
         }
         return;
       }
       SegmentDescription described = SegmentDescription.of(item.partition(), record);
-      actor = spawn(described, Starts.of(described, standing), false);
+      actor = spawn(described, Starts.of(described, status), false);
       actor.tell(ReplicaCommand.Opened.OPENED);
     }
     actor.tell(
@@ -366,8 +366,8 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
   /// A writer that did not hear that its own roll was applied leaves its copy as it is.
   private void onWriterEnded(WriterEnded ended) {
     SegmentId id = ended.segment();
-    ReplicaStatus standing = shared.store().standing(id);
-    if (standing == null || actors.containsKey(id) || !directory.isPast(id)) {
+    ReplicaStatus status = shared.store().status(id);
+    if (status == null || actors.containsKey(id) || !directory.isPast(id)) {
       return; // Finished, or whoever seals it will see to that.
     }
     PartitionRecord partition = directory.state().partition(ended.partition());
@@ -379,7 +379,7 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
     SegmentRecord record = partition.chain().get(index);
     if (record.state() instanceof SegmentState.Sealed sealed) {
       SegmentDescription described = SegmentDescription.of(ended.partition(), record);
-      ActorRef<ReplicaCommand> actor = spawn(described, Starts.of(described, standing), false);
+      ActorRef<ReplicaCommand> actor = spawn(described, Starts.of(described, status), false);
       actor.tell(ReplicaCommand.Opened.OPENED);
       actor.tell(
           new ReplicaCommand.SealedApplied(

@@ -88,21 +88,21 @@ public final class Replication {
   private final ActorRef<Scrubbing.Command> scrubs;
   private final Writers writers;
   private final ActorRef<MetadataProtocol> metadataLog;
-  private final AtomicReference<@Nullable LivenessView> sight;
+  private final AtomicReference<@Nullable LivenessView> livenessView;
   private final Set<NodeId> peers = new HashSet<>();
 
   /// Begins.
   ///
-  /// @param sight where this node's view of the others is published
+  /// @param livenessView where this node's view of the others is published
   public Replication(
       Parts parts,
       Writers writers,
       MetadataState state,
       Set<NodeId> reachable,
-      AtomicReference<@Nullable LivenessView> sight,
+      AtomicReference<@Nullable LivenessView> livenessView,
       Spawner spawner) {
     this.writers = writers;
-    this.sight = sight;
+    this.livenessView = livenessView;
     metadataLog = parts.metadataLog();
     plane = parts.plane();
     self = parts.self().node();
@@ -121,7 +121,13 @@ public final class Replication {
     seals =
         spawner.spawn(
             SealOffice.create(
-                plane, self, parts.metadataLog(), state, reachable, parts.goneAfter(), sight),
+                plane,
+                self,
+                parts.metadataLog(),
+                state,
+                reachable,
+                parts.goneAfter(),
+                livenessView),
             "seals");
     Set<SegmentId> copying = ConcurrentHashMap.newKeySet();
     HostNode node = new HostNode(writers, copying);
@@ -132,7 +138,7 @@ public final class Replication {
             Repairer.create(
                 parts,
                 state,
-                sight,
+                livenessView,
                 writers,
                 copying,
                 segment -> host.tell(new ReplicaHost.Replaced(segment)),
@@ -143,7 +149,7 @@ public final class Replication {
         spawner.spawn(
             Scrubbing.create(
                 parts,
-                sight,
+                livenessView,
                 segment -> repairs.tell(new Repairer.Wanted(segment)),
                 (partition, segment, reason) -> writers.roll(partition, segment, reason, null)),
             "scrubs");
@@ -249,7 +255,7 @@ public final class Replication {
 
   /// What operators may ask of this node.
   public Upkeep upkeep(Scheduler scheduler) {
-    return new NodeUpkeep(scrubs, seals, writers, metadataLog, sight, scheduler);
+    return new NodeUpkeep(scrubs, seals, writers, metadataLog, livenessView, scheduler);
   }
 
   /// Whom Pekko reaches has changed.

@@ -102,7 +102,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
   private final ScrubSettings settings;
   private final ScrubMemory memory;
   private final Executor mayBlock;
-  private final AtomicReference<@Nullable LivenessView> sight;
+  private final AtomicReference<@Nullable LivenessView> livenessView;
   private final Consumer<SegmentId> onBad;
   private final Rolls rolls;
   private final ScrubSchedule schedule;
@@ -162,7 +162,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Replication.Parts parts,
-      AtomicReference<@Nullable LivenessView> sight,
+      AtomicReference<@Nullable LivenessView> livenessView,
       Consumer<SegmentId> onBad,
       Rolls rolls) {
     super(context);
@@ -173,7 +173,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
     this.settings = parts.scrub();
     this.memory = new ScrubMemory(settings.memory());
     this.mayBlock = parts.mayBlock();
-    this.sight = sight;
+    this.livenessView = livenessView;
     this.onBad = onBad;
     this.rolls = rolls;
     this.schedule =
@@ -192,17 +192,17 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
         : tenth.compareTo(TICK_MIN) < 0 ? TICK_MIN : tenth;
   }
 
-  /// @param sight the metadata and who is live, as the seal office publishes it
+  /// @param livenessView the metadata and who is live, as the seal office publishes it
   /// @param onBad a copy here is to be made anew
   static Behavior<Command> create(
       Replication.Parts parts,
-      AtomicReference<@Nullable LivenessView> sight,
+      AtomicReference<@Nullable LivenessView> livenessView,
       Consumer<SegmentId> onBad,
       Rolls rolls) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new Scrubbing(context, timers, parts, sight, onBad, rolls)));
+                timers -> new Scrubbing(context, timers, parts, livenessView, onBad, rolls)));
   }
 
   @Override
@@ -237,7 +237,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
 
   /// Follows the metadata, when it has changed. Looks at every segment of the cluster.
   private void follow() {
-    LivenessView now = sight.get();
+    LivenessView now = livenessView.get();
     if (now == null) {
       return;
     }
@@ -288,7 +288,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
   /// A copy as the metadata lists it now, without a look at all others; null when it went away.
   private ReplicaVerdicts.@Nullable Listed listedNow(SegmentId id) {
     ReplicaVerdicts.Listed before = listed.get(id);
-    LivenessView now = sight.get();
+    LivenessView now = livenessView.get();
     if (before == null || now == null) {
       return null;
     }
@@ -367,7 +367,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
   private record Place(PartitionId partition, SegmentRecord record) {}
 
   private @Nullable Place unsealed(SegmentId segment) {
-    LivenessView now = sight.get();
+    LivenessView now = livenessView.get();
     if (now != null) {
       for (TopicRecord topic : now.metadata().topics()) {
         for (PartitionRecord partition : topic.partitions()) {
@@ -436,7 +436,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
               meant,
               looked.result(),
               looked.result() != null || store.segments().contains(segment),
-              looked.result() == null && store.standing(segment) != null,
+              looked.result() == null && store.status(segment) != null,
               looked.failure());
       if (run != null) {
         run.add(check, looked.result() == null ? 0 : looked.result().sizeBytes());

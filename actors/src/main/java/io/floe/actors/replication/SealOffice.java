@@ -201,12 +201,12 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
       case FromPeer message -> onPeer(message);
       case Reachable reached -> {
         liveness.reachable(reached.nodes());
-        onSightChanged();
+        onLivenessViewChanged();
       }
       case Session session -> {
         // As it is now: the word of a session that there was may come after the word of its end.
         liveness.session(session.peer(), plane.isConnected(session.peer()), System.nanoTime());
-        onSightChanged();
+        onLivenessViewChanged();
       }
       case WriterEnded ended -> onWriterEnded(ended);
       case Tick tick -> onTick();
@@ -239,7 +239,7 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
 
   // ---- which segments, and when
 
-  private void onSightChanged() {
+  private void onLivenessViewChanged() {
     isPlanWanted = true;
     published.set(now());
     List<ReplicaId> alive = alive();
@@ -247,7 +247,7 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
   }
 
   private void onNodesChanged() {
-    onSightChanged();
+    onLivenessViewChanged();
     new ArrayList<>(seals.values()).forEach(seal -> seal.step(new SealerEvent.Lost(lost(seal))));
   }
 
@@ -255,8 +255,8 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
     long nanos = System.nanoTime();
     return liveness
         .with(directory.state(), nanos)
-        .sparing(plane.spared().at(nanos))
-        .withUnable(plane.spared().unable(nanos));
+        .sparing(plane.deprioritized().at(nanos))
+        .withExcluded(plane.deprioritized().excluded(nanos));
   }
 
   private List<ReplicaId> alive() {
@@ -282,9 +282,9 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
     planner = null;
     LivenessView last = published.get();
     if (last != null
-        && (!last.spared().equals(plane.spared().at(now))
-            || !last.unable().equals(plane.spared().unable(now)))) {
-      onSightChanged();
+        && (!last.deprioritized().equals(plane.deprioritized().at(now))
+            || !last.excluded().equals(plane.deprioritized().excluded(now)))) {
+      onLivenessViewChanged();
     }
     boolean isUnsettled = !armed.isEmpty() || !liveness.isWhole(directory.state());
     if (isPlanWanted || (isUnsettled && now - plannedNanos > PLAN_NANOS)) {

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A broken invariant ends the actor and with it the node: a wrong answer is worse than none.
 final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
-  private static final Duration FETCH_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY = Duration.ofMillis(50);
   private static final Duration NO_SPACE_RETRY = Duration.ofSeconds(1);
 
@@ -217,9 +217,9 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     NodeId from = message.from();
     switch (message.message()) {
       case ReplicationMessage.Append append -> inOrder(message);
-      case ReplicationMessage.AskStanding ask -> step(new ReplicaEvent.StandingAsked(from));
-      case ReplicationMessage.TenureCheck check ->
-          step(new ReplicaEvent.TenureChecked(from, check.nonce()));
+      case ReplicationMessage.AskStatus ask -> step(new ReplicaEvent.StatusAsked(from));
+      case ReplicationMessage.LeadershipCheck check ->
+          step(new ReplicaEvent.LeadershipChecked(from, check.nonce()));
       case ReplicationMessage.Fence fence -> step(new ReplicaEvent.FenceReceived(from, fence));
       case ReplicationMessage.Recover recover ->
           step(new ReplicaEvent.RecoverReceived(from, recover));
@@ -375,7 +375,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
 
   /// The writer on this node stopped: its copy is what the store has now.
   private void onWriterStopped() {
-    if (core.state().equals(ReplicaState.OPEN) && shared.store().standing(segment.id()) != null) {
+    if (core.state().equals(ReplicaState.OPEN) && shared.store().status(segment.id()) != null) {
       OpenSegment open = tail();
       if (open != null && open.endOffset() > core.acceptedEnd()) {
         step(new ReplicaEvent.WriterWrote(open.endOffset(), open.digest()));
@@ -390,7 +390,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
           "prepare", new ReplicaCommand.Retry(() -> step(new ReplicaEvent.PrepareFailed())), RETRY);
       return;
     }
-    if (shared.store().standing(segment.id()) == null) {
+    if (shared.store().status(segment.id()) == null) {
       try {
         tail = shared.store().open(spec(), table, new ToSelf(getContext().getSelf()));
       } catch (IllegalArgumentException e) {
@@ -473,10 +473,10 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
 
     @Override
     public void prepare(NodeId source) {
-      ReplicaStatus standing = shared.store().standing(segment.id());
+      ReplicaStatus status = shared.store().status(segment.id());
       if (segment.baseOffset() == 0) {
         onSelf(new ReplicaCommand.TableFetched(Finishing.emptyTable(0)));
-      } else if (standing != null && standing.durableEnd() > segment.baseOffset()) {
+      } else if (status != null && status.durableEnd() > segment.baseOffset()) {
         onSelf(new ReplicaCommand.TableFetched(UNKNOWN_TABLE));
       } else {
         fetchTable(source);
@@ -494,7 +494,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
           .fetchTable(
               source,
               segment.id(),
-              FETCH_PATIENCE,
+              FETCH_TIMEOUT,
               table -> self.tell(new ReplicaCommand.TableFetched(table)));
     }
 
@@ -561,7 +561,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
           .fetch(
               source,
               wireId -> new ReplicationMessage.Fetch(wireId, id, from, to, FETCH_BYTES, true),
-              FETCH_PATIENCE,
+              FETCH_TIMEOUT,
               (message, bytes) ->
                   self.tell(new ReplicaCommand.RangeFetched(requestId, message, bytes)));
     }

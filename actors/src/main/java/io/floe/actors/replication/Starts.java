@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
 final class Starts {
   private Starts() {}
 
-  /// @param standing null when the store holds no unsealed copy
-  static ReplicaStart of(SegmentDescription segment, @Nullable ReplicaStatus standing) {
-    if (standing == null) {
+  /// @param status null when the store holds no unsealed copy
+  static ReplicaStart of(SegmentDescription segment, @Nullable ReplicaStatus status) {
+    if (status == null) {
       return ReplicaStart.absent(segment);
     }
-    long attempt = attempt(standing.fence());
-    if (!standing.damaged().isEmpty()) {
+    long attempt = attempt(status.fence());
+    if (!status.damaged().isEmpty()) {
       // It needs a whole copy, whatever is readable in front of the damage: it counts as unreadable
       // from its base on, and as having acked all that it recorded.
-      long recorded = Math.max(standing.durableEnd(), standing.inDoubt().to());
+      long recorded = Math.max(status.durableEnd(), status.inDoubt().to());
       return new ReplicaStart(
           true,
           false,
@@ -33,18 +33,16 @@ final class Starts {
           List.of(),
           attempt);
     }
-    boolean isDoubted = standing.inDoubt().from() < standing.inDoubt().to();
+    boolean isDoubted = status.inDoubt().from() < status.inDoubt().to();
     return new ReplicaStart(
-        standing.durableEnd() > segment.baseOffset(),
+        status.durableEnd() > segment.baseOffset(),
         true,
-        standing.durableEnd(),
-        standing.digest(),
-        isDoubted
-            ? Math.max(standing.durableEnd(), standing.inDoubt().to())
-            : standing.durableEnd(),
+        status.durableEnd(),
+        status.digest(),
+        isDoubted ? Math.max(status.durableEnd(), status.inDoubt().to()) : status.durableEnd(),
         List.of(),
         isDoubted
-            ? List.of(new OffsetRange(standing.inDoubt().from(), standing.inDoubt().to()))
+            ? List.of(new OffsetRange(status.inDoubt().from(), status.inDoubt().to()))
             : List.of(),
         attempt);
   }

@@ -163,8 +163,8 @@ class QuorumSyncTest {
     SegmentStore store = Objects.requireNonNull(STORES.get(node));
     eventually(
         () -> {
-          ReplicaStatus standing = store.standing(segment.id());
-          return standing != null && standing.durableEnd() >= endOffset ? standing : null;
+          ReplicaStatus status = store.status(segment.id());
+          return status != null && status.durableEnd() >= endOffset ? status : null;
         });
   }
 

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
 class ReplicatedNodesTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir Path dir;
   private final TreeMap<Integer, FloeNode> nodes = new TreeMap<>();
@@ -157,7 +157,7 @@ class ReplicatedNodesTest {
 
   /// Appends as a client does: again elsewhere until it is acknowledged.
   private long appendSomewhere(PartitionId partition, int sequence) throws Exception {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() < end) {
       PartitionLog log = leader(partition);
       if (log != null
@@ -172,7 +172,7 @@ class ReplicatedNodesTest {
   }
 
   private static <T> T eventually(Supplier<@Nullable T> value) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       T now = value.get();
       if (now != null) {
@@ -478,11 +478,11 @@ class ReplicatedNodesTest {
     FloeNode asked = node(followers.get(1));
     Objects.requireNonNull(nodes.remove(stopped.value())).close();
     appendSomewhere(partition, 1);
-    eventually(() -> asked.log().standing().isLate(last(partition), stopped) ? partition : null);
-    assertThat(asked.log().standing().isLate(last(partition), asked.nodeId())).isFalse();
-    assertThat(asked.log().standing().isKnown(written.writer().node())).isTrue();
+    eventually(() -> asked.log().status().isLate(last(partition), stopped) ? partition : null);
+    assertThat(asked.log().status().isLate(last(partition), asked.nodeId())).isFalse();
+    assertThat(asked.log().status().isKnown(written.writer().node())).isTrue();
     nodes.put(stopped.value(), startLater(stopped.value(), "").join());
-    eventually(() -> asked.log().standing().isLate(last(partition), stopped) ? null : partition);
+    eventually(() -> asked.log().status().isLate(last(partition), stopped) ? null : partition);
   }
 
   private FloeNode node(NodeId id) {

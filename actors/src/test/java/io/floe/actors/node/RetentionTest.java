@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// What a whole node lets go of, with its real store.
 @Timeout(180)
 class RetentionTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String LOOKS_OFTEN = "floe.retention.check-interval = 200 ms";
   private static final String HOUR = "3600000";
   private static final long TWO_HOURS = 7_200_000;
@@ -65,7 +65,7 @@ class RetentionTest {
   }
 
   private static void eventually(BooleanSupplier isSo) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!isSo.getAsBoolean()) {
       assertThat(System.nanoTime()).as("patience").isLessThan(end);
       LockSupport.parkNanos(20_000_000);

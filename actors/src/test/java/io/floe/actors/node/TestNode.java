@@ -86,7 +86,7 @@ final class TestNode {
   static SortedMap<Long, String> recordsOf(PartitionLog partition, long from) throws Exception {
     TreeMap<Long, String> values = new TreeMap<>();
     long offset = from;
-    long end = System.nanoTime() + ThreeNodes.PATIENCE.toNanos();
+    long end = System.nanoTime() + ThreeNodes.TIMEOUT.toNanos();
     while (true) {
       LogRead read = partition.read(offset, 1 << 20);
       if (read instanceof LogRead.AtEnd

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Three whole nodes in one process, and what tests do with them.
 final class ThreeNodes implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(90);
+  static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   /// More than the messages and mailboxes that any acknowledgement passes on its way.
   private static final int ROUND_TRIPS = 10;
@@ -229,7 +229,7 @@ final class ThreeNodes implements AutoCloseable {
 
   /// Appends as an idempotent producer does: again until it is acknowledged.
   long append(PartitionId partition, long producer, int sequence, String value) throws Exception {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() < end) {
       PartitionLog log = leader(partition);
       if (log != null
@@ -247,7 +247,7 @@ final class ThreeNodes implements AutoCloseable {
   /// lane with those answers, so the writer has by then processed every one that was due.
   static void exchangeWithFollowers(PartitionLog writer) throws Exception {
     for (int i = 0; i < ROUND_TRIPS; i++) {
-      var _ = writer.confirmTenure().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      var _ = writer.confirmLeadership().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
   }
 
@@ -261,7 +261,7 @@ final class ThreeNodes implements AutoCloseable {
   }
 
   static <T> T eventually(Supplier<@Nullable T> value) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       T now = value.get();
       if (now != null) {

@@ -259,7 +259,7 @@ final class FakeStore implements SegmentStore {
 
   @Override
   public synchronized OpenSegment open(
-      SegmentSpec spec, byte[] producerTableAtBase, DurabilityListener listener) {
+      SegmentSpec spec, byte[] producerStateAtBase, DurabilityListener listener) {
     Segment segment = new Segment(spec, listener);
     if (fenced.contains(spec.id()) || segments.put(spec.id(), segment) != null) {
       throw new IllegalArgumentException("opened twice: " + spec.id());
@@ -271,7 +271,7 @@ final class FakeStore implements SegmentStore {
 
   @Override
   public synchronized CompletionStage<Void> seal(
-      SegmentId segment, long endOffset, byte[] producerTable) {
+      SegmentId segment, long endOffset, byte[] producerState) {
     calls.add("seal " + segment + " at " + endOffset);
     notifyAll();
     return sealFailure == null
@@ -299,15 +299,15 @@ final class FakeStore implements SegmentStore {
   }
 
   @Override
-  public CompletionStage<byte[]> producerTable(SegmentId segment) {
+  public CompletionStage<byte[]> producerState(SegmentId segment) {
     ProducerState table = new ProducerState();
     table.passOver(5);
     return CompletableFuture.completedFuture(table.encode());
   }
 
   @Override
-  public CompletionStage<byte[]> producerTableAtBase(SegmentId segment) {
-    return producerTable(segment);
+  public CompletionStage<byte[]> producerStateAtBase(SegmentId segment) {
+    return producerState(segment);
   }
 
   @Override
@@ -326,7 +326,7 @@ final class FakeStore implements SegmentStore {
   }
 
   @Override
-  public @Nullable ReplicaStatus standing(SegmentId segment) {
+  public @Nullable ReplicaStatus status(SegmentId segment) {
     return null;
   }
 

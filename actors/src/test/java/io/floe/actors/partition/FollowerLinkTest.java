@@ -74,8 +74,8 @@ class FollowerLinkTest {
       link.step(new FollowerEvent.Tick(0));
       link.step(new FollowerEvent.SessionOpened());
       link.step(
-          new FollowerEvent.StandingTold(
-              new ReplicationMessage.Standing(
+          new FollowerEvent.StatusTold(
+              new ReplicationMessage.Status(
                   SEGMENT, OTHER.replica().incarnation(), 1, 0, 0, 0, true)));
       link.step(new FollowerEvent.Appended(10, 1_000));
       settle();

@@ -53,8 +53,8 @@ class FootersTest {
       fill(store);
     }
     try (SegmentStore store = SegmentStore.open(StoreSettings.of(dir))) {
-      ReplicaStatus standing = Objects.requireNonNull(store.standing(SPEC.id()));
-      assertThat(standing.durableEnd()).isEqualTo(101);
+      ReplicaStatus status = Objects.requireNonNull(store.status(SPEC.id()));
+      assertThat(status.durableEnd()).isEqualTo(101);
       CompletableFuture<Throwable> fatal = new CompletableFuture<>();
       Footers footers =
           new Footers(
@@ -66,16 +66,16 @@ class FootersTest {
       assertThatThrownBy(
               () ->
                   footers
-                      .finish(SPEC.id(), 101, standing.digest(), null)
+                      .finish(SPEC.id(), 101, status.digest(), null)
                       .toCompletableFuture()
                       .get(10, TimeUnit.SECONDS))
           .hasCauseInstanceOf(Finishing.Differs.class)
           .hasMessageContaining("producer table");
       footers
-          .finish(SPEC.id(), 101, standing.digest(), Finishing.emptyTable(100))
+          .finish(SPEC.id(), 101, status.digest(), Finishing.emptyTable(100))
           .toCompletableFuture()
           .get(10, TimeUnit.SECONDS);
-      assertThat(store.standing(SPEC.id())).as("sealed").isNull();
+      assertThat(store.status(SPEC.id())).as("sealed").isNull();
       assertThat(fatal).isNotDone();
     }
   }

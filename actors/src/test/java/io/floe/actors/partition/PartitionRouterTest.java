@@ -197,7 +197,7 @@ class PartitionRouterTest {
             mine.onFatal(),
             mine.diskStallMax(),
             null,
-            mine.sight(),
+            mine.livenessView(),
             mine.isMetadataAnswering(),
             mine.mayBlock(),
             mine.onWriterFenced(),
@@ -438,7 +438,7 @@ class PartitionRouterTest {
     assertThat(isSure(rig)).as("writing").isTrue();
     passTime(PartitionRig.AGE);
     MetadataProtocol.Submit roll = rig.proposal();
-    CompletableFuture<Boolean> asked = rig.served.confirmTenure().toCompletableFuture();
+    CompletableFuture<Boolean> asked = rig.served.confirmLeadership().toCompletableFuture();
     rig.applyAndAnswer(roll);
     assertThat(asked.get(60, TimeUnit.SECONDS)).isFalse();
     rig.store.automatic();
@@ -449,7 +449,7 @@ class PartitionRouterTest {
   }
 
   private static boolean isSure(PartitionRig rig) throws Exception {
-    return rig.served.confirmTenure().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    return rig.served.confirmLeadership().toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
 
   @Test

@@ -18,7 +18,7 @@ import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.consensus.replication.core.WriterTrace;
-import io.floe.consensus.replication.message.ReplicationMessage.Standing;
+import io.floe.consensus.replication.message.ReplicationMessage.Status;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -119,7 +119,7 @@ class WriterWithCopiesTest {
     return LivenessView.of(state, live);
   }
 
-  private PartitionShared shared(LivenessView sight, WriterSettings settings) {
+  private PartitionShared shared(LivenessView livenessView, WriterSettings settings) {
     return new PartitionShared(
         store,
         new Footers(
@@ -136,17 +136,18 @@ class WriterWithCopiesTest {
         cause -> {},
         Duration.ofMinutes(1),
         plane,
-        () -> sight,
+        () -> livenessView,
         () -> true,
         Runnable::run,
         (partition, ended) -> {},
         damaged -> {});
   }
 
-  private ActorRef<SegmentWriterCommand> writer(LivenessView sight, WriterSettings settings) {
-    PartitionRecord record = Objects.requireNonNull(sight.metadata().partition(id));
+  private ActorRef<SegmentWriterCommand> writer(
+      LivenessView livenessView, WriterSettings settings) {
+    PartitionRecord record = Objects.requireNonNull(livenessView.metadata().partition(id));
     segment = record.last().id();
-    PartitionShared shared = shared(sight, settings);
+    PartitionShared shared = shared(livenessView, settings);
     ProducerState table = new ProducerState();
     table.passOver(BASE);
     ActorRef<SegmentWriterCommand> writer =
@@ -176,8 +177,8 @@ class WriterWithCopiesTest {
     writer.tell(
         new SegmentWriterCommand.Followed(
             node(follower).id(),
-            new FollowerEvent.StandingTold(
-                new Standing(segment, node(follower).store(), 1, BASE, BASE, 0, true))));
+            new FollowerEvent.StatusTold(
+                new Status(segment, node(follower).store(), 1, BASE, BASE, 0, true))));
   }
 
   /// Returns when the writer has done what it was told, and what it then left for itself.
@@ -205,8 +206,8 @@ class WriterWithCopiesTest {
     return replicas.stream().map(replica -> replica.node().value()).toList();
   }
 
-  private List<NodeId> spared() {
-    return List.copyOf(plane.spared().at(System.nanoTime()));
+  private List<NodeId> deprioritized() {
+    return List.copyOf(plane.deprioritized().at(System.nanoTime()));
   }
 
   @Test
@@ -227,7 +228,7 @@ class WriterWithCopiesTest {
     assertThat(second.get(60, TimeUnit.SECONDS)).isInstanceOf(AppendResult.Acked.class);
     assertThat(nodes(roll.finalReplicas())).containsExactly(1, 2);
     assertThat(nodes(roll.nextReplicas())).containsExactlyInAnyOrder(1, 2, 4);
-    assertThat(spared()).containsExactly(node(3).id());
+    assertThat(deprioritized()).containsExactly(node(3).id());
   }
 
   @Test
@@ -240,7 +241,7 @@ class WriterWithCopiesTest {
         router.expectMessageClass(PartitionCommand.Ended.class, Duration.ofSeconds(60));
     assertThat(ended.segment()).isEqualTo(segment);
     assertThat(result.get(60, TimeUnit.SECONDS)).isInstanceOf(AppendResult.Unknown.class);
-    assertThat(spared()).containsExactly(node(2).id());
+    assertThat(deprioritized()).containsExactly(node(2).id());
   }
 
   @Test
@@ -256,8 +257,8 @@ class WriterWithCopiesTest {
 
   @Test
   void aWriterWithAFullDiskRollsToAnotherNode() {
-    LivenessView sight = cluster(3, 3).withUnable(List.of(SELF.id()));
-    ActorRef<SegmentWriterCommand> writer = writer(sight, WriterSettings.DEFAULT);
+    LivenessView livenessView = cluster(3, 3).withExcluded(List.of(SELF.id()));
+    ActorRef<SegmentWriterCommand> writer = writer(livenessView, WriterSettings.DEFAULT);
     store.space(OpenSegment.Space.NO_SPACE);
     CompletableFuture<AppendResult> waits = append(writer, "a");
     SealAndOpenItem roll = proposal();
@@ -269,8 +270,8 @@ class WriterWithCopiesTest {
 
   @Test
   void aWriterWithAFullDiskRefusesWhereTooFewOthersHaveRoom() throws Exception {
-    LivenessView sight = cluster(3, 3).withUnable(List.of(SELF.id(), node(2).id()));
-    ActorRef<SegmentWriterCommand> writer = writer(sight, WriterSettings.DEFAULT);
+    LivenessView livenessView = cluster(3, 3).withExcluded(List.of(SELF.id(), node(2).id()));
+    ActorRef<SegmentWriterCommand> writer = writer(livenessView, WriterSettings.DEFAULT);
     store.space(OpenSegment.Space.NO_SPACE);
     PartitionRig.refused(append(writer, "a"), AppendResult.Reason.NO_SPACE);
     store.space(OpenSegment.Space.READY);
@@ -284,16 +285,16 @@ class WriterWithCopiesTest {
 
   @Test
   void aFullDiskIsReportedAlsoWhenAllPartitionsHaveLeftIt() throws Exception {
-    LivenessView sight = cluster(1, 1);
-    plane.spared().full(SELF.id(), System.nanoTime());
+    LivenessView livenessView = cluster(1, 1);
+    plane.deprioritized().full(SELF.id(), System.nanoTime());
     CompletableFuture<ClusterStatus> said = new CompletableFuture<>();
     ActorRef<StatusExchange.Command> exchange =
         KIT.spawn(
             StatusExchange.create(
-                shared(sight, WriterSettings.DEFAULT),
+                shared(livenessView, WriterSettings.DEFAULT),
                 new PartitionDirectory(),
                 plane.calls(),
-                sight::metadata,
+                livenessView::metadata,
                 said::complete));
     assertThat(said.get(60, TimeUnit.SECONDS).shortage(SELF.id())).contains("nearly full");
     KIT.stop(exchange);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 class PlaneCallsTest {
   private static final NodeId ONE = new NodeId(1);
   private static final NodeId TWO = new NodeId(2);
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final Map<NodeId, PlaneCalls> nodes = new HashMap<>();
   private final Deque<Runnable> whenWritable = new ArrayDeque<>();
@@ -110,8 +110,8 @@ class PlaneCallsTest {
   }
 
   private static CompletableFuture<ByteBuffer> call(
-      PlaneCalls from, NodeId to, String text, Duration patience) {
-    return from.call(to, PeerService.WALRUS, bytes(text), patience).toCompletableFuture();
+      PlaneCalls from, NodeId to, String text, Duration timeout) {
+    return from.call(to, PeerService.WALRUS, bytes(text), timeout).toCompletableFuture();
   }
 
   private static PeerRpcException failure(CompletableFuture<ByteBuffer> call) throws Exception {
@@ -133,8 +133,8 @@ class PlaneCallsTest {
           requests.add(text(request));
           replies.add(reply);
         });
-    CompletableFuture<ByteBuffer> a = call(one, TWO, "a", PATIENCE);
-    CompletableFuture<ByteBuffer> b = call(one, TWO, "b", PATIENCE);
+    CompletableFuture<ByteBuffer> a = call(one, TWO, "a", TIMEOUT);
+    CompletableFuture<ByteBuffer> b = call(one, TWO, "b", TIMEOUT);
     assertThat(requests).containsExactly("a", "b");
     replies.get(1).send(bytes("B"));
     replies.get(0).send(bytes("A"));
@@ -147,29 +147,29 @@ class PlaneCallsTest {
   void aNodeCallsItselfWithoutAWire() throws Exception {
     offer = Offer.CLOSED;
     one.serve(PeerService.WALRUS, (from, request, reply) -> reply.send(request));
-    assertThat(text(call(one, ONE, "echo", PATIENCE).get())).isEqualTo("echo");
+    assertThat(text(call(one, ONE, "echo", TIMEOUT).get())).isEqualTo("echo");
   }
 
   @Test
   void nobodyWhoServesMeansUndone() throws Exception {
-    assertThat(failure(call(one, TWO, "a", PATIENCE)).isUndone()).isTrue();
-    assertThat(failure(call(one, ONE, "a", PATIENCE)).isUndone()).isTrue();
+    assertThat(failure(call(one, TWO, "a", TIMEOUT)).isUndone()).isTrue();
+    assertThat(failure(call(one, ONE, "a", TIMEOUT)).isUndone()).isTrue();
   }
 
   @Test
   void noWayMeansUndone() throws Exception {
     offer = Offer.NOT_CONNECTED;
-    assertThat(failure(call(one, TWO, "a", PATIENCE)).isUndone()).isTrue();
+    assertThat(failure(call(one, TWO, "a", TIMEOUT)).isUndone()).isTrue();
   }
 
   @Test
   void aLostSessionOrNoAnswerMeansThatNobodyKnows() throws Exception {
     two.serve(PeerService.WALRUS, (from, request, reply) -> {});
     assertThat(failure(call(one, TWO, "a", Duration.ofMillis(50))).isUndone()).isFalse();
-    CompletableFuture<ByteBuffer> lost = call(one, TWO, "a", PATIENCE);
+    CompletableFuture<ByteBuffer> lost = call(one, TWO, "a", TIMEOUT);
     one.lost(TWO);
     assertThat(failure(lost).isUndone()).isFalse();
-    CompletableFuture<ByteBuffer> closed = call(one, TWO, "a", PATIENCE);
+    CompletableFuture<ByteBuffer> closed = call(one, TWO, "a", TIMEOUT);
     one.close();
     assertThat(failure(closed).isUndone()).isFalse();
   }
@@ -178,7 +178,7 @@ class PlaneCallsTest {
   void aFullLaneIsWaitedFor() throws Exception {
     two.serve(PeerService.WALRUS, (from, request, reply) -> reply.send(request));
     offer = Offer.BACK_PRESSURED;
-    CompletableFuture<ByteBuffer> call = call(one, TWO, "a", PATIENCE);
+    CompletableFuture<ByteBuffer> call = call(one, TWO, "a", TIMEOUT);
     assertThat(call).isNotDone();
     offer = Offer.SENT;
     whenWritable.remove().run();
@@ -202,14 +202,14 @@ class PlaneCallsTest {
     two.serve(PeerService.WALRUS, (from, request, reply) -> replies.add(reply));
     List<CompletableFuture<ByteBuffer>> open = new ArrayList<>();
     for (int i = 0; i < PeerRpc.OPEN_MAX; i++) {
-      open.add(call(one, TWO, "a", PATIENCE));
+      open.add(call(one, TWO, "a", TIMEOUT));
     }
-    assertThat(failure(call(one, TWO, "b", PATIENCE)).isUndone()).isTrue();
+    assertThat(failure(call(one, TWO, "b", TIMEOUT)).isUndone()).isTrue();
     // The other side counts for itself.
-    assertThat(failure(call(two, TWO, "b", PATIENCE)).isUndone()).isTrue();
+    assertThat(failure(call(two, TWO, "b", TIMEOUT)).isUndone()).isTrue();
     replies.removeFirst().send(bytes("x"));
     assertThat(open.getFirst().get()).isNotNull();
-    CompletableFuture<ByteBuffer> next = call(one, TWO, "c", PATIENCE);
+    CompletableFuture<ByteBuffer> next = call(one, TWO, "c", TIMEOUT);
     replies.removeLast().send(bytes("y"));
     assertThat(text(next.get())).isEqualTo("y");
   }

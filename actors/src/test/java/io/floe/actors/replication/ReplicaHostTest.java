@@ -95,7 +95,7 @@ class ReplicaHostTest {
     MetadataState state = sealedOn(SELF, topic, 1, 1);
     PartitionId partition = new PartitionId(topic, 0);
     SegmentId segment = first(state, 0);
-    ReplicaStatus standing =
+    ReplicaStatus status =
         new ReplicaStatus(
             new SegmentSpec(segment, partition, 0, 1, false),
             5,
@@ -108,7 +108,7 @@ class ReplicaHostTest {
       host(
               plane,
               state,
-              (method, arguments) -> method.equals("standing") ? standing : null,
+              (method, arguments) -> method.equals("standing") ? status : null,
               new SegmentId(99))
           .tell(new ReplicaHost.WriterEnded(partition, segment));
       assertThat(next()).isEqualTo("finish " + segment);

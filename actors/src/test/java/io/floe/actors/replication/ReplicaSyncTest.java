@@ -11,7 +11,7 @@ import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Disposition;
 import io.floe.consensus.replication.message.ReplicationMessage.Acks;
 import io.floe.consensus.replication.message.ReplicationMessage.Append;
-import io.floe.consensus.replication.message.ReplicationMessage.AskStanding;
+import io.floe.consensus.replication.message.ReplicationMessage.AskStatus;
 import io.floe.consensus.replication.message.ReplicationMessage.DurableEnd;
 import io.floe.consensus.replication.message.ReplicationMessage.Fence;
 import io.floe.consensus.replication.message.ReplicationMessage.FenceReport;
@@ -19,7 +19,7 @@ import io.floe.consensus.replication.message.ReplicationMessage.Fetch;
 import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
 import io.floe.consensus.replication.message.ReplicationMessage.Recover;
 import io.floe.consensus.replication.message.ReplicationMessage.Recovered;
-import io.floe.consensus.replication.message.ReplicationMessage.Standing;
+import io.floe.consensus.replication.message.ReplicationMessage.Status;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -144,7 +144,7 @@ class ReplicaSyncTest {
     sendAppend();
     syncs.awaitHeld();
     assertThat(peer.drain(id)).isEmpty();
-    assertThat(standing().durableEnd()).isZero();
+    assertThat(status().durableEnd()).isZero();
 
     syncs.release();
     assertThat(peer.next(Acks.class).segments()).containsExactly(new DurableEnd(id, 1));
@@ -170,9 +170,9 @@ class ReplicaSyncTest {
     syncs.awaitHeld();
     replica(true).tell(ReplicaCommand.WriterStopped.WRITER_STOPPED);
     assertThat(peer.drain(id)).isEmpty();
-    Standing standing = standing();
-    assertThat(standing.acceptedEnd()).isEqualTo(1);
-    assertThat(standing.durableEnd()).isZero();
+    Status status = status();
+    assertThat(status.acceptedEnd()).isEqualTo(1);
+    assertThat(status.durableEnd()).isZero();
 
     syncs.release();
     peer.send(new Fence(segment, ATTEMPT, 0));
@@ -292,7 +292,7 @@ class ReplicaSyncTest {
                 shared,
                 host.getRef(),
                 segment,
-                Starts.of(segment, store.standing(id)),
+                Starts.of(segment, store.status(id)),
                 false,
                 isWriterHere));
     replica.tell(ReplicaCommand.Opened.OPENED);
@@ -307,7 +307,7 @@ class ReplicaSyncTest {
 
   private ActorRef<ReplicaCommand> follower() throws InterruptedException {
     ActorRef<ReplicaCommand> replica = replica(false);
-    assertThat(peer.next(Standing.class).isReady()).isTrue();
+    assertThat(peer.next(Status.class).isReady()).isTrue();
     return replica;
   }
 
@@ -328,9 +328,9 @@ class ReplicaSyncTest {
     peer.send(new Fetched(request, id, 0, 1, 1, digest), batch.duplicate());
   }
 
-  private Standing standing() throws InterruptedException {
-    peer.send(new AskStanding(id, EPOCH));
-    return peer.next(Standing.class);
+  private Status status() throws InterruptedException {
+    peer.send(new AskStatus(id, EPOCH));
+    return peer.next(Status.class);
   }
 
   private void appendAsWriter() throws InterruptedException {

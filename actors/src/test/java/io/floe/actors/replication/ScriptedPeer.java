@@ -102,9 +102,9 @@ final class ScriptedPeer implements AutoCloseable {
   List<ReplicationMessage> drain(SegmentId segment) throws InterruptedException {
     List<ReplicationMessage> messages = new ArrayList<>();
     for (int i = 0; i < ROUND_TRIPS; i++) {
-      send(new ReplicationMessage.TenureCheck(segment, 0, ++nonce));
+      send(new ReplicationMessage.LeadershipCheck(segment, 0, ++nonce));
       for (var message = next();
-          !(message instanceof ReplicationMessage.TenureReply);
+          !(message instanceof ReplicationMessage.LeadershipReply);
           message = next()) {
         messages.add(message);
       }

@@ -41,7 +41,7 @@ class ScrubbingTest {
   private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
   private final TestProbe<Scrubbing.ReportsAnswer> reports = kit.createTestProbe();
   private final BlockingQueue<Look> looks = new LinkedBlockingQueue<>();
-  private final AtomicReference<@Nullable LivenessView> sight = new AtomicReference<>();
+  private final AtomicReference<@Nullable LivenessView> livenessView = new AtomicReference<>();
   private final TopicId topic = new TopicId(UUID.randomUUID());
   private final PartitionId partition = new PartitionId(topic, 0);
   @TempDir Path dir;
@@ -82,7 +82,8 @@ class ScrubbingTest {
             new ScrubSettings(Duration.ZERO, 1, 1, dir.resolve("scrubbed")),
             cause -> {});
     ActorRef<Scrubbing.Command> scrubbing =
-        kit.spawn(Scrubbing.create(parts, sight, segment -> {}, (id, segment, reason) -> {}));
+        kit.spawn(
+            Scrubbing.create(parts, livenessView, segment -> {}, (id, segment, reason) -> {}));
     settle(scrubbing); // It has read by now what an earlier life verified.
     return scrubbing;
   }
@@ -94,7 +95,7 @@ class ScrubbingTest {
   }
 
   private void sees(MetadataState state) {
-    sight.set(LivenessView.of(state, List.of(SELF.id())));
+    livenessView.set(LivenessView.of(state, List.of(SELF.id())));
   }
 
   private Look next() throws InterruptedException {

@@ -38,7 +38,7 @@ public interface LogService {
 
   /// What the nodes say of their disks, and of the copies of what they write. It may be some
   /// seconds old.
-  default ClusterStatus standing() {
+  default ClusterStatus status() {
     return ClusterStatus.UNKNOWN;
   }
 

@@ -33,7 +33,7 @@ public interface PartitionLog {
   /// the partition: what [#highWatermark()] shows once the stage is complete is then the end that
   /// whoever asked may rely on. False when too few other replicas answer: another node may write
   /// the partition by now.
-  default CompletionStage<Boolean> confirmTenure() {
+  default CompletionStage<Boolean> confirmLeadership() {
     return CompletableFuture.completedStage(true);
   }
 

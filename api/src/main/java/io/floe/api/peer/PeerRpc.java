@@ -22,7 +22,7 @@ public interface PeerRpc {
   /// @param request belongs to the callee until the stage is complete
   /// @return the answer's bytes; fails with [PeerRpcException]
   CompletionStage<ByteBuffer> call(
-      NodeId node, PeerService service, ByteBuffer request, Duration patience);
+      NodeId node, PeerService service, ByteBuffer request, Duration timeout);
 
   /// Takes calls from now on; what came before was refused.
   void serve(PeerService service, Handler handler);
@@ -45,7 +45,7 @@ public interface PeerRpc {
       new PeerRpc() {
         @Override
         public CompletionStage<ByteBuffer> call(
-            NodeId node, PeerService service, ByteBuffer request, Duration patience) {
+            NodeId node, PeerService service, ByteBuffer request, Duration timeout) {
           return CompletableFuture.failedStage(
               new PeerRpcException("no way to node " + node, true));
         }

@@ -15,7 +15,7 @@ public enum PeerService {
   /// The data plane itself: a node says that its disk is full.
   FULL(4, true),
   /// The partitions: which copies of what a node writes are behind, and whether its disk is full.
-  STANDING(5, true);
+  STATUS(5, true);
 
   private final int code;
   private final boolean isUrgent;

@@ -27,10 +27,10 @@ final class Children {
   }
 
   /// SIGTERM, time to obey, SIGKILL. An interrupt cuts the time short.
-  static void end(ProcessHandle child, int patienceSeconds) {
+  static void end(ProcessHandle child, int timeoutSeconds) {
     child.destroy();
     try {
-      if (!hasEnded(child, patienceSeconds)) {
+      if (!hasEnded(child, timeoutSeconds)) {
         child.destroyForcibly();
         hasEnded(child, END_SECONDS);
       }

@@ -46,9 +46,9 @@ public final class ArmedSeals {
   /// Plans anew. O(partitions).
   ///
   /// @param isSealing segments whose seal this node is working on
-  public void plan(LivenessView sight, Predicate<SegmentId> isSealing, long nowNanos) {
+  public void plan(LivenessView livenessView, Predicate<SegmentId> isSealing, long nowNanos) {
     Set<SegmentId> wanted = new TreeSet<>();
-    for (SealTrigger trigger : SealTriggers.plan(sight, self, settings, isSealing)) {
+    for (SealTrigger trigger : SealTriggers.plan(livenessView, self, settings, isSealing)) {
       if (isSealing.test(trigger.segment())) {
         continue;
       }
@@ -85,7 +85,8 @@ public final class ArmedSeals {
   /// Takes out the seals that are to be begun now.
   ///
   /// @param heardHere whom this node hears on the data plane
-  public List<SealTrigger> takeDue(LivenessView sight, Set<NodeId> heardHere, long nowNanos) {
+  public List<SealTrigger> takeDue(
+      LivenessView livenessView, Set<NodeId> heardHere, long nowNanos) {
     heard.put(self, heardHere);
     isWaitingForOthers = false;
     List<SealTrigger> due = new ArrayList<>();
@@ -93,7 +94,7 @@ public final class ArmedSeals {
       if (!each.isDue(nowNanos)) {
         continue;
       }
-      if (SealTriggers.isAgreed(sight, self, each.trigger(), heard)) {
+      if (SealTriggers.isAgreed(livenessView, self, each.trigger(), heard)) {
         armed.remove(each.trigger().segment());
         due.add(each.trigger());
       } else {

@@ -78,8 +78,8 @@ public record BalancePlan(
   }
 
   /// Plans. O(partitions + moves × partitions of a node).
-  public static BalancePlan plan(LivenessView sight, Settings settings) {
-    return new BalancePlanner(sight, settings).plan();
+  public static BalancePlan plan(LivenessView livenessView, Settings settings) {
+    return new BalancePlanner(livenessView, settings).plan();
   }
 
   /// The moves that one node is to make.

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// A leader moves only to a live replica of its segment, which has the data at hand. A new node is
 /// in no replica set: it gets copies first, and leaders when it has them.
 final class BalancePlanner {
-  private final LivenessView sight;
+  private final LivenessView livenessView;
   private final MetadataState metadata;
   private final BalancePlan.Settings settings;
   private final SuccessorPlanner successors;
@@ -47,15 +47,15 @@ final class BalancePlanner {
   /// @param isPinned whether its writer stays unless its node drains: the partition is internal
   private record Led(PartitionId id, SegmentRecord last, boolean isPinned) {}
 
-  BalancePlanner(LivenessView sight, BalancePlan.Settings settings) {
-    this.sight = sight;
+  BalancePlanner(LivenessView livenessView, BalancePlan.Settings settings) {
+    this.livenessView = livenessView;
     this.settings = settings;
-    metadata = sight.metadata();
-    successors = new SuccessorPlanner(sight);
-    takers = sight.openTakers();
+    metadata = livenessView.metadata();
+    successors = new SuccessorPlanner(livenessView);
+    takers = livenessView.openTakers();
     lightestFirst =
-        Comparator.<NodeRecord, Boolean>comparing(node -> sight.isUnable(node.id()))
-            .thenComparing(node -> sight.isSpared(node.id()))
+        Comparator.<NodeRecord, Boolean>comparing(node -> livenessView.isExcluded(node.id()))
+            .thenComparing(node -> livenessView.isDeprioritized(node.id()))
             .thenComparingInt(node -> count(leaders, node.id()));
     for (NodeRecord node : metadata.nodes()) {
       leaders.put(node.id(), metadata.load(node.id()).leaders());
@@ -72,8 +72,8 @@ final class BalancePlanner {
         List<Led> ofWriter = led.get(writer);
         if (ofWriter != null
             && last.state() instanceof SegmentState.Open
-            && sight.isLive(writer)
-            && sight.isWriterRegistered(last)) {
+            && livenessView.isLive(writer)
+            && livenessView.isWriterRegistered(last)) {
           ofWriter.add(
               new Led(
                   new PartitionId(topic.id(), partition.index()),
@@ -171,14 +171,14 @@ final class BalancePlanner {
   /// writer drains: it must get away, and nobody else has the data.
   private @Nullable NodeRecord lightest(Led segment) {
     NodeId writer = segment.last.writer().node();
-    boolean isToLeave = sight.isDraining(writer);
+    boolean isToLeave = livenessView.isDraining(writer);
     NodeRecord best = null;
     for (ReplicaId replica : segment.last.replicas()) {
       NodeRecord node = metadata.node(replica.node());
       if (node != null
           && !node.isDraining()
-          && (isToLeave || !sight.isSpared(node.id()))
-          && sight.isGood(replica)
+          && (isToLeave || !livenessView.isDeprioritized(node.id()))
+          && livenessView.isGood(replica)
           && !node.id().equals(writer)
           && (best == null || lightestFirst.compare(node, best) < 0)) {
         best = node;

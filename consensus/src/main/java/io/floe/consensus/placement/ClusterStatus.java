@@ -17,7 +17,7 @@ public final class ClusterStatus {
   /// Nodes speak every second: of one that was silent for so long nothing is known any more.
   static final long FORGOTTEN_NANOS = 5_000_000_000L;
 
-  private record Heard(NodeStatus standing, long atNanos) {}
+  private record Heard(NodeStatus status, long atNanos) {}
 
   private final SortedMap<NodeId, Heard> heard;
 
@@ -26,10 +26,10 @@ public final class ClusterStatus {
   }
 
   /// With what a node says now, and without what is too old.
-  public ClusterStatus with(NodeId node, NodeStatus standing, long nowNanos) {
+  public ClusterStatus with(NodeId node, NodeStatus status, long nowNanos) {
     SortedMap<NodeId, Heard> next = new TreeMap<>(heard);
     next.values().removeIf(each -> nowNanos - each.atNanos() > FORGOTTEN_NANOS);
-    next.put(node, new Heard(standing, nowNanos));
+    next.put(node, new Heard(status, nowNanos));
     return new ClusterStatus(next);
   }
 
@@ -41,12 +41,12 @@ public final class ClusterStatus {
   /// Why a node's disk takes no more records, in words; null when it does, or nobody knows.
   public @Nullable String shortage(NodeId node) {
     Heard said = heard.get(node);
-    return said == null ? null : said.standing().shortage();
+    return said == null ? null : said.status().shortage();
   }
 
   /// Whether a node's copy of an open segment is known to be late. Its writer's node says so.
   public boolean isLate(SegmentRecord segment, NodeId node) {
     Heard said = heard.get(segment.writer().node());
-    return said != null && said.standing().isLate(segment.id(), node);
+    return said != null && said.status().isLate(segment.id(), node);
   }
 }

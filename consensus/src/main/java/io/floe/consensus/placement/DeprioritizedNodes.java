@@ -12,25 +12,25 @@ import java.util.TreeSet;
 /// Whoever was left behind is spared for a minute, and twice as long when that happens again soon
 /// after its return. Without it a roll would leave a slow node out and the next plan bring it back,
 /// for ever. A slow node still completes a quorum that lacks one; one that takes nothing does not
-/// ([#unable]).
+/// ([#excluded]).
 ///
 /// Units: nanoseconds of a clock that does not go back. Thread-safety: any thread.
 public final class DeprioritizedNodes {
   /// A node that is full says so again and again; without a word for so long it has room. Whoever
   /// took nothing for another reason may take records again by then, too, and be needed.
-  public static final long UNABLE_NANOS = 10_000_000_000L;
+  public static final long EXCLUDED_NANOS = 10_000_000_000L;
 
   private static final long PAUSE_MIN_NANOS = 60_000_000_000L;
   private static final long PAUSE_MAX_NANOS = 3_600_000_000_000L;
 
-  private final Map<NodeId, Long> unableUntil = new TreeMap<>();
+  private final Map<NodeId, Long> excludedUntil = new TreeMap<>();
   private final Map<NodeId, Pause> pauses = new TreeMap<>();
 
   private record Pause(long untilNanos, long lengthNanos) {}
 
   /// A node says that its disk is full.
   public synchronized void full(NodeId node, long nowNanos) {
-    unableUntil.put(node, nowNanos + UNABLE_NANOS);
+    excludedUntil.put(node, nowNanos + EXCLUDED_NANOS);
   }
 
   /// A writer goes on without a node that lives.
@@ -38,7 +38,7 @@ public final class DeprioritizedNodes {
   /// @param tookNothing whether it did not even take records slowly
   public synchronized void leftBehind(NodeId node, long nowNanos, boolean tookNothing) {
     if (tookNothing) {
-      unableUntil.put(node, nowNanos + UNABLE_NANOS);
+      excludedUntil.put(node, nowNanos + EXCLUDED_NANOS);
     }
     Pause last = pauses.get(node);
     long sinceReturn = last == null ? Long.MAX_VALUE : nowNanos - last.untilNanos;
@@ -54,25 +54,25 @@ public final class DeprioritizedNodes {
 
   /// Who is to be spared now.
   public synchronized SortedSet<NodeId> at(long nowNanos) {
-    SortedSet<NodeId> spared = unable(nowNanos);
+    SortedSet<NodeId> deprioritized = excluded(nowNanos);
     pauses.forEach(
         (node, pause) -> {
           if (pause.untilNanos - nowNanos > 0) {
-            spared.add(node);
+            deprioritized.add(node);
           }
         });
-    return spared;
+    return deprioritized;
   }
 
   /// Those of them that take nothing.
-  public synchronized SortedSet<NodeId> unable(long nowNanos) {
-    TreeSet<NodeId> unable = new TreeSet<>();
-    unableUntil.forEach(
+  public synchronized SortedSet<NodeId> excluded(long nowNanos) {
+    TreeSet<NodeId> excluded = new TreeSet<>();
+    excludedUntil.forEach(
         (node, until) -> {
           if (until - nowNanos > 0) {
-            unable.add(node);
+            excluded.add(node);
           }
         });
-    return unable;
+    return excluded;
   }
 }

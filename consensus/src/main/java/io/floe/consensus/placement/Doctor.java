@@ -24,8 +24,8 @@ import java.util.TreeSet;
 ///
 /// Findings that are the same for many partitions are one finding.
 public final class Doctor {
-  private final LivenessView sight;
-  private final ClusterStatus standing;
+  private final LivenessView livenessView;
+  private final ClusterStatus status;
   private final MetadataState metadata;
   private final SuccessorPlanner successors;
   private final long rackCount;
@@ -50,21 +50,21 @@ public final class Doctor {
     }
   }
 
-  private Doctor(LivenessView sight, ClusterStatus standing) {
-    this.sight = sight;
-    this.standing = standing;
-    metadata = sight.metadata();
-    successors = new SuccessorPlanner(sight);
+  private Doctor(LivenessView livenessView, ClusterStatus status) {
+    this.livenessView = livenessView;
+    this.status = status;
+    metadata = livenessView.metadata();
+    successors = new SuccessorPlanner(livenessView);
     rackCount =
         metadata.nodes().stream()
             .filter(node -> node.rack() != null && !node.isDraining())
             .map(NodeRecord::rack)
             .distinct()
             .count();
-    List<NodeRecord> live = sight.liveNodes();
+    List<NodeRecord> live = livenessView.liveNodes();
     liveCount = live.size();
     for (NodeRecord node : live) {
-      if (standing.shortage(node.id()) != null) {
+      if (status.shortage(node.id()) != null) {
         full.put(node.id(), new TreeSet<>());
       }
     }
@@ -73,10 +73,10 @@ public final class Doctor {
   /// Examines. O(segments).
   ///
   /// @param voters nodes that keep the metadata; empty when not known
-  /// @param standing what the nodes say of themselves
+  /// @param status what the nodes say of themselves
   public static Diagnosis examine(
-      LivenessView sight, Collection<NodeId> voters, ClusterStatus standing) {
-    Doctor doctor = new Doctor(sight, standing);
+      LivenessView livenessView, Collection<NodeId> voters, ClusterStatus status) {
+    Doctor doctor = new Doctor(livenessView, status);
     doctor.safeToStop(new TreeSet<>(voters));
     doctor.nodes();
     for (TopicRecord topic : doctor.metadata.topics()) {
@@ -110,9 +110,11 @@ public final class Doctor {
   }
 
   private void safeToStop(SortedSet<NodeId> voters) {
-    for (NodeRecord node : sight.liveNodes()) {
+    for (NodeRecord node : livenessView.liveNodes()) {
       long votersLeft =
-          voters.stream().filter(voter -> sight.isLive(voter) && !voter.equals(node.id())).count();
+          voters.stream()
+              .filter(voter -> livenessView.isLive(voter) && !voter.equals(node.id()))
+              .count();
       if (voters.isEmpty() || votersLeft > voters.size() / 2) {
         safeToStop.add(node.id());
       }
@@ -123,7 +125,7 @@ public final class Doctor {
     for (NodeRecord node : metadata.nodes()) {
       List<NodeId> self = List.of(node.id());
       NodeLoad load = metadata.load(node.id());
-      if (!sight.isLive(node.id())) {
+      if (!livenessView.isLive(node.id())) {
         found(
             Finding.Kind.NODE_DOWN,
             self,
@@ -134,7 +136,7 @@ public final class Doctor {
                 + "', and 'floe cluster remove-node "
                 + node.id()
                 + "' when nothing is left on it");
-      } else if (!standing.isKnown(node.id())) {
+      } else if (!status.isKnown(node.id())) {
         found(
             Finding.Kind.NODE_SILENT,
             self,
@@ -161,7 +163,7 @@ public final class Doctor {
                 + " open and "
                 + load.sealedCopies()
                 + " sealed copies are left",
-            sight.isLive(node.id())
+            livenessView.isLive(node.id())
                 ? "wait, and do not stop it before it is empty"
                 : "wait while others make the copies. What only this node had, and no disk has any"
                     + " more, is given up with 'floe cluster force-seal --lost-node "
@@ -223,15 +225,18 @@ public final class Doctor {
 
   private List<NodeId> notLive(Collection<ReplicaId> replicas) {
     return replicas.stream()
-        .filter(replica -> sight.isRegistered(replica) && !sight.isLive(replica.node()))
+        .filter(
+            replica -> livenessView.isRegistered(replica) && !livenessView.isLive(replica.node()))
         .map(ReplicaId::node)
         .toList();
   }
 
   private void sealed(TopicRecord topic, PartitionId id, SegmentState.Sealed sealed) {
-    int good = sight.goodOf(sealed.replicas());
+    int good = livenessView.goodOf(sealed.replicas());
     if (good <= 1) {
-      sealed.replicas().stream().filter(sight::isGood).forEach(r -> safeToStop.remove(r.node()));
+      sealed.replicas().stream()
+          .filter(livenessView::isGood)
+          .forEach(r -> safeToStop.remove(r.node()));
     }
     if (good == 0) {
       List<NodeId> down = notLive(sealed.replicas());
@@ -305,12 +310,12 @@ public final class Doctor {
   }
 
   private void open(TopicRecord topic, PartitionId id, SegmentRecord last) {
-    int good = sight.goodOf(last.replicas());
+    int good = livenessView.goodOf(last.replicas());
     int recoveryQuorum = last.replicas().size() - last.ackQuorum() + 1;
     boolean isWritten =
         last.state() instanceof SegmentState.Open
-            && sight.isLive(last.writer().node())
-            && sight.isWriterRegistered(last)
+            && livenessView.isLive(last.writer().node())
+            && livenessView.isWriterRegistered(last)
             && good >= last.ackQuorum();
     stopsOf(topic, last, isWritten);
     if (isWritten) {
@@ -372,7 +377,7 @@ public final class Doctor {
     } else {
       List<NodeId> others = new ArrayList<>();
       for (NodeRecord node : metadata.nodes()) {
-        if (!sight.isLive(node.id())) {
+        if (!livenessView.isLive(node.id())) {
           others.add(node.id());
         }
       }
@@ -397,7 +402,7 @@ public final class Doctor {
     int recoveryQuorum = last.replicas().size() - last.ackQuorum() + 1;
     int ackQuorum = topic.ackQuorum(metadata.takerCount());
     List<ReplicaId> whole =
-        isWritten && !standing.isKnown(last.writer().node())
+        isWritten && !status.isKnown(last.writer().node())
             ? List.of()
             : last.replicas().stream().filter(replica -> isWhole(last, replica)).toList();
     for (ReplicaId replica : last.replicas()) {
@@ -406,7 +411,7 @@ public final class Doctor {
       boolean isFollower = !replica.node().equals(last.writer().node());
       boolean goesOn = isWritten && isFollower && others >= last.ackQuorum();
       boolean canSucceed = takers >= ackQuorum && others >= recoveryQuorum;
-      if (sight.isGood(replica) && !goesOn && !canSucceed) {
+      if (livenessView.isGood(replica) && !goesOn && !canSucceed) {
         safeToStop.remove(replica.node());
       }
     }
@@ -414,9 +419,9 @@ public final class Doctor {
 
   /// Whether a copy has what it should have, and takes more.
   private boolean isWhole(SegmentRecord last, ReplicaId replica) {
-    return sight.isGood(replica)
+    return livenessView.isGood(replica)
         && !full.containsKey(replica.node())
-        && !standing.isLate(last, replica.node());
+        && !status.isLate(last, replica.node());
   }
 
   /// What its writer says of a segment that is written now.
@@ -424,11 +429,11 @@ public final class Doctor {
     TreeSet<NodeId> late = new TreeSet<>();
     int inTime = 0;
     for (ReplicaId replica : open.replicas()) {
-      if (!sight.isGood(replica)) {
+      if (!livenessView.isGood(replica)) {
         continue; // A finding of its own.
       }
       NodeId node = replica.node();
-      boolean isLate = standing.isLate(open, node);
+      boolean isLate = status.isLate(open, node);
       if (isLate) {
         late.add(node);
       } else {
@@ -475,14 +480,14 @@ public final class Doctor {
                     Finding.Kind.DISK_FULL,
                     List.of(node),
                     List.copyOf(partitions),
-                    "node " + node + " has no room for more records: " + standing.shortage(node),
+                    "node " + node + " has no room for more records: " + status.shortage(node),
                     "free space on its disk: delete topics, shorten their retention or enlarge it"
                         + " (or let the node open more files, if it says that). It then goes on by"
                         + " itself; nothing that was acknowledged is lost")));
   }
 
   private void balance() {
-    BalancePlan plan = BalancePlan.plan(sight, BalancePlan.Settings.AUTOMATIC);
+    BalancePlan plan = BalancePlan.plan(livenessView, BalancePlan.Settings.AUTOMATIC);
     long moves =
         plan.moves().stream().filter(move -> move.reason() != BalancePlan.Reason.DRAINING).count();
     if (moves > 0) {

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 /// Units: nanoseconds of a clock that does not go back. Thread-safety: none.
 public final class IdleTargets {
   /// Four large segments at a time come in well within this.
-  private static final long PATIENCE_NANOS = 600_000_000_000L;
+  private static final long TIMEOUT_NANOS = 600_000_000_000L;
 
   private static final long PAUSE_NANOS = 3_600_000_000_000L;
 
@@ -42,7 +42,7 @@ public final class IdleTargets {
   public boolean tick(long nowNanos) {
     boolean isChanged = idleUntil.values().removeIf(until -> until - nowNanos <= 0);
     for (Map.Entry<NodeId, Long> each : waitingSince.entrySet()) {
-      if (nowNanos - each.getValue() >= PATIENCE_NANOS) {
+      if (nowNanos - each.getValue() >= TIMEOUT_NANOS) {
         each.setValue(nowNanos);
         isChanged |= idleUntil.put(each.getKey(), nowNanos + PAUSE_NANOS) == null;
       }

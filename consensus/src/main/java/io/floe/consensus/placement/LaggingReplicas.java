@@ -12,12 +12,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Tells copies that stay behind from those that a busy writer is always a little ahead of: a copy
-/// is late while it lacks something that its segment had [#PATIENCE_NANOS] ago.
+/// is late while it lacks something that its segment had [#TIMEOUT_NANOS] ago.
 ///
 /// Thread-safety: none.
 public final class LaggingReplicas {
   /// A copy that keeps up is milliseconds behind.
-  static final long PATIENCE_NANOS = 3_000_000_000L;
+  static final long TIMEOUT_NANOS = 3_000_000_000L;
 
   /// A copy that lacks some of an open segment.
   ///
@@ -57,7 +57,7 @@ public final class LaggingReplicas {
     if (before == null) {
       return new Debt(copy.endOffset(), nowNanos, false);
     }
-    boolean isOverdue = nowNanos - before.sinceNanos() > PATIENCE_NANOS;
+    boolean isOverdue = nowNanos - before.sinceNanos() > TIMEOUT_NANOS;
     return copy.durableEnd() >= before.endOffset()
         // One that took too long stays late until it has come the next stretch in time.
         ? new Debt(copy.endOffset(), nowNanos, isOverdue)

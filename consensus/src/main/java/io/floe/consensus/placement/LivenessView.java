@@ -18,22 +18,22 @@ import java.util.TreeSet;
 ///   caller names only those that have been so for a while, so that a flapping node moves nothing
 /// @param gone nodes that have been away so long that their copies are to be made anew elsewhere;
 ///   none of them is live
-/// @param spared nodes that are given open copies, and partitions to write, only where nobody else
-///   can take them: their disk is full, or they could not keep up a moment ago
-/// @param unable those of them that take nothing at all, so that no quorum should count on them
+/// @param deprioritized nodes that are given open copies, and partitions to write, only where
+///   nobody else can take them: their disk is full, or they could not keep up a moment ago
+/// @param excluded those of them that take nothing at all, so that no quorum should count on them
 public record LivenessView(
     MetadataState metadata,
     SortedSet<NodeId> live,
     SortedSet<NodeId> gone,
-    SortedSet<NodeId> spared,
-    SortedSet<NodeId> unable) {
+    SortedSet<NodeId> deprioritized,
+    SortedSet<NodeId> excluded) {
   public LivenessView {
     live = Collections.unmodifiableSortedSet(new TreeSet<>(live));
     gone = Collections.unmodifiableSortedSet(new TreeSet<>(gone));
-    TreeSet<NodeId> all = new TreeSet<>(spared);
-    all.addAll(unable);
-    spared = Collections.unmodifiableSortedSet(all);
-    unable = Collections.unmodifiableSortedSet(new TreeSet<>(unable));
+    TreeSet<NodeId> all = new TreeSet<>(deprioritized);
+    all.addAll(excluded);
+    deprioritized = Collections.unmodifiableSortedSet(all);
+    excluded = Collections.unmodifiableSortedSet(new TreeSet<>(excluded));
     for (NodeId node : gone) {
       if (live.contains(node)) {
         throw new IllegalArgumentException("node " + node + " is both live and gone");
@@ -53,46 +53,46 @@ public record LivenessView(
 
   /// The same with other metadata.
   public LivenessView with(MetadataState other) {
-    return new LivenessView(other, live, gone, spared, unable);
+    return new LivenessView(other, live, gone, deprioritized, excluded);
   }
 
   /// The same with only those of the live nodes that are among these.
   public LivenessView among(Collection<NodeId> nodes) {
     TreeSet<NodeId> both = new TreeSet<>(live);
     both.retainAll(nodes);
-    return new LivenessView(metadata, both, gone, spared, unable);
+    return new LivenessView(metadata, both, gone, deprioritized, excluded);
   }
 
   /// The same with more nodes to be spared.
   public LivenessView sparing(Collection<NodeId> more) {
-    if (spared.containsAll(more)) {
+    if (deprioritized.containsAll(more)) {
       return this;
     }
-    TreeSet<NodeId> all = new TreeSet<>(spared);
+    TreeSet<NodeId> all = new TreeSet<>(deprioritized);
     all.addAll(more);
-    return new LivenessView(metadata, live, gone, all, unable);
+    return new LivenessView(metadata, live, gone, all, excluded);
   }
 
   /// The same with more nodes that take nothing.
-  public LivenessView withUnable(Collection<NodeId> more) {
-    if (unable.containsAll(more)) {
+  public LivenessView withExcluded(Collection<NodeId> more) {
+    if (excluded.containsAll(more)) {
       return this;
     }
-    TreeSet<NodeId> all = new TreeSet<>(unable);
+    TreeSet<NodeId> all = new TreeSet<>(excluded);
     all.addAll(more);
-    return new LivenessView(metadata, live, gone, spared, all);
+    return new LivenessView(metadata, live, gone, deprioritized, all);
   }
 
   public boolean isLive(NodeId node) {
     return live.contains(node);
   }
 
-  public boolean isSpared(NodeId node) {
-    return spared.contains(node);
+  public boolean isDeprioritized(NodeId node) {
+    return deprioritized.contains(node);
   }
 
-  public boolean isUnable(NodeId node) {
-    return unable.contains(node);
+  public boolean isExcluded(NodeId node) {
+    return excluded.contains(node);
   }
 
   /// Whether the store is the one that its node is registered with: a wiped or replaced one is not,
@@ -144,7 +144,7 @@ public record LivenessView(
   /// Those of them that are not to be spared: for what is being written.
   List<NodeRecord> openTakers() {
     List<NodeRecord> nodes = takers();
-    nodes.removeIf(node -> isSpared(node.id()));
+    nodes.removeIf(node -> isDeprioritized(node.id()));
     return nodes;
   }
 

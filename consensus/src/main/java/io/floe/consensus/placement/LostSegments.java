@@ -22,8 +22,8 @@ public final class LostSegments {
   ///
   /// @param nodes whose stores are gone; what a live one has is kept all the same
   public static List<GiveUpSegments> of(
-      LivenessView sight, PartitionId id, Set<NodeId> nodes, String reason) {
-    PartitionRecord partition = sight.metadata().partition(id);
+      LivenessView livenessView, PartitionId id, Set<NodeId> nodes, String reason) {
+    PartitionRecord partition = livenessView.metadata().partition(id);
     List<GiveUpSegments> runs = new ArrayList<>();
     if (partition == null) {
       return runs;
@@ -35,7 +35,8 @@ public final class LostSegments {
     for (SegmentRecord segment : partition.chain()) {
       SegmentState.Sealed lost =
           segment.state() instanceof SegmentState.Sealed sealed
-                  && sealed.replicas().stream().allMatch(replica -> isLost(sight, replica, nodes))
+                  && sealed.replicas().stream()
+                      .allMatch(replica -> isLost(livenessView, replica, nodes))
               ? sealed
               : null;
       // A run does not reach over an older gap: gaps never overlap.
@@ -54,8 +55,8 @@ public final class LostSegments {
     return runs; // The last segment is never sealed, so that no run is left.
   }
 
-  private static boolean isLost(LivenessView sight, ReplicaId replica, Set<NodeId> nodes) {
-    return !sight.isGood(replica)
-        && (!sight.isRegistered(replica) || nodes.contains(replica.node()));
+  private static boolean isLost(LivenessView livenessView, ReplicaId replica, Set<NodeId> nodes) {
+    return !livenessView.isGood(replica)
+        && (!livenessView.isRegistered(replica) || nodes.contains(replica.node()));
   }
 }

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /// would take the loss of this one for the word that nothing is missing. So the store is kept until
 /// that seal is done.
 final class LostStore {
-  private final LivenessView sight;
+  private final LivenessView livenessView;
   private final ReplicaId store;
   private final Set<NodeId> wiped;
 
@@ -44,8 +44,8 @@ final class LostStore {
   /// Partitions with a seal that nothing but a doubt may hold up.
   private final TreeSet<PartitionId> doubted = new TreeSet<>();
 
-  private LostStore(LivenessView sight, ReplicaId store, Set<NodeId> wiped) {
-    this.sight = sight;
+  private LostStore(LivenessView livenessView, ReplicaId store, Set<NodeId> wiped) {
+    this.livenessView = livenessView;
     this.store = store;
     this.wiped = wiped;
     lostWith.add(store.node());
@@ -55,13 +55,13 @@ final class LostStore {
   ///
   /// @param wiped nodes that lost theirs, too, though they are still registered with them
   /// @return which records need it and what to do, for people; empty when it can be spared
-  static String needs(LivenessView sight, NodeId node, Set<NodeId> wiped) {
-    MetadataState metadata = sight.metadata();
+  static String needs(LivenessView livenessView, NodeId node, Set<NodeId> wiped) {
+    MetadataState metadata = livenessView.metadata();
     NodeRecord known = metadata.node(node);
     if (known == null || metadata.load(node).equals(NodeLoad.NONE)) {
       return "";
     }
-    LostStore loss = new LostStore(sight, known.replica(), wiped);
+    LostStore loss = new LostStore(livenessView, known.replica(), wiped);
     for (TopicRecord topic : metadata.topics()) {
       for (PartitionRecord partition : topic.partitions()) {
         PartitionId id = new PartitionId(topic.id(), partition.index());
@@ -85,12 +85,12 @@ final class LostStore {
     TreeSet<NodeId> down = new TreeSet<>();
     TreeSet<NodeId> gone = new TreeSet<>();
     for (ReplicaId holder : holders) {
-      if (holder.equals(store) || !sight.isRegistered(holder)) {
+      if (holder.equals(store) || !livenessView.isRegistered(holder)) {
         continue;
       }
       if (wiped.contains(holder.node())) {
         gone.add(holder.node());
-      } else if (sight.isLive(holder.node())) {
+      } else if (livenessView.isLive(holder.node())) {
         good++;
       } else {
         down.add(holder.node());
@@ -116,10 +116,11 @@ final class LostStore {
   private boolean isSealDue(TopicRecord topic, SegmentRecord segment) {
     boolean isWritten =
         segment.state() instanceof SegmentState.Open
-            && sight.isLive(segment.writer().node())
-            && sight.isWriterRegistered(segment);
-    int nodes = Math.max(segment.ackQuorum(), topic.ackQuorum(sight.metadata().takerCount()));
-    return !segment.isSealed() && !isWritten && sight.liveNodes().size() >= nodes;
+            && livenessView.isLive(segment.writer().node())
+            && livenessView.isWriterRegistered(segment);
+    int nodes =
+        Math.max(segment.ackQuorum(), topic.ackQuorum(livenessView.metadata().takerCount()));
+    return !segment.isSealed() && !isWritten && livenessView.liveNodes().size() >= nodes;
   }
 
   private String describe() {
@@ -172,7 +173,7 @@ final class LostStore {
   }
 
   private String topicName(PartitionId partition) {
-    TopicRecord topic = sight.metadata().topic(partition.topic());
+    TopicRecord topic = livenessView.metadata().topic(partition.topic());
     return topic == null ? partition.topic().toString() : topic.name();
   }
 

@@ -62,8 +62,8 @@ public record RepairPlan(List<RepairJob> copies, List<Removal> removals, List<Ro
 
   /// Plans as if every node took the copies that it is to take.
   public static RepairPlan plan(
-      LivenessView sight, Bounds bounds, Predicate<SegmentId> isDeferred) {
-    return plan(sight, bounds, isDeferred, node -> false);
+      LivenessView livenessView, Bounds bounds, Predicate<SegmentId> isDeferred) {
+    return plan(livenessView, bounds, isDeferred, node -> false);
   }
 
   /// Plans. O(segments).
@@ -72,11 +72,11 @@ public record RepairPlan(List<RepairJob> copies, List<Removal> removals, List<Ro
   ///   one that cannot succeed would keep the others waiting
   /// @param isIdle nodes that take a copy only when no other one can, see [IdleTargets]
   public static RepairPlan plan(
-      LivenessView sight,
+      LivenessView livenessView,
       Bounds bounds,
       Predicate<SegmentId> isDeferred,
       Predicate<NodeId> isIdle) {
-    return new RepairPlanner(sight, bounds, isDeferred, isIdle).plan();
+    return new RepairPlanner(livenessView, bounds, isDeferred, isIdle).plan();
   }
 
   /// The part of one node.

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// segment gets a copy when fewer stay than the topic wishes. Targets are drawn by segment and
 /// node, not by load: so they stay the same while others finish.
 final class RepairPlanner {
-  private final LivenessView sight;
+  private final LivenessView livenessView;
   private final MetadataState metadata;
   private final RepairPlan.Bounds bounds;
   private final Predicate<SegmentId> isDeferred;
@@ -40,16 +40,16 @@ final class RepairPlanner {
   private final List<RollWanted> rolls = new ArrayList<>();
 
   RepairPlanner(
-      LivenessView sight,
+      LivenessView livenessView,
       RepairPlan.Bounds bounds,
       Predicate<SegmentId> isDeferred,
       Predicate<NodeId> isIdle) {
-    this.sight = sight;
-    metadata = sight.metadata();
+    this.livenessView = livenessView;
+    metadata = livenessView.metadata();
     this.bounds = bounds;
     this.isDeferred = isDeferred;
     this.isIdle = isIdle;
-    takers = sight.takers();
+    takers = livenessView.takers();
     rackCount = RackSpread.racks(takers);
   }
 
@@ -70,12 +70,12 @@ final class RepairPlanner {
   }
 
   /// Whether a copy counts for the wish.
-  static boolean stays(LivenessView sight, ReplicaId replica) {
-    return !sight.isLost(replica) && !sight.isDraining(replica.node());
+  static boolean stays(LivenessView livenessView, ReplicaId replica) {
+    return !livenessView.isLost(replica) && !livenessView.isDraining(replica.node());
   }
 
   private List<ReplicaId> staying(List<ReplicaId> replicas) {
-    return replicas.stream().filter(replica -> stays(sight, replica)).toList();
+    return replicas.stream().filter(replica -> stays(livenessView, replica)).toList();
   }
 
   private void sealed(
@@ -84,7 +84,7 @@ final class RepairPlanner {
     List<ReplicaId> staying = staying(sealed.replicas());
     if (staying.size() == sealed.replicas().size() && staying.size() >= wish) {
       // Of one that is damaged everywhere, each copy may have what the others lack.
-      boolean isSound = !sealed.damaged() && staying.stream().allMatch(sight::isGood);
+      boolean isSound = !sealed.damaged() && staying.stream().allMatch(livenessView::isGood);
       if (staying.size() > wish && isSound) {
         shed(id, segment, sealed);
       } else if (isInOneRackOfSeveral(staying)) {
@@ -108,7 +108,7 @@ final class RepairPlanner {
       Predicate<NodeId> isLast) {
     List<ReplicaId> sources =
         sealed.replicas().stream()
-            .filter(sight::isGood)
+            .filter(livenessView::isGood)
             .sorted(Comparator.comparingLong(source -> draw(segment, source.node())))
             .toList();
     NodeRecord target = sources.isEmpty() ? null : target(segment, sealed, staying, isLast);
@@ -145,7 +145,7 @@ final class RepairPlanner {
     if (remove == null) {
       return RepairJob.Reason.TOO_FEW_COPIES;
     }
-    return sight.isLost(remove) ? RepairJob.Reason.REPLICA_LOST : RepairJob.Reason.DRAINING;
+    return livenessView.isLost(remove) ? RepairJob.Reason.REPLICA_LOST : RepairJob.Reason.DRAINING;
   }
 
   private List<NodeRecord> nodesOf(List<ReplicaId> replicas) {
@@ -185,7 +185,7 @@ final class RepairPlanner {
             .thenComparing(NodeRecord::id);
     return takers.stream()
         .filter(node -> !sealed.replicas().contains(node.replica()))
-        .filter(node -> !sight.isUnable(node.id()))
+        .filter(node -> !livenessView.isExcluded(node.id()))
         .min(order)
         .orElse(null);
   }
@@ -202,9 +202,11 @@ final class RepairPlanner {
       int rank =
           replica.node().equals(target.id())
               ? 0
-              : !sight.isRegistered(replica)
+              : !livenessView.isRegistered(replica)
                   ? 1
-                  : sight.isLost(replica) ? 2 : sight.isDraining(replica.node()) ? 3 : 4;
+                  : livenessView.isLost(replica)
+                      ? 2
+                      : livenessView.isDraining(replica.node()) ? 3 : 4;
       if (rank < 4 && rank < bestRank) {
         best = replica;
         bestRank = rank;
@@ -222,10 +224,10 @@ final class RepairPlanner {
     if (removals.size() >= bounds.removalsMax()) {
       return;
     }
-    List<ReplicaId> good = staying.stream().filter(sight::isGood).toList();
+    List<ReplicaId> good = staying.stream().filter(livenessView::isGood).toList();
     for (ReplicaId replica : sealed.replicas()) {
       // One that can still be read goes only when enough others can be read now.
-      boolean isEnough = sight.isGood(replica) ? good.size() >= wish : !good.isEmpty();
+      boolean isEnough = livenessView.isGood(replica) ? good.size() >= wish : !good.isEmpty();
       if (!staying.contains(replica) && isEnough) {
         remove(id, segment, sealed, good, replica, false);
         return;
@@ -290,15 +292,15 @@ final class RepairPlanner {
             && RackSpread.racks(nodesOf(staying)) >= Math.min(wish, rackCount);
     NodeId writer = segment.writer().node();
     if ((isFull && segment.ackQuorum() == ackQuorum)
-        || !sight.isLive(writer)
-        || !sight.isWriterRegistered(segment)) {
+        || !livenessView.isLive(writer)
+        || !livenessView.isWriterRegistered(segment)) {
       return;
     }
-    List<ReplicaId> good = segment.replicas().stream().filter(sight::isGood).toList();
-    if (sight.isDraining(writer) && good.stream().anyMatch(staying::contains)) {
+    List<ReplicaId> good = segment.replicas().stream().filter(livenessView::isGood).toList();
+    if (livenessView.isDraining(writer) && good.stream().anyMatch(staying::contains)) {
       return; // A move of the leader, see BalancePlan, mends the rest as well.
     }
-    if (!(new SuccessorPlanner(sight).onRoll(id, good) instanceof NextSegment next)) {
+    if (!(new SuccessorPlanner(livenessView).onRoll(id, good) instanceof NextSegment next)) {
       return;
     }
     RollWanted.Why why = why(segment, staying, next, wish);
@@ -313,7 +315,7 @@ final class RepairPlanner {
     boolean isRidOfDraining =
         next.replicas().size() - nextStaying.size()
             < segment.replicas().stream()
-                .filter(replica -> sight.isDraining(replica.node()))
+                .filter(replica -> livenessView.isDraining(replica.node()))
                 .count();
     if (isRidOfDraining && nextStaying.size() >= staying.size()) {
       return RollWanted.Why.DRAINING;

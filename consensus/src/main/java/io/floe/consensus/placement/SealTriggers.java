@@ -39,7 +39,7 @@ public final class SealTriggers {
   /// Further in the order than this nobody waits for a turn.
   private static final int TURNS_MAX = 8;
 
-  private final LivenessView sight;
+  private final LivenessView livenessView;
   private final NodeId self;
   private final Settings settings;
   private final Predicate<SegmentId> isSealing;
@@ -61,8 +61,8 @@ public final class SealTriggers {
   }
 
   private SealTriggers(
-      LivenessView sight, NodeId self, Settings settings, Predicate<SegmentId> isSealing) {
-    this.sight = sight;
+      LivenessView livenessView, NodeId self, Settings settings, Predicate<SegmentId> isSealing) {
+    this.livenessView = livenessView;
     this.self = self;
     this.settings = settings;
     this.isSealing = isSealing;
@@ -73,10 +73,10 @@ public final class SealTriggers {
   /// @param isSealing segments whose seal this node is working on
   /// @return in partition order
   public static List<SealTrigger> plan(
-      LivenessView sight, NodeId self, Settings settings, Predicate<SegmentId> isSealing) {
-    SealTriggers planner = new SealTriggers(sight, self, settings, isSealing);
-    MetadataState metadata = sight.metadata();
-    SuccessorPlanner successors = new SuccessorPlanner(sight);
+      LivenessView livenessView, NodeId self, Settings settings, Predicate<SegmentId> isSealing) {
+    SealTriggers planner = new SealTriggers(livenessView, self, settings, isSealing);
+    MetadataState metadata = livenessView.metadata();
+    SuccessorPlanner successors = new SuccessorPlanner(livenessView);
     for (TopicRecord topic : metadata.topics()) {
       boolean canGoOn = successors.isPossible(topic);
       for (PartitionRecord partition : topic.partitions()) {
@@ -100,8 +100,8 @@ public final class SealTriggers {
   /// @param heard whom each node hears on the data plane, this one among them; a node that did not
   ///   say is not in it, and does not agree
   public static boolean isAgreed(
-      LivenessView sight, NodeId self, SealTrigger due, Map<NodeId, Set<NodeId>> heard) {
-    PartitionRecord partition = sight.metadata().partition(due.partition());
+      LivenessView livenessView, NodeId self, SealTrigger due, Map<NodeId, Set<NodeId>> heard) {
+    PartitionRecord partition = livenessView.metadata().partition(due.partition());
     NodeId lost = partition == null ? null : takenForDown(partition.last(), due.reason());
     if (partition == null || lost == null || heard.getOrDefault(self, Set.of()).contains(lost)) {
       return true;
@@ -109,7 +109,8 @@ public final class SealTriggers {
     int agreed = 0;
     for (ReplicaId replica : partition.last().replicas()) {
       Set<NodeId> heardThere = heard.get(replica.node());
-      agreed += sight.isGood(replica) && heardThere != null && !heardThere.contains(lost) ? 1 : 0;
+      agreed +=
+          livenessView.isGood(replica) && heardThere != null && !heardThere.contains(lost) ? 1 : 0;
     }
     return agreed >= recoveryQuorum(partition.last());
   }
@@ -121,8 +122,8 @@ public final class SealTriggers {
   ///
   /// @param idle copies of the partition's last segment that take nothing, though they may live
   public static boolean isQuorumElsewhere(
-      LivenessView sight, PartitionId id, Collection<ReplicaId> idle) {
-    MetadataState metadata = sight.metadata();
+      LivenessView livenessView, PartitionId id, Collection<ReplicaId> idle) {
+    MetadataState metadata = livenessView.metadata();
     TopicRecord topic = metadata.topic(id.topic());
     PartitionRecord partition = metadata.partition(id);
     if (topic == null || partition == null) {
@@ -135,12 +136,12 @@ public final class SealTriggers {
     boolean isWriterFit =
         others.stream().anyMatch(replica -> replica.node().equals(last.writer().node()));
     long fit =
-        sight.liveNodes().stream()
-            .filter(node -> !idle.contains(node.replica()) && !sight.isUnable(node.id()))
+        livenessView.liveNodes().stream()
+            .filter(node -> !idle.contains(node.replica()) && !livenessView.isExcluded(node.id()))
             .count();
     return isWriterFit
-        && sight.goodOf(others) < last.ackQuorum()
-        && sight.goodOf(last.replicas()) >= recoveryQuorum(last)
+        && livenessView.goodOf(others) < last.ackQuorum()
+        && livenessView.goodOf(last.replicas()) >= recoveryQuorum(last)
         && fit >= Math.max(last.ackQuorum(), topic.ackQuorum(metadata.takerCount()));
   }
 
@@ -166,7 +167,7 @@ public final class SealTriggers {
 
   /// Of registered stores that are live.
   private boolean hasRecoveryQuorum(SegmentRecord segment) {
-    return sight.goodOf(segment.replicas()) >= recoveryQuorum(segment);
+    return livenessView.goodOf(segment.replicas()) >= recoveryQuorum(segment);
   }
 
   /// Qr = R - Qa + 1.
@@ -184,13 +185,13 @@ public final class SealTriggers {
 
   private void open(PartitionId id, SegmentRecord last) {
     NodeId writer = last.writer().node();
-    if (!sight.isWriterRegistered(last)) {
+    if (!livenessView.isWriterRegistered(last)) {
       if (!isSealedByItsOwnNode(last)) {
         inTurn(id, last, 0, SealTrigger.Reason.WRITER_RESTARTED, 0, null);
       }
-    } else if (!sight.isLive(writer)) {
+    } else if (!livenessView.isLive(writer)) {
       inTurn(id, last, 0, SealTrigger.Reason.WRITER_UNREACHABLE, 0, null);
-    } else if (sight.goodOf(last.replicas()) < last.ackQuorum() && writer.equals(self)) {
+    } else if (livenessView.goodOf(last.replicas()) < last.ackQuorum() && writer.equals(self)) {
       // Only the writer itself: whoever else sees too few of its replicas may be the one cut off.
       add(id, last, 0, SealTrigger.Reason.QUORUM_UNREACHABLE, settings.stallNanos());
     }
@@ -200,7 +201,7 @@ public final class SealTriggers {
   private boolean isSealedByItsOwnNode(SegmentRecord last) {
     return last.replicas().size() == 1
         && last.replicas().getFirst().node().equals(last.writer().node())
-        && sight.isRegistered(last.replicas().getFirst());
+        && livenessView.isRegistered(last.replicas().getFirst());
   }
 
   private void sealing(PartitionId id, SegmentRecord last, SegmentState.Sealing sealing) {
@@ -208,7 +209,7 @@ public final class SealTriggers {
       if (!isSealing.test(last.id())) {
         add(id, last, sealing.attempt(), SealTrigger.Reason.SEAL_FORGOTTEN, 0);
       }
-    } else if (sight.isLive(sealing.sealer())) {
+    } else if (livenessView.isLive(sealing.sealer())) {
       inTurn(
           id,
           last,
@@ -241,7 +242,7 @@ public final class SealTriggers {
   }
 
   private List<NodeId> order(SegmentRecord last, long attempt, @Nullable NodeId except) {
-    List<NodeRecord> nodes = new ArrayList<>(sight.liveNodes());
+    List<NodeRecord> nodes = new ArrayList<>(livenessView.liveNodes());
     nodes.removeIf(node -> node.id().equals(except));
     nodes.sort(
         Comparator.<NodeRecord, Boolean>comparing(node -> !holds(last, node))

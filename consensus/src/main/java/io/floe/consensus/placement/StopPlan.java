@@ -31,7 +31,9 @@ public final class StopPlan {
     others.remove(stopping.node());
     SuccessorPlanner planner =
         new SuccessorPlanner(
-            LivenessView.of(metadata, others).sparing(now.spared()).withUnable(now.unable()));
+            LivenessView.of(metadata, others)
+                .sparing(now.deprioritized())
+                .withExcluded(now.excluded()));
     List<Move> moves = new ArrayList<>();
     for (TopicRecord topic : metadata.topics()) {
       for (PartitionRecord partition : topic.partitions()) {

@@ -27,20 +27,21 @@ import org.jspecify.annotations.Nullable;
 /// - The ack quorum is the topic's, lowered only to the number of registered nodes that do not
 ///   drain.
 /// - Only live nodes; those that drain, and after them those that are to be spared
-///   ([LivenessView#spared]), only to reach the ack quorum; last of all those that take nothing.
+///   ([LivenessView#deprioritized]), only to reach the ack quorum; last of all those that take
+///   nothing.
 /// - Racks first, then the stores of the segment before, then those with the fewest open copies.
 ///
 /// Thread-safety: none; make one for each batch of decisions.
 public final class SuccessorPlanner {
-  private final LivenessView sight;
+  private final LivenessView livenessView;
   private final MetadataState metadata;
 
   /// Leaders and open copies that this planner placed.
   private final TreeMap<NodeId, int[]> placed = new TreeMap<>();
 
-  public SuccessorPlanner(LivenessView sight) {
-    this.sight = sight;
-    metadata = sight.metadata();
+  public SuccessorPlanner(LivenessView livenessView) {
+    this.livenessView = livenessView;
+    metadata = livenessView.metadata();
   }
 
   /// A planned roll. The writer stays, unless its node drains or is to be spared, and another live
@@ -54,7 +55,7 @@ public final class SuccessorPlanner {
       return unknown(id);
     }
     NodeRecord present = metadata.node(place.last.writer().node());
-    if (present == null || !sight.isWriterRegistered(place.last)) {
+    if (present == null || !livenessView.isWriterRegistered(place.last)) {
       return new NextPlacement.None(
           NextPlacement.Reason.WRITER_UNFIT,
           "the process that writes segment "
@@ -77,13 +78,14 @@ public final class SuccessorPlanner {
       return unknown(id);
     }
     NodeRecord node = metadata.node(writer);
-    if (node == null || !sight.isLive(writer)) {
+    if (node == null || !livenessView.isLive(writer)) {
       return new NextPlacement.None(
           NextPlacement.Reason.WRITER_UNFIT,
           "node " + writer + (node == null ? " is not registered" : " is not live"));
     }
     return place.around(
-        node, node.writer().equals(place.last.writer()) && sight.isWriterRegistered(place.last));
+        node,
+        node.writer().equals(place.last.writer()) && livenessView.isWriterRegistered(place.last));
   }
 
   /// A planned roll by the same writer that gives one copy of the next segment to another node.
@@ -99,9 +101,9 @@ public final class SuccessorPlanner {
     NodeRecord target = metadata.node(to);
     if (writer == null
         || target == null
-        || !sight.isLive(to)
+        || !livenessView.isLive(to)
         || from.equals(writer.id())
-        || !sight.isWriterRegistered(place.last)) {
+        || !livenessView.isWriterRegistered(place.last)) {
       return new NextPlacement.None(
           NextPlacement.Reason.WRITER_UNFIT,
           "no copy can go from node " + from + " to node " + to + " with this writer");
@@ -109,7 +111,7 @@ public final class SuccessorPlanner {
     List<NodeRecord> pool = new ArrayList<>(List.of(target));
     for (ReplicaId replica : place.last.replicas()) {
       NodeRecord node = metadata.node(replica.node());
-      if (node != null && sight.isGood(replica) && !node.id().equals(from)) {
+      if (node != null && livenessView.isGood(replica) && !node.id().equals(from)) {
         pool.add(node);
       }
     }
@@ -145,11 +147,11 @@ public final class SuccessorPlanner {
     }
     List<ReplicaId> finals = new ArrayList<>(holders);
     for (ReplicaId replica : place.last.replicas()) {
-      if (sight.isGood(replica) && !finals.contains(replica)) {
+      if (livenessView.isGood(replica) && !finals.contains(replica)) {
         finals.add(replica);
       }
     }
-    List<NodeRecord> others = sight.liveNodes();
+    List<NodeRecord> others = livenessView.liveNodes();
     others.removeIf(node -> finals.contains(node.replica()));
     others.sort(
         Comparator.<NodeRecord, Boolean>comparing(NodeRecord::isDraining)
@@ -168,27 +170,27 @@ public final class SuccessorPlanner {
   public boolean isPossibleWithout(PartitionId id, NodeId without) {
     TopicRecord topic = metadata.topic(id.topic());
     long able =
-        sight.liveNodes().stream()
-            .filter(node -> !node.id().equals(without) && !sight.isUnable(node.id()))
+        livenessView.liveNodes().stream()
+            .filter(node -> !node.id().equals(without) && !livenessView.isExcluded(node.id()))
             .count();
     return topic != null && able >= topic.ackQuorum(metadata.takerCount());
   }
 
   /// Whether a partition is to go on at another node than the one that is to leave it.
   private boolean isBetterOff(PartitionId id, NodeRecord other, NodeRecord present) {
-    return sight.isUnable(present.id())
-        ? !sight.isUnable(other.id()) && isPossibleWithout(id, present.id())
+    return livenessView.isExcluded(present.id())
+        ? !livenessView.isExcluded(other.id()) && isPossibleWithout(id, present.id())
         : !isToLeave(other);
   }
 
   /// Whether a successor could be placed at all; places nothing.
   boolean isPossible(TopicRecord topic) {
-    return sight.liveNodes().size() >= topic.ackQuorum(metadata.takerCount());
+    return livenessView.liveNodes().size() >= topic.ackQuorum(metadata.takerCount());
   }
 
   /// Whether a node is to write nothing more, if there is another one.
   private boolean isToLeave(NodeRecord node) {
-    return node.isDraining() || sight.isSpared(node.id());
+    return node.isDraining() || livenessView.isDeprioritized(node.id());
   }
 
   private static NextPlacement.None unknown(PartitionId id) {
@@ -231,8 +233,8 @@ public final class SuccessorPlanner {
 
     @Nullable NodeRecord writerOf(Collection<ReplicaId> holders) {
       Comparator<NodeRecord> order =
-          Comparator.<NodeRecord, Boolean>comparing(node -> sight.isUnable(node.id()))
-              .thenComparing(node -> sight.isSpared(node.id()))
+          Comparator.<NodeRecord, Boolean>comparing(node -> livenessView.isExcluded(node.id()))
+              .thenComparing(node -> livenessView.isDeprioritized(node.id()))
               .thenComparing(NodeRecord::isDraining)
               .thenComparingInt(SuccessorPlanner.this::leaders)
               .thenComparingLong(this::draw)
@@ -241,7 +243,7 @@ public final class SuccessorPlanner {
       for (ReplicaId holder : holders) {
         NodeRecord node = metadata.node(holder.node());
         if (node != null
-            && sight.isGood(holder)
+            && livenessView.isGood(holder)
             && (best == null || order.compare(node, best) < 0)) {
           best = node;
         }
@@ -287,19 +289,19 @@ public final class SuccessorPlanner {
     /// quorum needs. A slow one, too, where the writer is to leave and has nobody to hand over to.
     private List<NodeRecord> pool(NodeRecord writer) {
       int ackQuorum = topic.ackQuorum(metadata.takerCount());
-      List<NodeRecord> pool = sight.openTakers();
+      List<NodeRecord> pool = livenessView.openTakers();
       if (!pool.contains(writer)) {
         pool.add(writer);
       }
-      List<NodeRecord> others = sight.liveNodes();
+      List<NodeRecord> others = livenessView.liveNodes();
       others.sort(Comparator.comparingInt(this::reluctance));
-      boolean mustGo = writer.isDraining() || sight.isUnable(writer.id());
+      boolean mustGo = writer.isDraining() || livenessView.isExcluded(writer.id());
       int wanted = mustGo ? Math.max(ackQuorum, 2) : ackQuorum;
       for (NodeRecord node : others) {
         if (pool.size() >= wanted) {
           break;
         }
-        boolean canFollow = !node.isDraining() && !sight.isUnable(node.id());
+        boolean canFollow = !node.isDraining() && !livenessView.isExcluded(node.id());
         if (!pool.contains(node) && (canFollow || pool.size() < ackQuorum)) {
           pool.add(node);
         }
@@ -310,10 +312,10 @@ public final class SuccessorPlanner {
     /// The smaller, the sooner a node is taken though it should not be. Of those that could not
     /// keep up the ones that the last segment did without have had time to recover.
     private int reluctance(NodeRecord node) {
-      if (!sight.isSpared(node.id())) {
+      if (!livenessView.isDeprioritized(node.id())) {
         return 0;
       }
-      if (sight.isUnable(node.id())) {
+      if (livenessView.isExcluded(node.id())) {
         return 3;
       }
       return last.replicas().contains(node.replica()) ? 2 : 1;

@@ -27,7 +27,7 @@ public final class WipedNodes {
   /// Between two looks at all segments for one node.
   private static final long LOOK_NANOS = 2_000_000_000L;
 
-  private final long patienceNanos;
+  private final long timeoutNanos;
   private final TreeMap<NodeId, Waiting> waiting = new TreeMap<>();
 
   private static final class Waiting {
@@ -43,9 +43,9 @@ public final class WipedNodes {
     }
   }
 
-  /// @param patienceNanos how long a former store must be silent; 0 leaves it to operators
-  public WipedNodes(long patienceNanos) {
-    this.patienceNanos = patienceNanos;
+  /// @param timeoutNanos how long a former store must be silent; 0 leaves it to operators
+  public WipedNodes(long timeoutNanos) {
+    this.timeoutNanos = timeoutNanos;
   }
 
   /// Takes note that a member spoke: its store is not gone.
@@ -57,23 +57,23 @@ public final class WipedNodes {
   ///
   /// @param asker the node with its new store
   /// @param dataHost host of its data plane
-  /// @param sight null while this node does not know yet who is there
+  /// @param livenessView null while this node does not know yet who is there
   /// @return what it waits for and what people can do; empty when the former member is to be
   ///   removed
   public String asked(
-      ReplicaId asker, String dataHost, @Nullable LivenessView sight, long nowNanos) {
+      ReplicaId asker, String dataHost, @Nullable LivenessView livenessView, long nowNanos) {
     NodeId node = asker.node();
     String who = "node " + node + " is a member of the cluster with another store";
-    if (patienceNanos <= 0) {
+    if (timeoutNanos <= 0) {
       return who + ", which is gone: " + byHand(node) + "; then this one is added";
     }
     String silence =
         who
             + ": this one takes its place when that was silent for "
-            + patienceNanos / 1_000_000_000L
+            + timeoutNanos / 1_000_000_000L
             + " s";
     waiting.values().removeIf(each -> nowNanos - each.askedNanos > ASKING_NANOS);
-    if (sight == null) {
+    if (livenessView == null) {
       waiting.remove(node);
       return silence;
     }
@@ -83,7 +83,7 @@ public final class WipedNodes {
       waiting.put(node, known);
     }
     known.askedNanos = nowNanos;
-    if (sight.isDraining(node)) {
+    if (livenessView.isDraining(node)) {
       // Or an operator's 'remove-node' would hit the one that has taken its place meanwhile.
       return who
           + ", which drains: when nothing is left on it, 'floe cluster remove-node "
@@ -92,11 +92,13 @@ public final class WipedNodes {
           + node
           + " --undo' lets it take the place by itself";
     }
-    if (nowNanos - known.sinceNanos < patienceNanos) {
+    if (nowNanos - known.sinceNanos < timeoutNanos) {
       return silence;
     }
-    NodeRecord former = sight.metadata().node(node);
-    if (former != null && !former.dataHost().equals(dataHost) && !sight.gone().contains(node)) {
+    NodeRecord former = livenessView.metadata().node(node);
+    if (former != null
+        && !former.dataHost().equals(dataHost)
+        && !livenessView.gone().contains(node)) {
       return who
           + " at "
           + former.dataHost()
@@ -107,7 +109,7 @@ public final class WipedNodes {
     }
     if (known.needs.isEmpty() || nowNanos - known.lookedNanos >= LOOK_NANOS) {
       known.lookedNanos = nowNanos;
-      known.needs = LostStore.needs(sight, node, waiting.keySet());
+      known.needs = LostStore.needs(livenessView, node, waiting.keySet());
     }
     return known.needs.isEmpty() ? "" : who + ", and " + known.needs;
   }

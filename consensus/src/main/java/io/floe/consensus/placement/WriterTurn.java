@@ -15,14 +15,16 @@ public final class WriterTurn {
   /// The node, or null when the writer has to go on itself.
   ///
   /// @param writer of the segment that ends
-  public static @Nullable NodeId after(LivenessView sight, PartitionId partition, NodeId writer) {
-    List<NodeId> turns = new ArrayList<>(sight.live().tailSet(writer));
-    turns.addAll(sight.live().headSet(writer));
+  public static @Nullable NodeId after(
+      LivenessView livenessView, PartitionId partition, NodeId writer) {
+    List<NodeId> turns = new ArrayList<>(livenessView.live().tailSet(writer));
+    turns.addAll(livenessView.live().headSet(writer));
     for (NodeId node : turns) {
       if (!node.equals(writer)
-          && !sight.isDraining(node)
-          && !sight.isSpared(node)
-          && new SuccessorPlanner(sight).onHandOver(partition, node) instanceof NextSegment) {
+          && !livenessView.isDraining(node)
+          && !livenessView.isDeprioritized(node)
+          && new SuccessorPlanner(livenessView).onHandOver(partition, node)
+              instanceof NextSegment) {
         return node;
       }
     }

@@ -33,7 +33,7 @@ class ArmedSealsTest {
     cluster.stop(writer);
     for (NodeId live : cluster.live) {
       SealTrigger trigger =
-          SealTriggers.plan(cluster.sight(), live, SETTINGS, _ -> false).getFirst();
+          SealTriggers.plan(cluster.livenessView(), live, SETTINGS, _ -> false).getFirst();
       if (trigger.delayNanos() == 0) {
         first = live;
       } else {
@@ -45,15 +45,15 @@ class ArmedSealsTest {
   }
 
   private void plan(long nowNanos) {
-    armed.plan(cluster.sight(), _ -> false, nowNanos);
+    armed.plan(cluster.livenessView(), _ -> false, nowNanos);
   }
 
   /// Nobody hears the writer.
   private List<SealTrigger> takeDue(long nowNanos) {
-    List<SealTrigger> due = armed.takeDue(cluster.sight(), Set.of(first), nowNanos);
+    List<SealTrigger> due = armed.takeDue(cluster.livenessView(), Set.of(first), nowNanos);
     if (armed.isWaitingForOthers()) {
       armed.told(first, Set.of(self));
-      due = armed.takeDue(cluster.sight(), Set.of(first), nowNanos);
+      due = armed.takeDue(cluster.livenessView(), Set.of(first), nowNanos);
     }
     return due;
   }
@@ -82,7 +82,7 @@ class ArmedSealsTest {
   @Test
   void whatIsWantedNoMoreOrWorkedOnHereIsNotBegun() {
     plan(0);
-    armed.plan(cluster.sight(), _ -> true, 1);
+    armed.plan(cluster.livenessView(), _ -> true, 1);
     assertThat(armed.isEmpty()).isTrue();
     plan(2);
     armed.forget(cluster.last(P).id());
@@ -97,17 +97,17 @@ class ArmedSealsTest {
   void waitsForTheWordOfOthersAndForgetsItAfterwards() {
     armed.told(first, Set.of(self));
     plan(0);
-    assertThat(armed.takeDue(cluster.sight(), Set.of(first), delay))
+    assertThat(armed.takeDue(cluster.livenessView(), Set.of(first), delay))
         .as("what was said before counts for nothing")
         .isEmpty();
     assertThat(armed.isWaitingForOthers()).isTrue();
     armed.told(first, Set.of(self, node(writer)));
-    assertThat(armed.takeDue(cluster.sight(), Set.of(first), delay)).isEmpty();
+    assertThat(armed.takeDue(cluster.livenessView(), Set.of(first), delay)).isEmpty();
     armed.told(first, Set.of(self));
-    assertThat(armed.takeDue(cluster.sight(), Set.of(first), delay)).hasSize(1);
+    assertThat(armed.takeDue(cluster.livenessView(), Set.of(first), delay)).hasSize(1);
     assertThat(armed.isWaitingForOthers()).isFalse();
     plan(delay);
-    assertThat(armed.takeDue(cluster.sight(), Set.of(first), 2 * delay)).isEmpty();
+    assertThat(armed.takeDue(cluster.livenessView(), Set.of(first), 2 * delay)).isEmpty();
     assertThat(armed.isWaitingForOthers()).isTrue();
   }
 }

@@ -23,7 +23,7 @@ class BalancePlanTest {
     PlacementCluster cluster = PlacementCluster.of(3);
     cluster.topic(1, 30, 3);
     cluster.stop(0);
-    SuccessorPlanner planner = new SuccessorPlanner(cluster.sight());
+    SuccessorPlanner planner = new SuccessorPlanner(cluster.livenessView());
     for (int i = 0; i < 30; i++) {
       PartitionId id = partition(1, i);
       SegmentRecord last = cluster.last(id);
@@ -61,8 +61,8 @@ class BalancePlanTest {
   void evenClusterIsLeftAlone() {
     PlacementCluster cluster = PlacementCluster.of(3);
     cluster.topic(1, 31, 3);
-    assertThat(BalancePlan.plan(cluster.sight(), BY_HAND).moves()).isEmpty();
-    assertThat(BalancePlan.plan(cluster.sight(), BY_HAND).leadersBefore())
+    assertThat(BalancePlan.plan(cluster.livenessView(), BY_HAND).moves()).isEmpty();
+    assertThat(BalancePlan.plan(cluster.livenessView(), BY_HAND).leadersBefore())
         .containsEntry(node(0), 11);
   }
 
@@ -70,14 +70,14 @@ class BalancePlanTest {
   void leadersReturnToANodeThatCameBack() {
     PlacementCluster cluster = afterARestart();
     assertThat(leaders(cluster)).containsEntry(node(0), 0);
-    BalancePlan plan = BalancePlan.plan(cluster.sight(), BY_HAND);
+    BalancePlan plan = BalancePlan.plan(cluster.livenessView(), BY_HAND);
     assertThat(plan.moves()).hasSize(10);
     assertThat(plan.moves()).allMatch(move -> move.to().equals(node(0)));
     assertThat(plan.moves()).allMatch(move -> !move.next().keepsEpoch());
     make(cluster, plan);
     assertThat(leaders(cluster)).isEqualTo(plan.leadersAfter());
     assertThat(leaders(cluster).values()).containsExactly(10, 10, 10);
-    assertThat(BalancePlan.plan(cluster.sight(), BY_HAND).moves()).isEmpty();
+    assertThat(BalancePlan.plan(cluster.livenessView(), BY_HAND).moves()).isEmpty();
   }
 
   @Test
@@ -85,7 +85,7 @@ class BalancePlanTest {
     PlacementCluster cluster = PlacementCluster.of(3);
     cluster.topic(1, TopicNames.GROUP_OFFSETS, 30, 3);
     cluster.stop(0);
-    SuccessorPlanner planner = new SuccessorPlanner(cluster.sight());
+    SuccessorPlanner planner = new SuccessorPlanner(cluster.livenessView());
     for (int i = 0; i < 30; i++) {
       PartitionId id = partition(1, i);
       SegmentRecord last = cluster.last(id);
@@ -95,7 +95,7 @@ class BalancePlanTest {
     }
     cluster.start(0);
     assertThat(leaders(cluster)).containsEntry(node(0), 0);
-    assertThat(BalancePlan.plan(cluster.sight(), BY_HAND).moves())
+    assertThat(BalancePlan.plan(cluster.livenessView(), BY_HAND).moves())
         .noneMatch(move -> move.reason() == BalancePlan.Reason.LEADERS);
   }
 
@@ -105,19 +105,19 @@ class BalancePlanTest {
     cluster.topic(1, 30, 3);
     BalancePlan.Settings settings = new BalancePlan.Settings(6, 0, 100);
     int moved = 0;
-    while (BalancePlan.plan(cluster.sight(), settings).moves().isEmpty()) {
+    while (BalancePlan.plan(cluster.livenessView(), settings).moves().isEmpty()) {
       PartitionId id = partition(1, moved++);
       if (cluster.writerOf(id) != 0) {
-        NextPlacement next = new SuccessorPlanner(cluster.sight()).onHandOver(id, node(0));
+        NextPlacement next = new SuccessorPlanner(cluster.livenessView()).onHandOver(id, node(0));
         cluster.seal(id, next, 5, cluster.last(id).replicas());
       }
     }
     Map<NodeId, Integer> before = leaders(cluster);
     assertThat(spread(before)).isGreaterThan(6);
-    BalancePlan plan = BalancePlan.plan(cluster.sight(), settings);
+    BalancePlan plan = BalancePlan.plan(cluster.livenessView(), settings);
     assertThat(spread(plan.leadersAfter())).isLessThanOrEqualTo(3);
     make(cluster, plan);
-    assertThat(BalancePlan.plan(cluster.sight(), settings).moves()).isEmpty();
+    assertThat(BalancePlan.plan(cluster.livenessView(), settings).moves()).isEmpty();
   }
 
   private static int spread(Map<NodeId, Integer> leaders) {
@@ -128,10 +128,10 @@ class BalancePlanTest {
   @Test
   void movesAreBoundedAndOnlyToReplicasThatAreThere() {
     PlacementCluster cluster = afterARestart();
-    assertThat(BalancePlan.plan(cluster.sight(), new BalancePlan.Settings(1, 0, 3)).moves())
+    assertThat(BalancePlan.plan(cluster.livenessView(), new BalancePlan.Settings(1, 0, 3)).moves())
         .hasSize(3);
     cluster.stop(0);
-    assertThat(BalancePlan.plan(cluster.sight(), BY_HAND).moves()).isEmpty();
+    assertThat(BalancePlan.plan(cluster.livenessView(), BY_HAND).moves()).isEmpty();
   }
 
   @Test
@@ -139,7 +139,8 @@ class BalancePlanTest {
     PlacementCluster cluster = PlacementCluster.of(4);
     cluster.topic(1, 40, 3);
     cluster.apply(new SetDraining(node(2), true));
-    BalancePlan plan = BalancePlan.plan(cluster.sight(), new BalancePlan.Settings(4, 30, 1_000));
+    BalancePlan plan =
+        BalancePlan.plan(cluster.livenessView(), new BalancePlan.Settings(4, 30, 1_000));
     assertThat(plan.moves())
         .filteredOn(move -> move.reason() == BalancePlan.Reason.DRAINING)
         .hasSize(10)
@@ -154,8 +155,8 @@ class BalancePlanTest {
     assertThat(plan.of(node(2))).hasSize(10);
   }
 
-  private static BalancePlan.Move drained(LivenessView sight) {
-    return BalancePlan.plan(sight, BY_HAND).moves().stream()
+  private static BalancePlan.Move drained(LivenessView livenessView) {
+    return BalancePlan.plan(livenessView, BY_HAND).moves().stream()
         .filter(move -> move.reason() == BalancePlan.Reason.DRAINING)
         .findFirst()
         .orElseThrow();
@@ -170,12 +171,12 @@ class BalancePlanTest {
     List<NodeId> first = List.of(node(copies.get(1)));
     List<NodeId> second = List.of(node(copies.get(2)));
     cluster.apply(new SetDraining(writer, true));
-    LivenessView sight = cluster.sight();
-    assertThat(drained(sight.sparing(first)).to()).isEqualTo(second.getFirst());
-    assertThat(drained(sight.sparing(second).withUnable(first)).to())
+    LivenessView livenessView = cluster.livenessView();
+    assertThat(drained(livenessView.sparing(first)).to()).isEqualTo(second.getFirst());
+    assertThat(drained(livenessView.sparing(second).withExcluded(first)).to())
         .as("rather a slow disk than a full one")
         .isEqualTo(second.getFirst());
-    BalancePlan.Move last = drained(sight.withUnable(first).withUnable(second));
+    BalancePlan.Move last = drained(livenessView.withExcluded(first).withExcluded(second));
     assertThat(last.next().replicas())
         .extracting(replica -> replica.node())
         .hasSize(2)
@@ -188,15 +189,15 @@ class BalancePlanTest {
     PlacementCluster cluster = PlacementCluster.of(3);
     cluster.topic(1, 40, 3);
     cluster.register(3, 103, 1, null);
-    BalancePlan copies = BalancePlan.plan(cluster.sight(), BY_HAND);
+    BalancePlan copies = BalancePlan.plan(cluster.livenessView(), BY_HAND);
     assertThat(copies.moves()).hasSize(30);
     assertThat(copies.moves()).allMatch(move -> move.reason() == BalancePlan.Reason.COPIES);
     assertThat(copies.moves()).allMatch(move -> move.next().keepsEpoch());
     make(cluster, copies);
-    make(cluster, BalancePlan.plan(cluster.sight(), BY_HAND));
+    make(cluster, BalancePlan.plan(cluster.livenessView(), BY_HAND));
     assertThat(leaders(cluster).values()).containsExactly(10, 10, 10, 10);
     assertThat(cluster.state.load(node(3)).openCopies()).isEqualTo(30);
-    assertThat(BalancePlan.plan(cluster.sight(), BY_HAND).moves()).isEmpty();
+    assertThat(BalancePlan.plan(cluster.livenessView(), BY_HAND).moves()).isEmpty();
   }
 
   @Test
@@ -204,7 +205,7 @@ class BalancePlanTest {
     PlacementCluster cluster = PlacementCluster.ofRacks("a", "b", "c");
     cluster.topic(1, 30, 3);
     cluster.register(3, 103, 1, "a");
-    BalancePlan plan = BalancePlan.plan(cluster.sight(), BY_HAND);
+    BalancePlan plan = BalancePlan.plan(cluster.livenessView(), BY_HAND);
     assertThat(plan.moves()).isNotEmpty();
     assertThat(plan.moves())
         .filteredOn(move -> move.reason() == BalancePlan.Reason.COPIES)
@@ -220,16 +221,16 @@ class BalancePlanTest {
     for (PartitionId id :
         List.of(partition(1, 0), partition(1, 1), partition(1, 2), partition(1, 3))) {
       if (cluster.writerOf(id) != 0) {
-        NextPlacement next = new SuccessorPlanner(cluster.sight()).onHandOver(id, node(0));
+        NextPlacement next = new SuccessorPlanner(cluster.livenessView()).onHandOver(id, node(0));
         cluster.seal(id, next, 5, cluster.last(id).replicas());
       }
     }
     assertThat(leaders(cluster).values()).containsExactly(6, 2);
-    BalancePlan plan = BalancePlan.plan(cluster.sight(), BY_HAND);
+    BalancePlan plan = BalancePlan.plan(cluster.livenessView(), BY_HAND);
     assertThat(plan.moves())
         .extracting(move -> move.partition().topic())
         .as("of the topic that is all on one node")
         .containsOnly(PlacementCluster.topicId(1));
-    assertThat(BalancePlan.plan(cluster.sight(), AUTOMATIC).moves()).isEmpty();
+    assertThat(BalancePlan.plan(cluster.livenessView(), AUTOMATIC).moves()).isEmpty();
   }
 }

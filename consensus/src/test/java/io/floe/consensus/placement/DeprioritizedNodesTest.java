@@ -9,44 +9,44 @@ class DeprioritizedNodesTest {
   private static final long SECOND = 1_000_000_000L;
   private static final NodeId NODE = new NodeId(2);
 
-  private final DeprioritizedNodes spared = new DeprioritizedNodes();
+  private final DeprioritizedNodes deprioritized = new DeprioritizedNodes();
 
-  private boolean isSpared(long atSecond) {
-    return spared.at(atSecond * SECOND).contains(NODE);
+  private boolean isDeprioritized(long atSecond) {
+    return deprioritized.at(atSecond * SECOND).contains(NODE);
   }
 
   @Test
   void aFullNodeIsSparedAsLongAsItSaysSo() {
-    assertThat(isSpared(0)).isFalse();
-    spared.full(NODE, 0);
-    spared.full(NODE, 8 * SECOND);
-    assertThat(isSpared(17)).isTrue();
-    assertThat(isSpared(18)).isFalse();
+    assertThat(isDeprioritized(0)).isFalse();
+    deprioritized.full(NODE, 0);
+    deprioritized.full(NODE, 8 * SECOND);
+    assertThat(isDeprioritized(17)).isTrue();
+    assertThat(isDeprioritized(18)).isFalse();
   }
 
   @Test
   void whoIsLeftBehindAgainSoonAfterItsReturnIsSparedTwiceAsLong() {
-    spared.leftBehind(NODE, 0, false);
-    spared.leftBehind(NODE, 30 * SECOND, false); // by another partition
-    assertThat(isSpared(59)).isTrue();
-    assertThat(isSpared(60)).isFalse();
-    spared.leftBehind(NODE, 100 * SECOND, false);
-    assertThat(isSpared(219)).isTrue();
-    assertThat(isSpared(220)).isFalse();
-    spared.leftBehind(NODE, 1_000 * SECOND, false);
-    assertThat(isSpared(1_059)).isTrue();
-    assertThat(isSpared(1_060)).as("it had kept up for long").isFalse();
+    deprioritized.leftBehind(NODE, 0, false);
+    deprioritized.leftBehind(NODE, 30 * SECOND, false); // by another partition
+    assertThat(isDeprioritized(59)).isTrue();
+    assertThat(isDeprioritized(60)).isFalse();
+    deprioritized.leftBehind(NODE, 100 * SECOND, false);
+    assertThat(isDeprioritized(219)).isTrue();
+    assertThat(isDeprioritized(220)).isFalse();
+    deprioritized.leftBehind(NODE, 1_000 * SECOND, false);
+    assertThat(isDeprioritized(1_059)).isTrue();
+    assertThat(isDeprioritized(1_060)).as("it had kept up for long").isFalse();
   }
 
   @Test
   void whoIsSlowCountsForAQuorumAndWhoTookNothingDoesNotForAWhile() {
-    spared.leftBehind(NODE, 0, false);
-    assertThat(spared.unable(SECOND)).isEmpty();
-    spared.leftBehind(NODE, 55 * SECOND, true); // by another partition
-    assertThat(spared.unable(64 * SECOND)).containsExactly(NODE);
-    assertThat(isSpared(64)).as("whoever takes nothing is spared").isTrue();
-    assertThat(spared.unable(65 * SECOND)).isEmpty();
-    spared.full(NODE, 70 * SECOND);
-    assertThat(spared.unable(71 * SECOND)).containsExactly(NODE);
+    deprioritized.leftBehind(NODE, 0, false);
+    assertThat(deprioritized.excluded(SECOND)).isEmpty();
+    deprioritized.leftBehind(NODE, 55 * SECOND, true); // by another partition
+    assertThat(deprioritized.excluded(64 * SECOND)).containsExactly(NODE);
+    assertThat(isDeprioritized(64)).as("whoever takes nothing is spared").isTrue();
+    assertThat(deprioritized.excluded(65 * SECOND)).isEmpty();
+    deprioritized.full(NODE, 70 * SECOND);
+    assertThat(deprioritized.excluded(71 * SECOND)).containsExactly(NODE);
   }
 }

@@ -23,7 +23,7 @@ class DoctorTest {
   private static final PartitionId P = partition(1, 0);
 
   private static Diagnosis examine(PlacementCluster cluster, NodeId... voters) {
-    return Doctor.examine(cluster.sight(), List.of(voters), cluster.standing());
+    return Doctor.examine(cluster.livenessView(), List.of(voters), cluster.status());
   }
 
   private static Finding only(Diagnosis diagnosis, Finding.Kind kind) {
@@ -142,7 +142,7 @@ class DoctorTest {
     SegmentRecord last = cluster.last(P);
     cluster.apply(new BeginSeal(P, last.id(), node(1)));
     NextSegment next =
-        (NextSegment) new SuccessorPlanner(cluster.sight()).onFailure(P, last.replicas());
+        (NextSegment) new SuccessorPlanner(cluster.livenessView()).onFailure(P, last.replicas());
     SealAndOpenItem item = next.item(P, last.id(), 1, 7, 1, false, last.replicas());
     cluster.apply(new ForceSeal(item, 7 + MetadataLimits.FORCED_JUMP_MIN, "two disks broke"));
     Diagnosis diagnosis = examine(cluster);
@@ -283,7 +283,8 @@ class DoctorTest {
     cluster.topic(1, 1, 1);
     SegmentRecord last = cluster.last(P);
     List<ReplicaId> replicas = last.replicas();
-    NextSegment next = (NextSegment) new SuccessorPlanner(cluster.sight()).onRoll(P, replicas);
+    NextSegment next =
+        (NextSegment) new SuccessorPlanner(cluster.livenessView()).onRoll(P, replicas);
     cluster.apply(
         new io.floe.consensus.metadata.core.MetadataCommand.SealAndOpen(
             List.of(next.item(P, last.id(), 0, 9, 1, true, replicas))));
@@ -299,7 +300,7 @@ class DoctorTest {
       if (cluster.writerOf(id) != 0) {
         cluster.seal(
             id,
-            new SuccessorPlanner(cluster.sight()).onHandOver(id, node(0)),
+            new SuccessorPlanner(cluster.livenessView()).onHandOver(id, node(0)),
             1,
             cluster.last(id).replicas());
       }

@@ -91,15 +91,15 @@ class LivenessTest {
   void aNodeIsGoneOnlyAfterItWasDownWithoutAPause() {
     liveness.session(PEER, true, 0);
     liveness.session(PEER, false, 0);
-    long patience = GONE_AFTER;
+    long timeout = GONE_AFTER;
     assertThat(liveness.with(state, 0).gone()).isEmpty();
-    assertThat(liveness.with(state, patience).gone()).isEmpty();
-    assertThat(liveness.with(state, patience + 1).gone()).containsExactly(PEER);
-    liveness.session(PEER, true, patience + 2);
-    assertThat(liveness.with(state, patience + 2).live()).containsExactly(SELF, PEER);
-    liveness.session(PEER, false, patience + 3);
-    assertThat(liveness.with(state, patience + 3).gone()).isEmpty();
-    assertThat(liveness.with(state, 2 * patience).gone()).isEmpty();
+    assertThat(liveness.with(state, timeout).gone()).isEmpty();
+    assertThat(liveness.with(state, timeout + 1).gone()).containsExactly(PEER);
+    liveness.session(PEER, true, timeout + 2);
+    assertThat(liveness.with(state, timeout + 2).live()).containsExactly(SELF, PEER);
+    liveness.session(PEER, false, timeout + 3);
+    assertThat(liveness.with(state, timeout + 3).gone()).isEmpty();
+    assertThat(liveness.with(state, 2 * timeout).gone()).isEmpty();
   }
 
   @Test

@@ -25,7 +25,7 @@ class NodeStatusTest {
   private static final NodeId ONE = new NodeId(1);
   private static final NodeId TWO = new NodeId(2);
 
-  private static NodeStatus standing(@Nullable String shortage, long... lateOnTwo) {
+  private static NodeStatus status(@Nullable String shortage, long... lateOnTwo) {
     TreeMap<NodeId, SortedSet<SegmentId>> late = new TreeMap<>();
     late.put(TWO, new TreeSet<>(LongStream.of(lateOnTwo).mapToObj(SegmentId::new).toList()));
     return new NodeStatus(shortage, late);
@@ -41,10 +41,10 @@ class NodeStatusTest {
   @Test
   void hasTheseBytes() {
     assertThat(HexFormat.of().formatHex(NodeStatus.IN_ORDER.encode().array())).isEqualTo("010000");
-    NodeStatus standing = standing("full", 5, 9);
-    assertThat(HexFormat.of().formatHex(standing.encode().array()))
+    NodeStatus status = status("full", 5, 9);
+    assertThat(HexFormat.of().formatHex(status.encode().array()))
         .isEqualTo("01000466756c6c" + "0000000200000002" + "0000000000000005" + "0000000000000009");
-    assertThat(NodeStatus.decode(standing.encode())).isEqualTo(standing);
+    assertThat(NodeStatus.decode(status.encode())).isEqualTo(status);
     assertThat(NodeStatus.decode(NodeStatus.IN_ORDER.encode())).isEqualTo(NodeStatus.IN_ORDER);
   }
 
@@ -52,7 +52,7 @@ class NodeStatusTest {
   void makesNothingOfWhatItDoesNotKnow() {
     assertThat(NodeStatus.decode(ByteBuffer.allocate(0))).isNull();
     assertThat(NodeStatus.decode(ByteBuffer.wrap(new byte[] {2, 0, 0}))).isNull();
-    ByteBuffer cut = standing("full", 5, 9).encode();
+    ByteBuffer cut = status("full", 5, 9).encode();
     assertThat(NodeStatus.decode(cut.limit(cut.limit() - 1))).isNull();
   }
 
@@ -60,12 +60,11 @@ class NodeStatusTest {
   void isOneFrameHoweverManyCopiesAreLate() {
     int frameBytes = (1 << 20) / 8 - 64;
     long[] many = LongStream.rangeClosed(1, NodeStatus.SEGMENTS_MAX).toArray();
-    NodeStatus all = standing("é".repeat(5_000), many);
+    NodeStatus all = status("é".repeat(5_000), many);
     assertThat(all.encode().remaining()).isBetween(many.length * 8, frameBytes);
     assertThat(all.isLate(new SegmentId(many.length + 1L), TWO)).isFalse();
     long[] tooMany = LongStream.rangeClosed(1, NodeStatus.SEGMENTS_MAX + 1L).toArray();
-    NodeStatus unnamed =
-        Objects.requireNonNull(NodeStatus.decode(standing(null, tooMany).encode()));
+    NodeStatus unnamed = Objects.requireNonNull(NodeStatus.decode(status(null, tooMany).encode()));
     assertThat(unnamed.isLate(new SegmentId(7), TWO)).isTrue();
     assertThat(unnamed.isLate(new SegmentId(7), ONE)).isFalse();
   }
@@ -73,7 +72,7 @@ class NodeStatusTest {
   @Test
   void theWordOfAWriterCountsUntilItIsSilent() {
     ClusterStatus cluster =
-        ClusterStatus.UNKNOWN.with(ONE, standing("full", 5), 0).with(TWO, standing(null, 6), 0);
+        ClusterStatus.UNKNOWN.with(ONE, status("full", 5), 0).with(TWO, status(null, 6), 0);
     assertThat(cluster.isLate(writtenByOne(5), TWO)).isTrue();
     assertThat(cluster.isLate(writtenByOne(6), TWO)).as("not said by its writer").isFalse();
     assertThat(cluster.shortage(ONE)).isEqualTo("full");

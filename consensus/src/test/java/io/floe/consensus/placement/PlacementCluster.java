@@ -137,19 +137,19 @@ final class PlacementCluster {
     return new NodeId(id);
   }
 
-  LivenessView sight() {
+  LivenessView livenessView() {
     return new LivenessView(state, live, gone);
   }
 
   /// Every node names all that is late: of a segment only its writer's word counts.
-  ClusterStatus standing() {
-    ClusterStatus standing = ClusterStatus.UNKNOWN;
+  ClusterStatus status() {
+    ClusterStatus status = ClusterStatus.UNKNOWN;
     for (NodeId node : live) {
       if (!silent.contains(node)) {
-        standing = standing.with(node, new NodeStatus(full.get(node), late), 0);
+        status = status.with(node, new NodeStatus(full.get(node), late), 0);
       }
     }
-    return standing;
+    return status;
   }
 
   NodeRecord record(int id) {
@@ -197,8 +197,8 @@ final class PlacementCluster {
   /// A roll as its writer makes it, with all live replicas caught up.
   NextPlacement roll(PartitionId id, long more) {
     SegmentRecord last = last(id);
-    List<ReplicaId> good = last.replicas().stream().filter(sight()::isGood).toList();
-    NextPlacement next = new SuccessorPlanner(sight()).onRoll(id, good);
+    List<ReplicaId> good = last.replicas().stream().filter(livenessView()::isGood).toList();
+    NextPlacement next = new SuccessorPlanner(livenessView()).onRoll(id, good);
     if (next instanceof NextSegment) {
       seal(id, next, last.baseOffset() + more, good);
     }

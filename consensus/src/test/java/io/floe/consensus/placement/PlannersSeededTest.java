@@ -217,12 +217,12 @@ class PlannersSeededTest {
     /// Without a node that was safe to stop, its segments go on, or can be sealed, with copies that
     /// have everything.
     private void checkWhole(SegmentRecord last, int stopped) {
-      LivenessView sight = cluster.sight();
+      LivenessView livenessView = cluster.livenessView();
       int whole = 0;
       boolean isConcerned = false;
       for (ReplicaId copy : last.replicas()) {
         isConcerned |= copy.node().equals(node(stopped));
-        whole += sight.isGood(copy) && !isLate(last, copy) ? 1 : 0;
+        whole += livenessView.isGood(copy) && !isLate(last, copy) ? 1 : 0;
       }
       int recoveryQuorum = last.replicas().size() - last.ackQuorum() + 1;
       if (isConcerned) {
@@ -249,11 +249,11 @@ class PlannersSeededTest {
     }
 
     private boolean isWritten(SegmentRecord last) {
-      LivenessView sight = cluster.sight();
+      LivenessView livenessView = cluster.livenessView();
       return last.state() instanceof SegmentState.Open
-          && sight.isWriterRegistered(last)
-          && sight.isLive(last.writer().node())
-          && sight.goodOf(last.replicas()) >= last.ackQuorum();
+          && livenessView.isWriterRegistered(last)
+          && livenessView.isLive(last.writer().node())
+          && livenessView.goodOf(last.replicas()) >= last.ackQuorum();
     }
 
     private List<PartitionId> stuck() {
@@ -264,7 +264,7 @@ class PlannersSeededTest {
     }
 
     private Diagnosis diagnose() {
-      return Doctor.examine(cluster.sight(), List.of(), cluster.standing());
+      return Doctor.examine(cluster.livenessView(), List.of(), cluster.status());
     }
 
     /// Only while enough others hold everything: what is wiped beyond that is lost, and no
@@ -294,7 +294,7 @@ class PlannersSeededTest {
     }
 
     private boolean isSafe(ReplicaId replica, int wiped) {
-      return !replica.node().equals(node(wiped)) && cluster.sight().isRegistered(replica);
+      return !replica.node().equals(node(wiped)) && cluster.livenessView().isRegistered(replica);
     }
 
     private void unregister() {
@@ -334,7 +334,7 @@ class PlannersSeededTest {
     /// Live replicas; now and then one of them lags.
     private List<ReplicaId> holders(SegmentRecord last) {
       List<ReplicaId> good =
-          new ArrayList<>(last.replicas().stream().filter(cluster.sight()::isGood).toList());
+          new ArrayList<>(last.replicas().stream().filter(cluster.livenessView()::isGood).toList());
       if (good.size() > last.ackQuorum() && random.nextInt(4) == 0) {
         good.removeLast();
       }
@@ -342,7 +342,7 @@ class PlannersSeededTest {
     }
 
     private boolean roll(PartitionId id, List<ReplicaId> holders) {
-      return seal(id, new SuccessorPlanner(cluster.sight()).onRoll(id, holders), holders);
+      return seal(id, new SuccessorPlanner(cluster.livenessView()).onRoll(id, holders), holders);
     }
 
     private boolean seal(PartitionId id, NextPlacement next, List<ReplicaId> holders) {
@@ -373,7 +373,8 @@ class PlannersSeededTest {
       boolean isBusy = false;
       for (NodeId self : List.copyOf(cluster.live)) {
         List<SealTrigger> due = new ArrayList<>();
-        for (SealTrigger trigger : SealTriggers.plan(cluster.sight(), self, SETTINGS, _ -> true)) {
+        for (SealTrigger trigger :
+            SealTriggers.plan(cluster.livenessView(), self, SETTINGS, _ -> true)) {
           // Who is slow is not modelled: sealers finish in their round.
           boolean isTurn =
               trigger.delayNanos() == 0
@@ -403,7 +404,7 @@ class PlannersSeededTest {
               isBusy[0] |=
                   seal(
                       id,
-                      new SuccessorPlanner(cluster.sight())
+                      new SuccessorPlanner(cluster.livenessView())
                           .onFailure(id, partition.last().replicas()),
                       partition.last().replicas());
             }
@@ -413,17 +414,18 @@ class PlannersSeededTest {
 
     private boolean isOnlyCopyBack(SegmentRecord last) {
       return last.replicas().size() == 1
-          && !cluster.sight().isWriterRegistered(last)
-          && cluster.sight().isGood(last.replicas().getFirst());
+          && !cluster.livenessView().isWriterRegistered(last)
+          && cluster.livenessView().isGood(last.replicas().getFirst());
     }
 
     private boolean finishSeal(PartitionId id, SegmentRecord last) {
-      List<ReplicaId> good = last.replicas().stream().filter(cluster.sight()::isGood).toList();
+      List<ReplicaId> good =
+          last.replicas().stream().filter(cluster.livenessView()::isGood).toList();
       int recoveryQuorum = last.replicas().size() - last.ackQuorum() + 1;
       if (good.size() < recoveryQuorum) {
         return false;
       }
-      SuccessorPlanner planner = new SuccessorPlanner(cluster.sight());
+      SuccessorPlanner planner = new SuccessorPlanner(cluster.livenessView());
       List<ReplicaId> finals = planner.finalReplicas(id, good);
       if (finals.size() < last.ackQuorum()) {
         return false;
@@ -434,15 +436,15 @@ class PlannersSeededTest {
 
     private boolean repair() {
       boolean isBusy = false;
-      RepairPlan plan = RepairPlan.plan(cluster.sight(), BOUNDS, _ -> false);
+      RepairPlan plan = RepairPlan.plan(cluster.livenessView(), BOUNDS, _ -> false);
       TreeSet<SegmentId> touched = new TreeSet<>();
       for (RepairJob job : plan.copies()) {
         assertThat(touched.add(job.segment())).isTrue();
         List<ReplicaId> holders = whole.getOrDefault(job.segment(), new ArrayList<>());
         assertThat(holders).as("sources of %s", job).containsAll(job.sources());
-        assertThat(job.sources()).allMatch(cluster.sight()::isGood);
+        assertThat(job.sources()).allMatch(cluster.livenessView()::isGood);
         assertThat(holders).doesNotContain(job.target());
-        assertThat(cluster.sight().isGood(job.target())).isTrue();
+        assertThat(cluster.livenessView().isGood(job.target())).isTrue();
         holders.add(job.target());
         cluster.apply(job.command());
         holders.remove(job.remove());
@@ -454,7 +456,7 @@ class PlannersSeededTest {
             whole.getOrDefault(removal.command().segment(), new ArrayList<>());
         boolean couldBeRead =
             removal.command().remove() != null
-                && cluster.sight().isGood(removal.command().remove());
+                && cluster.livenessView().isGood(removal.command().remove());
         cluster.apply(removal.command());
         holders.remove(removal.command().remove());
         int wish =
@@ -463,9 +465,9 @@ class PlannersSeededTest {
                 .copies(cluster.state.takerCount());
         assertThat(holders).hasSizeGreaterThanOrEqualTo(wish);
         if (couldBeRead) {
-          assertThat(cluster.sight().goodOf(holders)).isGreaterThanOrEqualTo(wish);
+          assertThat(cluster.livenessView().goodOf(holders)).isGreaterThanOrEqualTo(wish);
         }
-        assertThat(cluster.sight().isGood(proposerOf(removal, holders))).isTrue();
+        assertThat(cluster.livenessView().isGood(proposerOf(removal, holders))).isTrue();
         seen(removal.isSurplus() ? "removed surplus" : "removed");
         isBusy = true;
       }
@@ -489,7 +491,8 @@ class PlannersSeededTest {
     }
 
     private boolean balance() {
-      BalancePlan plan = BalancePlan.plan(cluster.sight(), new BalancePlan.Settings(2, 20, 4));
+      BalancePlan plan =
+          BalancePlan.plan(cluster.livenessView(), new BalancePlan.Settings(2, 20, 4));
       boolean isBusy = false;
       for (BalancePlan.Move move : plan.moves()) {
         SegmentRecord last = cluster.last(move.partition());
@@ -499,7 +502,7 @@ class PlannersSeededTest {
               seal(
                   move.partition(),
                   move.next(),
-                  last.replicas().stream().filter(cluster.sight()::isGood).toList());
+                  last.replicas().stream().filter(cluster.livenessView()::isGood).toList());
           seen("moved " + move.reason());
         }
       }
@@ -517,7 +520,7 @@ class PlannersSeededTest {
               boolean isTriggered = false;
               for (NodeId self : cluster.live) {
                 isTriggered |=
-                    SealTriggers.plan(cluster.sight(), self, SETTINGS, _ -> false).stream()
+                    SealTriggers.plan(cluster.livenessView(), self, SETTINGS, _ -> false).stream()
                         .anyMatch(trigger -> trigger.partition().equals(id));
               }
               if (stuck.contains(id)) {
@@ -531,7 +534,7 @@ class PlannersSeededTest {
     }
 
     private void checkAtRest() {
-      LivenessView sight = cluster.sight();
+      LivenessView livenessView = cluster.livenessView();
       forEach(
           (topic, id, partition) -> {
             int wish = topic.copies(cluster.state.takerCount());
@@ -539,11 +542,11 @@ class PlannersSeededTest {
             assertThat(isWritten(last)).as("written: %s %s", id, last).isTrue();
             assertThat(last.ackQuorum()).isEqualTo(topic.ackQuorum(cluster.state.takerCount()));
             assertThat(last.replicas()).as("%s", last).hasSize(wish);
-            assertThat(last.replicas()).allMatch(sight::isGood);
+            assertThat(last.replicas()).allMatch(livenessView::isGood);
             for (SegmentRecord segment : partition.chain()) {
               if (segment.state() instanceof SegmentState.Sealed sealed) {
                 assertThat(sealed.replicas()).hasSize(wish);
-                assertThat(sealed.replicas()).allMatch(sight::isGood);
+                assertThat(sealed.replicas()).allMatch(livenessView::isGood);
                 assertThat(whole.get(segment.id())).containsAll(sealed.replicas());
               }
             }

@@ -24,7 +24,7 @@ class RepairPlanTest {
   private static final RepairPlan.Bounds WIDE = new RepairPlan.Bounds(1_000, 1_000, 1_000, 1_000);
 
   private static RepairPlan plan(PlacementCluster cluster) {
-    return RepairPlan.plan(cluster.sight(), WIDE, _ -> false);
+    return RepairPlan.plan(cluster.livenessView(), WIDE, _ -> false);
   }
 
   private static RepairJob only(RepairPlan plan) {
@@ -60,7 +60,7 @@ class RepairPlanTest {
     cluster.topic(1, 1, 3);
     cluster.live.add(node(2));
     assertThat(plan(cluster).rolls()).hasSize(1);
-    LivenessView sparing = cluster.sight().sparing(List.of(node(2)));
+    LivenessView sparing = cluster.livenessView().sparing(List.of(node(2)));
     assertThat(RepairPlan.plan(sparing, WIDE, _ -> false).rolls()).isEmpty();
   }
 
@@ -112,7 +112,7 @@ class RepairPlanTest {
     PlacementCluster cluster = PlacementCluster.of(6);
     cluster.topic(1, 1, 3);
     List<ReplicaId> replicas = cluster.last(P).replicas();
-    NextPlacement next = new SuccessorPlanner(cluster.sight()).onRoll(P, replicas);
+    NextPlacement next = new SuccessorPlanner(cluster.livenessView()).onRoll(P, replicas);
     cluster.seal(P, next, 10, replicas.subList(0, 2));
     RepairJob job = only(plan(cluster));
     assertThat(job.reason()).isEqualTo(RepairJob.Reason.TOO_FEW_COPIES);
@@ -132,7 +132,7 @@ class RepairPlanTest {
     cluster.register(4, 994, 1, null);
     cluster.register(5, 995, 1, null);
     RepairPlan plan =
-        RepairPlan.plan(cluster.sight(), new RepairPlan.Bounds(3, 4, 100, 10), _ -> false);
+        RepairPlan.plan(cluster.livenessView(), new RepairPlan.Bounds(3, 4, 100, 10), _ -> false);
     assertThat(plan.copies()).isNotEmpty();
     assertThat(plan.copies()).isSortedAccordingTo(Comparator.comparingInt(RepairJob::goodCopies));
     assertThat(plan.copies().getFirst().goodCopies()).isEqualTo(1);
@@ -157,8 +157,9 @@ class RepairPlanTest {
     cluster.register(2, 999, 1, null);
     RepairPlan.Bounds one = new RepairPlan.Bounds(1, 1, 1, 1);
     SegmentId first =
-        RepairPlan.plan(cluster.sight(), one, _ -> false).copies().getFirst().segment();
-    RepairJob second = RepairPlan.plan(cluster.sight(), one, first::equals).copies().getFirst();
+        RepairPlan.plan(cluster.livenessView(), one, _ -> false).copies().getFirst().segment();
+    RepairJob second =
+        RepairPlan.plan(cluster.livenessView(), one, first::equals).copies().getFirst();
     assertThat(second.segment()).isNotEqualTo(first);
   }
 
@@ -174,7 +175,7 @@ class RepairPlanTest {
       long nowNanos = minute * 60_000_000_000L;
       targets.tick(nowNanos);
       List<RepairJob> copies =
-          RepairPlan.plan(cluster.sight(), WIDE, _ -> false, targets::isIdle).copies();
+          RepairPlan.plan(cluster.livenessView(), WIDE, _ -> false, targets::isIdle).copies();
       targets.planned(copies, nowNanos);
       for (RepairJob job : copies) {
         if (!job.target().node().equals(full)) {
@@ -184,7 +185,7 @@ class RepairPlanTest {
     }
     assertThat(finals(cluster, P, 0))
         .hasSize(3)
-        .allMatch(cluster.sight()::isGood)
+        .allMatch(cluster.livenessView()::isGood)
         .noneMatch(replica -> replica.node().equals(full));
   }
 
@@ -210,14 +211,16 @@ class RepairPlanTest {
     cluster.stop(4);
     cluster.topic(1, 1, 3);
     List<ReplicaId> replicas = cluster.last(P).replicas();
-    NextPlacement next = new SuccessorPlanner(cluster.sight()).onRoll(P, replicas);
+    NextPlacement next = new SuccessorPlanner(cluster.livenessView()).onRoll(P, replicas);
     cluster.seal(P, next, 10, replicas.subList(0, 2));
     cluster.live.add(node(4));
-    RepairJob third = only(RepairPlan.plan(cluster.sight(), WIDE, _ -> false, node(4)::equals));
+    RepairJob third =
+        only(RepairPlan.plan(cluster.livenessView(), WIDE, _ -> false, node(4)::equals));
     assertThat(third.target()).isEqualTo(replicas.get(2));
     assertThat(third.remove()).isNull();
     cluster.apply(third.command());
-    RepairJob spread = only(RepairPlan.plan(cluster.sight(), WIDE, _ -> false, node(4)::equals));
+    RepairJob spread =
+        only(RepairPlan.plan(cluster.livenessView(), WIDE, _ -> false, node(4)::equals));
     assertThat(spread.target().node()).isEqualTo(node(4));
     assertThat(spread.reason()).isEqualTo(RepairJob.Reason.ONE_RACK);
   }
@@ -312,7 +315,7 @@ class RepairPlanTest {
     assertThat(plan(cluster).rolls()).isEmpty();
     cluster.live.add(node(2));
     RepairPlan plan =
-        RepairPlan.plan(cluster.sight(), new RepairPlan.Bounds(1, 1, 1, 3), _ -> false);
+        RepairPlan.plan(cluster.livenessView(), new RepairPlan.Bounds(1, 1, 1, 3), _ -> false);
     assertThat(plan.rolls()).extracting(RollWanted::why).containsOnly(RollWanted.Why.MORE_COPIES);
     assertThat(plan.rolls()).as("three of each writer").hasSize(6);
     assertThat(plan.of(node(0)).rolls()).hasSize(3);
@@ -403,7 +406,7 @@ class RepairPlanTest {
     assertThat(removal.isSurplus()).isTrue();
     assertThat(Objects.requireNonNull(removal.command().remove()).node())
         .isNotEqualTo(removal.proposer());
-    assertThat(RepairPlan.plan(cluster.sight(), WIDE, _ -> true).removals())
+    assertThat(RepairPlan.plan(cluster.livenessView(), WIDE, _ -> true).removals())
         .as("while the copy that stays could not be read")
         .isEmpty();
   }
@@ -415,7 +418,7 @@ class RepairPlanTest {
     cluster.topic(1, 1, 3);
     SegmentRecord last = cluster.last(P);
     NextSegment next =
-        (NextSegment) new SuccessorPlanner(cluster.sight()).onRoll(P, last.replicas());
+        (NextSegment) new SuccessorPlanner(cluster.livenessView()).onRoll(P, last.replicas());
     cluster.apply(
         new SealAndOpen(List.of(next.item(P, last.id(), 0, 10, 7, true, last.replicas()))));
     cluster.copies(1, 1);

@@ -27,7 +27,7 @@ class SealTriggersTest {
   private static final SealTriggers.Settings SETTINGS = new SealTriggers.Settings(STEP, STALL);
 
   private static List<SealTrigger> plan(PlacementCluster cluster, int self) {
-    return SealTriggers.plan(cluster.sight(), node(self), SETTINGS, _ -> false);
+    return SealTriggers.plan(cluster.livenessView(), node(self), SETTINGS, _ -> false);
   }
 
   private static SealTrigger only(List<SealTrigger> triggers) {
@@ -54,24 +54,24 @@ class SealTriggersTest {
     cluster.topic(1, 1, 2);
     SegmentRecord last = cluster.last(P);
     List<ReplicaId> follower = last.replicas().subList(1, 2);
-    assertThat(SealTriggers.isQuorumElsewhere(cluster.sight(), P, follower)).isTrue();
-    assertThat(SealTriggers.isQuorumElsewhere(cluster.sight(), P, List.of()))
+    assertThat(SealTriggers.isQuorumElsewhere(cluster.livenessView(), P, follower)).isTrue();
+    assertThat(SealTriggers.isQuorumElsewhere(cluster.livenessView(), P, List.of()))
         .as("all of them take records, slowly")
         .isFalse();
-    assertThat(SealTriggers.isQuorumElsewhere(cluster.sight(), P, last.replicas()))
+    assertThat(SealTriggers.isQuorumElsewhere(cluster.livenessView(), P, last.replicas()))
         .as("the writer's own disk hangs as well")
         .isFalse();
     int third = 3 - cluster.nodesOf(P).get(0) - cluster.nodesOf(P).get(1);
-    LivenessView slow = cluster.sight().sparing(List.of(node(third)));
+    LivenessView slow = cluster.livenessView().sparing(List.of(node(third)));
     assertThat(SealTriggers.isQuorumElsewhere(slow, P, follower))
         .as("the third node could not keep up a while ago")
         .isTrue();
-    LivenessView full = cluster.sight().withUnable(List.of(node(third)));
+    LivenessView full = cluster.livenessView().withExcluded(List.of(node(third)));
     assertThat(SealTriggers.isQuorumElsewhere(full, P, follower))
         .as("the third disk is full, too")
         .isFalse();
     cluster.stop(third);
-    assertThat(SealTriggers.isQuorumElsewhere(cluster.sight(), P, follower)).isFalse();
+    assertThat(SealTriggers.isQuorumElsewhere(cluster.livenessView(), P, follower)).isFalse();
   }
 
   @Test
@@ -79,9 +79,9 @@ class SealTriggersTest {
     PlacementCluster cluster = PlacementCluster.of(4);
     cluster.topic(1, 1, 3);
     List<ReplicaId> one = cluster.last(P).replicas().subList(1, 2);
-    assertThat(SealTriggers.isQuorumElsewhere(cluster.sight(), P, one)).isFalse();
+    assertThat(SealTriggers.isQuorumElsewhere(cluster.livenessView(), P, one)).isFalse();
     cluster.stop(cluster.nodesOf(P).get(2));
-    assertThat(SealTriggers.isQuorumElsewhere(cluster.sight(), P, one))
+    assertThat(SealTriggers.isQuorumElsewhere(cluster.livenessView(), P, one))
         .as("one is down and one takes nothing")
         .isTrue();
   }
@@ -206,7 +206,7 @@ class SealTriggersTest {
     assertThat(forgotten.expectedAttempt()).isEqualTo(1);
     assertThat(
             SealTriggers.plan(
-                cluster.sight(), node(1), SETTINGS, id -> id.equals(cluster.last(P).id())))
+                cluster.livenessView(), node(1), SETTINGS, id -> id.equals(cluster.last(P).id())))
         .as("it works on it")
         .isEmpty();
     SealTrigger slow = only(plan(cluster, 2));
@@ -251,11 +251,11 @@ class SealTriggersTest {
     List<SealTrigger> begun = new ArrayList<>();
     heard.forEach(
         (self, live) -> {
-          LivenessView sight = LivenessView.of(cluster.state, live);
+          LivenessView livenessView = LivenessView.of(cluster.state, live);
           Map<NodeId, Set<NodeId>> told = new HashMap<>(heard);
           told.keySet().retainAll(live);
-          for (SealTrigger trigger : SealTriggers.plan(sight, self, SETTINGS, _ -> false)) {
-            if (SealTriggers.isAgreed(sight, self, trigger, told)) {
+          for (SealTrigger trigger : SealTriggers.plan(livenessView, self, SETTINGS, _ -> false)) {
+            if (SealTriggers.isAgreed(livenessView, self, trigger, told)) {
               begun.add(trigger);
             }
           }
@@ -302,9 +302,9 @@ class SealTriggersTest {
     cluster.stop(writer);
     SealTrigger trigger = only(plan(cluster, self));
     Map<NodeId, Set<NodeId>> heard = new HashMap<>(Map.of(node(self), Set.of(node(writer))));
-    assertThat(SealTriggers.isAgreed(cluster.sight(), node(self), trigger, heard)).isTrue();
+    assertThat(SealTriggers.isAgreed(cluster.livenessView(), node(self), trigger, heard)).isTrue();
     heard.put(node(self), Set.of());
-    assertThat(SealTriggers.isAgreed(cluster.sight(), node(self), trigger, heard))
+    assertThat(SealTriggers.isAgreed(cluster.livenessView(), node(self), trigger, heard))
         .as("nobody else said anything")
         .isFalse();
   }

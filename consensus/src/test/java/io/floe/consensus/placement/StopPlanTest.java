@@ -14,7 +14,7 @@ class StopPlanTest {
   void theOthersShareWhatANodeWrites() {
     PlacementCluster cluster = PlacementCluster.of(3);
     cluster.topic(1, 12, 3);
-    List<StopPlan.Move> moves = StopPlan.of(cluster.sight(), cluster.record(0).writer());
+    List<StopPlan.Move> moves = StopPlan.of(cluster.livenessView(), cluster.record(0).writer());
     TreeMap<NodeId, Integer> taken = new TreeMap<>();
     for (StopPlan.Move move : moves) {
       assertThat(cluster.last(move.partition()).writer().node()).isEqualTo(node(0));
@@ -30,13 +30,13 @@ class StopPlanTest {
     PlacementCluster cluster = PlacementCluster.of(3);
     cluster.topic(1, 3, 3);
     cluster.topic(2, 3, 1);
-    assertThat(StopPlan.of(cluster.sight(), cluster.record(0).writer()))
+    assertThat(StopPlan.of(cluster.livenessView(), cluster.record(0).writer()))
         .extracting(StopPlan.Move::partition)
         .allMatch(id -> id.topic().equals(PlacementCluster.topicId(1)))
         .isNotEmpty();
     // One of three is not enough to acknowledge anything.
     cluster.stop(2);
-    assertThat(StopPlan.of(cluster.sight(), cluster.record(0).writer())).isEmpty();
+    assertThat(StopPlan.of(cluster.livenessView(), cluster.record(0).writer())).isEmpty();
   }
 
   /// Pekko also reaches a wiped node that waits for its place.
@@ -45,7 +45,7 @@ class StopPlanTest {
     PlacementCluster cluster = PlacementCluster.of(4);
     cluster.topic(1, 24, 3);
     cluster.stop(3);
-    LivenessView now = cluster.sight().among(List.of(node(0), node(1), node(2), node(3)));
+    LivenessView now = cluster.livenessView().among(List.of(node(0), node(1), node(2), node(3)));
     assertThat(StopPlan.of(now, cluster.record(0).writer()))
         .extracting(StopPlan.Move::writer)
         .isNotEmpty()
@@ -61,7 +61,7 @@ class StopPlanTest {
     cluster.topic(1, 3, 3);
     var before = cluster.record(0).writer();
     cluster.register(0, 100, 2, null);
-    assertThat(StopPlan.of(cluster.sight(), cluster.record(0).writer())).isEmpty();
-    assertThat(StopPlan.of(cluster.sight(), before)).hasSize(1);
+    assertThat(StopPlan.of(cluster.livenessView(), cluster.record(0).writer())).isEmpty();
+    assertThat(StopPlan.of(cluster.livenessView(), before)).hasSize(1);
   }
 }

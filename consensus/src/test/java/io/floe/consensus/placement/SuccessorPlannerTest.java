@@ -32,11 +32,11 @@ class SuccessorPlannerTest {
   }
 
   private static NextPlacement onRoll(PlacementCluster cluster) {
-    return new SuccessorPlanner(cluster.sight()).onRoll(P, cluster.last(P).replicas());
+    return new SuccessorPlanner(cluster.livenessView()).onRoll(P, cluster.last(P).replicas());
   }
 
   private static NextPlacement onFailure(PlacementCluster cluster) {
-    return new SuccessorPlanner(cluster.sight()).onFailure(P, cluster.last(P).replicas());
+    return new SuccessorPlanner(cluster.livenessView()).onFailure(P, cluster.last(P).replicas());
   }
 
   @Test
@@ -100,10 +100,11 @@ class SuccessorPlannerTest {
     assertThat(grown.last(P).ackQuorum()).isEqualTo(2);
   }
 
-  private static NextSegment onRollSparing(PlacementCluster cluster, Integer... spared) {
-    List<NodeId> nodes = Stream.of(spared).map(PlacementCluster::node).toList();
+  private static NextSegment onRollSparing(PlacementCluster cluster, Integer... deprioritized) {
+    List<NodeId> nodes = Stream.of(deprioritized).map(PlacementCluster::node).toList();
     return next(
-        new SuccessorPlanner(cluster.sight().sparing(nodes)).onRoll(P, cluster.last(P).replicas()));
+        new SuccessorPlanner(cluster.livenessView().sparing(nodes))
+            .onRoll(P, cluster.last(P).replicas()));
   }
 
   private static List<Integer> nodes(NextSegment next) {
@@ -137,9 +138,10 @@ class SuccessorPlannerTest {
     List<Integer> copies = cluster.nodesOf(P);
     int slow = copies.getLast();
     int full = 3 - copies.getFirst() - slow;
-    LivenessView sight =
-        cluster.sight().sparing(List.of(node(slow))).withUnable(List.of(node(full)));
-    NextSegment next = next(new SuccessorPlanner(sight).onRoll(P, cluster.last(P).replicas()));
+    LivenessView livenessView =
+        cluster.livenessView().sparing(List.of(node(slow))).withExcluded(List.of(node(full)));
+    NextSegment next =
+        next(new SuccessorPlanner(livenessView).onRoll(P, cluster.last(P).replicas()));
     assertThat(nodes(next))
         .as("though the last segment did without the full one")
         .containsExactlyElementsOf(copies);
@@ -161,8 +163,8 @@ class SuccessorPlannerTest {
   private static NextSegment onRollWithFull(PlacementCluster cluster, Integer... full) {
     List<NodeId> nodes = Stream.of(full).map(PlacementCluster::node).toList();
     // All others are slow.
-    LivenessView sight = cluster.sight().sparing(cluster.live).withUnable(nodes);
-    return next(new SuccessorPlanner(sight).onRoll(P, cluster.last(P).replicas()));
+    LivenessView livenessView = cluster.livenessView().sparing(cluster.live).withExcluded(nodes);
+    return next(new SuccessorPlanner(livenessView).onRoll(P, cluster.last(P).replicas()));
   }
 
   @Test
@@ -183,15 +185,15 @@ class SuccessorPlannerTest {
     PlacementCluster cluster = PlacementCluster.of(3);
     cluster.topic(1, 1, 1);
     int full = cluster.writerOf(P);
-    List<NodeId> unable = List.of(node(full));
+    List<NodeId> excluded = List.of(node(full));
     List<ReplicaId> first = cluster.last(P).replicas();
     NextSegment second =
-        next(new SuccessorPlanner(cluster.sight().withUnable(unable)).onRoll(P, first));
+        next(new SuccessorPlanner(cluster.livenessView().withExcluded(excluded)).onRoll(P, first));
     assertThat(nodes(second)).hasSize(2).startsWith(full);
     cluster.seal(P, second, 10, first);
     NextSegment third =
         next(
-            new SuccessorPlanner(cluster.sight().withUnable(unable))
+            new SuccessorPlanner(cluster.livenessView().withExcluded(excluded))
                 .onRoll(P, cluster.last(P).replicas()));
     assertThat(nodes(third)).hasSize(1).doesNotContain(full);
   }
@@ -201,9 +203,10 @@ class SuccessorPlannerTest {
     PlacementCluster cluster = PlacementCluster.of(2);
     cluster.topic(1, 1, 1);
     int full = cluster.writerOf(P);
-    LivenessView sight =
-        cluster.sight().sparing(List.of(node(1 - full))).withUnable(List.of(node(full)));
-    NextSegment next = next(new SuccessorPlanner(sight).onRoll(P, cluster.last(P).replicas()));
+    LivenessView livenessView =
+        cluster.livenessView().sparing(List.of(node(1 - full))).withExcluded(List.of(node(full)));
+    NextSegment next =
+        next(new SuccessorPlanner(livenessView).onRoll(P, cluster.last(P).replicas()));
     assertThat(nodes(next)).containsExactly(full, 1 - full);
   }
 
@@ -221,7 +224,7 @@ class SuccessorPlannerTest {
     PlacementCluster cluster = PlacementCluster.of(4);
     cluster.topic(1, 400, 3);
     cluster.stop(0);
-    SuccessorPlanner planner = new SuccessorPlanner(cluster.sight());
+    SuccessorPlanner planner = new SuccessorPlanner(cluster.livenessView());
     TreeMap<Integer, Integer> taken = new TreeMap<>();
     for (int i = 0; i < 400; i++) {
       SegmentRecord last = cluster.last(partition(1, i));
@@ -246,7 +249,9 @@ class SuccessorPlannerTest {
       SegmentRecord last = cluster.last(partition(1, i));
       if (last.writer().node().equals(node(0))) {
         NextSegment next =
-            next(new SuccessorPlanner(cluster.sight()).onFailure(partition(1, i), last.replicas()));
+            next(
+                new SuccessorPlanner(cluster.livenessView())
+                    .onFailure(partition(1, i), last.replicas()));
         taken.merge(next.writer().node().value(), 1, Integer::sum);
       }
     }
@@ -259,11 +264,11 @@ class SuccessorPlannerTest {
     cluster.topic(1, 1, 3);
     cluster.stop(0);
     List<ReplicaId> holders = cluster.last(P).replicas().subList(1, 2);
-    NextSegment next = next(new SuccessorPlanner(cluster.sight()).onFailure(P, holders));
+    NextSegment next = next(new SuccessorPlanner(cluster.livenessView()).onFailure(P, holders));
     assertThat(next.replicas().getFirst()).isEqualTo(holders.getFirst());
     assertThat(next.replicas()).hasSize(3);
     cluster.stop(holders.getFirst().node().value());
-    assertThat(none(new SuccessorPlanner(cluster.sight()).onFailure(P, holders)).reason())
+    assertThat(none(new SuccessorPlanner(cluster.livenessView()).onFailure(P, holders)).reason())
         .isEqualTo(NextPlacement.Reason.NO_LIVE_HOLDER);
   }
 
@@ -274,7 +279,7 @@ class SuccessorPlannerTest {
     cluster.stop(0);
     cluster.register(1, 999, 1, null);
     List<ReplicaId> holders = cluster.last(P).replicas();
-    NextSegment next = next(new SuccessorPlanner(cluster.sight()).onFailure(P, holders));
+    NextSegment next = next(new SuccessorPlanner(cluster.livenessView()).onFailure(P, holders));
     assertThat(next.writer().node()).isEqualTo(node(2));
     assertThat(next.replicas()).contains(cluster.record(1).replica());
   }
@@ -286,7 +291,7 @@ class SuccessorPlannerTest {
     cluster.start(0);
     assertThat(none(onRoll(cluster)).reason()).isEqualTo(NextPlacement.Reason.WRITER_UNFIT);
     cluster.apply(new BeginSeal(P, cluster.last(P).id(), node(1)));
-    NextSegment next = next(new SuccessorPlanner(cluster.sight()).onHandOver(P, node(0)));
+    NextSegment next = next(new SuccessorPlanner(cluster.livenessView()).onHandOver(P, node(0)));
     assertThat(next.keepsEpoch()).isFalse();
     cluster.seal(P, next, 5, cluster.last(P).replicas());
   }
@@ -355,7 +360,7 @@ class SuccessorPlannerTest {
     cluster.topic(1, 50, 3);
     cluster.stop(3);
     cluster.stop(4);
-    SuccessorPlanner planner = new SuccessorPlanner(cluster.sight());
+    SuccessorPlanner planner = new SuccessorPlanner(cluster.livenessView());
     int placed = 0;
     for (int i = 0; i < 50; i++) {
       NextPlacement placement =

@@ -36,7 +36,7 @@ class WipedNodesTest {
     return wiped.asked(
         new ReplicaId(node(node), new StoreIncarnation(store)),
         host,
-        cluster.sight(),
+        cluster.livenessView(),
         TimeUnit.SECONDS.toNanos(nowSeconds));
   }
 
@@ -172,8 +172,8 @@ class WipedNodesTest {
     cluster.apply(new BeginSeal(P, cluster.last(P).id(), node((writer + 1) % 3)));
     assertThat(askedForLong(cluster, writer)).contains("the seal of t1-0 waits");
     List<ReplicaId> left =
-        cluster.last(P).replicas().stream().filter(cluster.sight()::isGood).toList();
-    cluster.seal(P, new SuccessorPlanner(cluster.sight()).onFailure(P, left), 10, left);
+        cluster.last(P).replicas().stream().filter(cluster.livenessView()::isGood).toList();
+    cluster.seal(P, new SuccessorPlanner(cluster.livenessView()).onFailure(P, left), 10, left);
     assertThat(askedForLong(cluster, writer)).isEmpty();
   }
 
@@ -217,7 +217,7 @@ class WipedNodesTest {
                 .asked(
                     new ReplicaId(node(2), new StoreIncarnation(902)),
                     "host-2",
-                    cluster.sight(),
+                    cluster.livenessView(),
                     1))
         .contains("'floe cluster drain 2'", "'floe cluster remove-node 2'");
   }

@@ -20,24 +20,24 @@ class WriterTurnTest {
   @Test
   void goesRoundInTheOrderOfIds() {
     PlacementCluster cluster = cluster(3);
-    assertThat(WriterTurn.after(cluster.sight(), P, node(0))).isEqualTo(node(1));
-    assertThat(WriterTurn.after(cluster.sight(), P, node(1))).isEqualTo(node(2));
-    assertThat(WriterTurn.after(cluster.sight(), P, node(2))).isEqualTo(node(0));
+    assertThat(WriterTurn.after(cluster.livenessView(), P, node(0))).isEqualTo(node(1));
+    assertThat(WriterTurn.after(cluster.livenessView(), P, node(1))).isEqualTo(node(2));
+    assertThat(WriterTurn.after(cluster.livenessView(), P, node(2))).isEqualTo(node(0));
   }
 
   @Test
   void leavesOutWhoIsDownOrDrains() {
     PlacementCluster cluster = cluster(5);
     cluster.stop(1);
-    assertThat(WriterTurn.after(cluster.sight(), P, node(0))).isEqualTo(node(2));
+    assertThat(WriterTurn.after(cluster.livenessView(), P, node(0))).isEqualTo(node(2));
     cluster.apply(new SetDraining(node(2), true));
-    assertThat(WriterTurn.after(cluster.sight(), P, node(0))).isEqualTo(node(3));
+    assertThat(WriterTurn.after(cluster.livenessView(), P, node(0))).isEqualTo(node(3));
   }
 
   @Test
   void nobodyElseMeansTheWriterGoesOn() {
     PlacementCluster cluster = cluster(1);
-    assertThat(WriterTurn.after(cluster.sight(), P, node(0))).isNull();
+    assertThat(WriterTurn.after(cluster.livenessView(), P, node(0))).isNull();
   }
 
   @Test
@@ -45,6 +45,6 @@ class WriterTurnTest {
     PlacementCluster cluster = cluster(3);
     cluster.stop(1);
     cluster.stop(2);
-    assertThat(WriterTurn.after(cluster.sight(), P, node(0))).isNull();
+    assertThat(WriterTurn.after(cluster.livenessView(), P, node(0))).isNull();
   }
 }

@@ -360,11 +360,11 @@ public final class ConsumerGroups implements AutoCloseable {
     if (loaded == null) {
       return CompletableFuture.completedFuture(error(group, Errors.NOT_COORDINATOR));
     }
-    CompletionStage<Boolean> tenure = loaded.log().confirmTenure();
+    CompletionStage<Boolean> leadership = loaded.log().confirmLeadership();
     return service
         .fetchOffsets(context, withIds(group, state), requireStable)
         .thenCombine(
-            tenure,
+            leadership,
             (found, isHeld) ->
                 isHeld && found.errorCode() != Errors.COORDINATOR_NOT_AVAILABLE.code()
                     ? found

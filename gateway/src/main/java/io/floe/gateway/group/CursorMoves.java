@@ -25,7 +25,7 @@ import org.apache.kafka.common.requests.OffsetCommitResponse;
 /// Thread-safety: any thread; nothing blocks.
 final class CursorMoves {
   /// Less than a question between two nodes may take.
-  private static final Duration PATIENCE = Duration.ofSeconds(8);
+  private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
   private final LogService log;
   private final WriterSide cursors;
@@ -50,7 +50,7 @@ final class CursorMoves {
   /// Moves the cursors, all at the same time: the answer must come before the asker loses patience
   /// and asks for all of them again.
   CompletableFuture<OffsetCommitResponseData> carryOut(OffsetCommitRequestData request) {
-    long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+    long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
     List<Move> moves = new ArrayList<>();
     for (OffsetCommitRequestTopic topic : request.topics()) {
       for (OffsetCommitRequestPartition partition : topic.partitions()) {

@@ -54,7 +54,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
   private final LogConfig config = new LogConfig(Map.of());
   private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
   private final ConcurrentHashMap<Integer, Elected> elected = new ConcurrentHashMap<>();
-  private final ConcurrentHashMap<Integer, CoordinatorLeadership> tenures =
+  private final ConcurrentHashMap<Integer, CoordinatorLeadership> leaderships =
       new ConcurrentHashMap<>();
 
   /// How many loads of a partition have begun.
@@ -116,7 +116,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
   /// @return the tenure that ended: nobody may be elected before it has settled
   @Nullable CoordinatorLeadership resign(int partition) {
     elected.remove(partition);
-    CoordinatorLeadership ended = tenures.remove(partition);
+    CoordinatorLeadership ended = leaderships.remove(partition);
     if (ended != null) {
       ended.end();
     }
@@ -196,7 +196,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
     long producerId =
         log.nextProducerId().toCompletableFuture().get(ANSWER_SECONDS, TimeUnit.SECONDS);
     boolean isHeld =
-        as.log().confirmTenure().toCompletableFuture().get(ANSWER_SECONDS, TimeUnit.SECONDS);
+        as.log().confirmLeadership().toCompletableFuture().get(ANSWER_SECONDS, TimeUnit.SECONDS);
     if (!isHeld) {
       throw new NotLeaderOrFollowerException(
           "the other replicas do not say that this node writes " + name);
@@ -204,7 +204,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
     awaitQuiet(as.log());
     long end = as.log().highWatermark();
     Loaded loaded = replay(name, as.log(), startOf(as.log()), end, playback);
-    CoordinatorLeadership tenure =
+    CoordinatorLeadership leadership =
         new CoordinatorLeadership(
             name,
             as.log(),
@@ -217,8 +217,8 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
             checkpointBytes,
             start -> deleteBelow(as.log(), start),
             why -> onTrouble.accept(as, why));
-    if (!ifNewest(as, number, () -> tenures.put(name.partition(), tenure))) {
-      tenure.end();
+    if (!ifNewest(as, number, () -> leaderships.put(name.partition(), leadership))) {
+      leadership.end();
       throw new NotLeaderOrFollowerException("this node does not write " + name + " any more");
     }
     if (end > 0) {
@@ -402,25 +402,25 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
 
   @Override
   public void close() {
-    tenures.values().forEach(CoordinatorLeadership::end);
-    tenures.clear();
+    leaderships.values().forEach(CoordinatorLeadership::end);
+    leaderships.clear();
   }
 
   // ---- PartitionWriter
 
   @Override
   public void registerListener(TopicPartition name, Listener listener) {
-    CoordinatorLeadership tenure = tenures.get(name.partition());
-    if (tenure != null) {
-      tenure.listen(listener);
+    CoordinatorLeadership leadership = leaderships.get(name.partition());
+    if (leadership != null) {
+      leadership.listen(listener);
     }
   }
 
   @Override
   public void deregisterListener(TopicPartition name, Listener listener) {
-    CoordinatorLeadership tenure = tenures.get(name.partition());
-    if (tenure != null) {
-      tenure.forget(listener);
+    CoordinatorLeadership leadership = leaderships.get(name.partition());
+    if (leadership != null) {
+      leadership.forget(listener);
     }
   }
 
@@ -432,12 +432,12 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
   @Override
   public long append(
       TopicPartition name, VerificationGuard guard, MemoryRecords records, short version) {
-    CoordinatorLeadership tenure = tenures.get(name.partition());
-    if (tenure == null) {
+    CoordinatorLeadership leadership = leaderships.get(name.partition());
+    if (leadership == null) {
       // What a former coordinator still has in hand would set groups back (I12 GroupMonotone).
       throw new NotLeaderOrFollowerException("this node is not the coordinator of " + name);
     }
-    return tenure.append(records);
+    return leadership.append(records);
   }
 
   @Override

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Connection {
   /// How far a request may be behind while others wait for memory to be received at all: longer
   /// than a lost packet takes to come again.
-  private static final double SHORT_PATIENCE_SECONDS = 2;
+  private static final double SHORT_TIMEOUT_SECONDS = 2;
 
   private static final AtomicLong OPENED = new AtomicLong();
 
@@ -220,9 +220,9 @@ public final class Connection {
         due.run();
       }
     }
-    double patienceSeconds = settings.transferTimeout().toNanos() / 1e9;
+    double timeoutSeconds = settings.transferTimeout().toNanos() / 1e9;
     TimedSend answer = sending;
-    if (answer != null && answer.behindSeconds(nowNanos) > patienceSeconds && isMemoryShort) {
+    if (answer != null && answer.behindSeconds(nowNanos) > timeoutSeconds && isMemoryShort) {
       return "reads its answer too slowly while others wait for memory";
     }
     if (receiving == null || isMuted || isWaitingForMemory(receiving)) {
@@ -236,9 +236,9 @@ public final class Connection {
     }
     if (thread.memory().isShort()) {
       // It holds all that it announced, whatever has come of it.
-      patienceSeconds = Math.min(patienceSeconds, SHORT_PATIENCE_SECONDS);
+      timeoutSeconds = Math.min(timeoutSeconds, SHORT_TIMEOUT_SECONDS);
     }
-    return partialPace.behindSeconds(receiving.bytesRead(), nowNanos) > patienceSeconds
+    return partialPace.behindSeconds(receiving.bytesRead(), nowNanos) > timeoutSeconds
         ? "sends a request too slowly"
         : null;
   }

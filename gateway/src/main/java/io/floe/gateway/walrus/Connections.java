@@ -29,7 +29,7 @@ final class Connections {
   /// Where a [WriterRequest] has its version.
   private static final byte QUESTION = 2;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final LogService log;
   private final AtomicLong last = new AtomicLong();
@@ -59,7 +59,7 @@ final class Connections {
     ByteBuffer question = ByteBuffer.allocate(1 + holders.size() * Long.BYTES).put(QUESTION);
     holders.forEach(holder -> question.putLong(holder.connection()));
     return log.peers()
-        .call(node, PeerService.WALRUS, question.flip(), PATIENCE)
+        .call(node, PeerService.WALRUS, question.flip(), TIMEOUT)
         .thenApply(
             answer -> {
               Set<Long> numbers = new HashSet<>();

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 /// Thread-safety: any thread that may block.
 final class ProducerSessions {
   /// Without an id in that time (the metadata group has no leader) a `PUT` goes without one.
-  private static final Duration ID_PATIENCE = Duration.ofSeconds(2);
+  private static final Duration ID_TIMEOUT = Duration.ofSeconds(2);
 
   private static final int IDLE_MAX = 256;
 
@@ -68,7 +68,7 @@ final class ProducerSessions {
     try {
       return log.nextProducerId()
           .toCompletableFuture()
-          .get(ID_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+          .get(ID_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       return BatchHeader.NO_PRODUCER_ID;
     } catch (InterruptedException e) {

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 /// Thread-safety: any thread that may block.
 final class TopicCursor {
   /// Longest wait for the [CursorStore].
-  private static final Duration STORE_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration STORE_TIMEOUT = Duration.ofSeconds(5);
 
   private static final int SEQUENCES_MAX = 10_000;
 
@@ -71,7 +71,7 @@ final class TopicCursor {
           store
               .load(topic)
               .toCompletableFuture()
-              .get(STORE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+              .get(STORE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       return new TopicCursor(
           topic,
           log,
@@ -141,7 +141,7 @@ final class TopicCursor {
 
   private static boolean isDone(CompletableFuture<Boolean> saved) {
     try {
-      return saved.get(STORE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      return saved.get(STORE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       return false;
     } catch (InterruptedException e) {

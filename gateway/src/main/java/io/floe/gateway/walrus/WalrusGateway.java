@@ -23,7 +23,7 @@ public final class WalrusGateway implements AutoCloseable {
   private static final Duration SWEEP_PAUSE = Duration.ofSeconds(1);
 
   private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
-  private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final ServerSocketChannel listening;
   private final InetSocketAddress address;
@@ -180,7 +180,7 @@ public final class WalrusGateway implements AutoCloseable {
     }
     sweeper.interrupt();
     connections.forEach(WalrusConnection::beginClose);
-    long deadlineNanos = System.nanoTime() + CLOSE_PATIENCE.toNanos();
+    long deadlineNanos = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
     while (!connections.isEmpty() && System.nanoTime() - deadlineNanos < 0) {
       if (!pause(Duration.ofMillis(10))) {
         break;

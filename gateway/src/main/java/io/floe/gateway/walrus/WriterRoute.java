@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 /// Thread-safety: any thread that may block.
 final class WriterRoute {
   /// After so long a node that does not answer is asked again, or its successor.
-  private static final Duration CALL_PATIENCE = Duration.ofSeconds(11);
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(11);
 
   private static final Duration PAUSE_MIN = Duration.ofMillis(5);
   private static final Duration PAUSE_MAX = Duration.ofMillis(200);
@@ -90,7 +90,7 @@ final class WriterRoute {
                   writer,
                   PeerService.WALRUS,
                   request.encode(),
-                  left.compareTo(CALL_PATIENCE) < 0 ? left : CALL_PATIENCE)
+                  left.compareTo(CALL_TIMEOUT) < 0 ? left : CALL_TIMEOUT)
               .toCompletableFuture()
               .join());
     } catch (CompletionException e) {

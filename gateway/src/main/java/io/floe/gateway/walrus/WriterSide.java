@@ -39,9 +39,9 @@ import org.slf4j.LoggerFactory;
 /// Thread-safety: any thread that may block.
 public final class WriterSide implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WriterSide.class);
-  private static final long LIST_PATIENCE_SECONDS = 30;
-  private static final Duration APPEND_PATIENCE = Duration.ofSeconds(10);
-  private static final Duration TENURE_PATIENCE = Duration.ofSeconds(5);
+  private static final long LIST_TIMEOUT_SECONDS = 30;
+  private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration LEADERSHIP_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration SWEEP_PAUSE = Duration.ofSeconds(1);
 
   /// A small part of the week after which a group's offsets are forgotten.
@@ -178,7 +178,7 @@ public final class WriterSide implements AutoCloseable {
           partition.append(batch, admitted.info(), result::complete);
     }
     try {
-      return switch (result.get(APPEND_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+      return switch (result.get(APPEND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         case AppendResult.Acked _ -> new WriterReply.Done();
         case AppendResult.Unknown unknown -> new WriterReply.Unknown(unknown.message());
         case AppendResult.Refused refused -> refusal(topic, refused);
@@ -233,9 +233,9 @@ public final class WriterSide implements AutoCloseable {
   private static boolean isStillWriter(PartitionLog partition) {
     try {
       return partition
-          .confirmTenure()
+          .confirmLeadership()
           .toCompletableFuture()
-          .get(TENURE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+          .get(LEADERSHIP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       return false;
     } catch (InterruptedException e) {
@@ -317,7 +317,7 @@ public final class WriterSide implements AutoCloseable {
   void refresh() {
     try {
       for (String name :
-          store.topics().toCompletableFuture().get(LIST_PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+          store.topics().toCompletableFuture().get(LIST_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         TopicRecord topic = log.metadata().topic(name);
         PartitionLog partition = topic == null ? null : log.partition(partitionOf(topic.id()));
         if (topic != null && partition != null) {

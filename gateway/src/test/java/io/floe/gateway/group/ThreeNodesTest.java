@@ -54,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// whichever is the coordinator, and when it ends.
 @Timeout(240)
 final class ThreeNodesTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String CONFIG =
       "floe.groups { partitions = 4, checkpoint-bytes = 16 KiB,"
           + " kafka.group.consumer.heartbeat.interval.ms = 1000,"
@@ -126,7 +126,7 @@ final class ThreeNodesTest {
 
   /// Asks until the coordinator is there.
   private static <T> T askUntil(Supplier<CompletionStage<T>> question) throws Exception {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       try {
         return ask(question.get());
@@ -233,7 +233,7 @@ final class ThreeNodesTest {
             .findFirst()
             .orElseThrow();
     long offset = 0;
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (offsets(1, index).chain().get(0).baseOffset() == 0) {
       assertThat(System.nanoTime()).as("waited too long").isLessThan(deadline);
       long next = ++offset;
@@ -338,7 +338,7 @@ final class ThreeNodesTest {
     Membership now = from;
     TreeSet<GroupPartition> owned =
         from.assignment() == null ? new TreeSet<>() : new TreeSet<>(from.assignment());
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (owned.size() != count) {
       assertThat(System.nanoTime()).as("waited too long").isLessThan(deadline);
       Thread.sleep(100);

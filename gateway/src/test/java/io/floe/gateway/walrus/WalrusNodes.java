@@ -167,7 +167,7 @@ final class WalrusNodes implements AutoCloseable {
       return new PeerRpc() {
         @Override
         public CompletionStage<ByteBuffer> call(
-            NodeId node, PeerService service, ByteBuffer request, Duration patience) {
+            NodeId node, PeerService service, ByteBuffer request, Duration timeout) {
           PeerRpc.Handler handler = handlers.get(node);
           if (handler == null) {
             return CompletableFuture.failedStage(new PeerRpcException("nobody there", true));
@@ -186,7 +186,7 @@ final class WalrusNodes implements AutoCloseable {
                 }
               });
           return answer
-              .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+              .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
               .exceptionally(
                   failure -> {
                     throw new PeerRpcException(failure.toString(), false);

@@ -42,7 +42,7 @@ final class NativeMember implements Member {
   private static final Duration COMMIT_PAUSE = Duration.ofMillis(200);
 
   /// Faults may follow each other for longer than a stream is patient by default.
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private static final int STAY_MIN_SECONDS = 10;
   private static final int STAY_MAX_SECONDS = 40;
@@ -121,13 +121,13 @@ final class NativeMember implements Member {
   private void stay() throws InterruptedException {
     ConsumerSettings<byte[], byte[]> settings =
         ConsumerSettings.create(system, log, Deserializer.bytes(), Deserializer.bytes())
-            .withUnavailableTimeout(PATIENCE)
+            .withUnavailableTimeout(TIMEOUT)
             .withGroupId(group);
     Stay stay = new Stay();
     Consumer.DrainingControl<Done> control =
         Consumer.committableSource(
                 settings.withGroup(
-                    settings.group().withCommitTimeout(PATIENCE).withStopTimeout(Duration.ZERO)),
+                    settings.group().withCommitTimeout(TIMEOUT).withStopTimeout(Duration.ZERO)),
                 Subscriptions.topics(topics).withRebalanceHandler(stay))
             .map(stay::given)
             .groupedWithin(COMMIT_RECORDS_MAX, COMMIT_PAUSE)
@@ -147,17 +147,17 @@ final class NativeMember implements Member {
             ? control.shutdown().thenCompose(done -> end)
             : control.drainAndShutdown(system.executionContext());
     try {
-      left.toCompletableFuture().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      left.toCompletableFuture().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       failed(e.getCause());
       Thread.sleep(200);
     } catch (TimeoutException e) {
-      failed(new TimeoutException("did not leave within " + PATIENCE));
+      failed(new TimeoutException("did not leave within " + TIMEOUT));
     }
   }
 
   /// A partition for the time for which it is this member's.
-  private static final class Tenure {
+  private static final class Leadership {
     /// What was given and is not in the history yet.
     final StringBuilder given = new StringBuilder();
 
@@ -167,20 +167,20 @@ final class NativeMember implements Member {
     boolean isLost;
   }
 
-  private record Taken(Tenure tenure, TopicPartition partition, CommittableOffset offset) {
+  private record Taken(Leadership leadership, TopicPartition partition, CommittableOffset offset) {
     long next() {
       return offset.partitionOffset().offset() + 1;
     }
   }
 
-  private record Tried(Tenure tenure, long operation, String offset) {}
+  private record Tried(Leadership leadership, long operation, String offset) {}
 
   private record Answer(List<Tried> commits, @Nullable Throwable failure) {}
 
   /// From a join to its end. All of it runs where the stream does, one call at a time, in the order
   /// in which the source did it.
   private final class Stay implements RebalanceHandler {
-    private final Map<TopicPartition, Tenure> tenures = new HashMap<>();
+    private final Map<TopicPartition, Leadership> leaderships = new HashMap<>();
     private volatile boolean isLeavingAtOnce;
 
     private String key(TopicPartition partition) {
@@ -190,7 +190,7 @@ final class NativeMember implements Member {
     @Override
     public void onAssign(Set<TopicPartition> partitions) {
       for (TopicPartition partition : partitions) {
-        tenures.put(partition, new Tenure());
+        leaderships.put(partition, new Leadership());
         history.ok(history.invoke(process, 0, GroupCheck.ASSIGNED, key(partition), ""), "");
       }
     }
@@ -208,10 +208,10 @@ final class NativeMember implements Member {
     private void end(Set<TopicPartition> partitions, boolean isLost) {
       tellGiven();
       for (TopicPartition partition : partitions) {
-        Tenure tenure = tenures.remove(partition);
-        if (tenure != null) {
-          tenure.isOver = true;
-          tenure.isLost = isLost;
+        Leadership leadership = leaderships.remove(partition);
+        if (leadership != null) {
+          leadership.isOver = true;
+          leadership.isLost = isLost;
         }
       }
     }
@@ -219,34 +219,35 @@ final class NativeMember implements Member {
     Taken given(CommittableMessage<byte[], byte[]> message) {
       ConsumerRecord<byte[], byte[]> record = message.record();
       TopicPartition partition = new TopicPartition(record.topic(), record.partition());
-      Tenure tenure = Objects.requireNonNull(tenures.get(partition), "given before assigned");
+      Leadership leadership =
+          Objects.requireNonNull(leaderships.get(partition), "given before assigned");
       LogReader.append(
-          tenure.given,
+          leadership.given,
           record.offset(),
           record.key(),
           Objects.requireNonNullElse(record.value(), new byte[0]));
-      return new Taken(tenure, partition, message.committableOffset());
+      return new Taken(leadership, partition, message.committableOffset());
     }
 
     private void tellGiven() {
-      tenures.forEach(
-          (partition, tenure) -> {
-            if (!tenure.given.isEmpty()) {
+      leaderships.forEach(
+          (partition, leadership) -> {
+            if (!leadership.given.isEmpty()) {
               history.ok(
                   history.invoke(process, 0, GroupCheck.GIVEN, key(partition), ""),
-                  tenure.given.toString());
-              tenure.given.setLength(0);
+                  leadership.given.toString());
+              leadership.given.setLength(0);
             }
           });
     }
 
     CompletionStage<Answer> commit(List<Taken> records) {
       tellGiven();
-      Map<Tenure, Taken> last = new LinkedHashMap<>();
+      Map<Leadership, Taken> last = new LinkedHashMap<>();
       if (!isLeavingAtOnce) {
         records.stream()
-            .filter(record -> !record.tenure().isOver)
-            .forEach(record -> last.put(record.tenure(), record));
+            .filter(record -> !record.leadership().isOver)
+            .forEach(record -> last.put(record.leadership(), record));
       }
       List<Tried> tried =
           last.values().stream()
@@ -255,7 +256,7 @@ final class NativeMember implements Member {
                     String offset = Long.toString(record.next());
                     String key = key(record.partition());
                     return new Tried(
-                        record.tenure(),
+                        record.leadership(),
                         history.invoke(process, 0, GroupCheck.COMMIT, key, offset),
                         offset);
                   })
@@ -269,7 +270,7 @@ final class NativeMember implements Member {
     Done answered(Answer answer) {
       Throwable failure = answer.failure();
       for (Tried commit : answer.commits()) {
-        if (failure == null && !commit.tenure().isLost) {
+        if (failure == null && !commit.leadership().isLost) {
           history.ok(commit.operation(), commit.offset());
         } else {
           history.info(commit.operation(), failure == null ? "lost" : failure.toString());

@@ -271,7 +271,7 @@ final class ServerConnection {
     }
     // The end is only worth something if no other node can have committed behind it.
     partition
-        .confirmTenure()
+        .confirmLeadership()
         .whenComplete(
             (isConfirmed, failure) -> {
               if (Boolean.TRUE.equals(isConfirmed)) {

@@ -25,11 +25,11 @@ public enum ClusterBug {
   ORPHANS_CLEANED_BY_OLDER_METADATA,
   OFFSET_REASSIGNED_AFTER_FAILURE,
   DUPLICATE_ACKED_BEFORE_COMMIT,
-  PRODUCER_TABLE_MISSING,
+  PRODUCER_STATE_MISSING,
   DIGEST_NOT_CHECKED,
   SEALERS_PREEMPT_EACH_OTHER,
   /// "Out of range" is answered without asking the replicas.
-  TENURE_NOT_CHECKED,
+  LEADERSHIP_NOT_CHECKED,
   /// A writer that proposed a roll goes on to answer for the end of the partition.
   ASKED_WHILE_PROPOSED,
   /// A registration replaces whatever store the node has.

@@ -83,7 +83,7 @@ final class ClusterNode implements ClusterStore.Listener {
   private final ClusterNetwork network;
   private final MetadataLog log;
   private final ClusterStore store;
-  private final NodeSight sight;
+  private final NodeSight livenessView;
   private final NodeSeals seals;
   private final NodeRepairs repairs;
 
@@ -165,9 +165,9 @@ final class ClusterNode implements ClusterStore.Listener {
     this.bug = bug;
     store = new ClusterStore(world, history, id, bug);
     store.listen(this);
-    sight = new NodeSight(this, nodes, network);
-    seals = new NodeSeals(this, sight);
-    repairs = new NodeRepairs(this, sight);
+    livenessView = new NodeSight(this, nodes, network);
+    seals = new NodeSeals(this, livenessView);
+    repairs = new NodeRepairs(this, livenessView);
   }
 
   // ---- who
@@ -192,8 +192,8 @@ final class ClusterNode implements ClusterStore.Listener {
     return store;
   }
 
-  NodeSight sight() {
-    return sight;
+  NodeSight livenessView() {
+    return livenessView;
   }
 
   NodeSeals seals() {
@@ -386,7 +386,7 @@ final class ClusterNode implements ClusterStore.Listener {
     writers.clear();
     seals.forget();
     repairs.forget();
-    sight.forget();
+    livenessView.forget();
     begun.clear();
     sessions.clear();
     awaitedTables.clear();
@@ -466,7 +466,7 @@ final class ClusterNode implements ClusterStore.Listener {
       for (ReplicaShell replica : List.copyOf(replicas.values())) {
         NodeId writer = replica.segment.writer().node();
         if (writer.value() == peer) {
-          replica.step(new ReplicaEvent.StandingAsked(writer));
+          replica.step(new ReplicaEvent.StatusAsked(writer));
         }
       }
     }
@@ -518,26 +518,26 @@ final class ClusterNode implements ClusterStore.Listener {
       case ReplicationMessage.Nack m -> toSender(from, m.segment(), new FollowerEvent.Nacked(m));
       case ReplicationMessage.Fenced m ->
           toSender(from, m.segment(), new FollowerEvent.FencedTold(m));
-      case ReplicationMessage.Standing m ->
-          toSender(from, m.segment(), new FollowerEvent.StandingTold(m));
-      case ReplicationMessage.AskStanding m -> {
+      case ReplicationMessage.Status m ->
+          toSender(from, m.segment(), new FollowerEvent.StatusTold(m));
+      case ReplicationMessage.AskStatus m -> {
         if (replicas.containsKey(m.segment())) {
-          onReplica(m.segment(), new ReplicaEvent.StandingAsked(peer));
+          onReplica(m.segment(), new ReplicaEvent.StatusAsked(peer));
         } else {
           answerForPast(from, m);
         }
       }
-      case ReplicationMessage.TenureCheck m -> {
+      case ReplicationMessage.LeadershipCheck m -> {
         if (replicas.containsKey(m.segment())) {
-          onReplica(m.segment(), new ReplicaEvent.TenureChecked(peer, m.nonce()));
+          onReplica(m.segment(), new ReplicaEvent.LeadershipChecked(peer, m.nonce()));
         } else {
           answerForPast(from, m);
         }
       }
-      case ReplicationMessage.TenureReply m -> {
+      case ReplicationMessage.LeadershipReply m -> {
         WriterShell writer = writerOf(m.segment());
         if (writer != null && writer.isLive()) {
-          writer.tenureAnswered(from, m);
+          writer.leadershipAnswered(from, m);
         }
       }
       case ReplicationMessage.Fence m -> fence(peer, m);
@@ -1158,7 +1158,7 @@ final class ClusterNode implements ClusterStore.Listener {
 
   /// The table as a planted bug has it.
   byte[] asBug(byte[] table, long baseOffset) {
-    if (bug != ClusterBug.PRODUCER_TABLE_MISSING || baseOffset == 0) {
+    if (bug != ClusterBug.PRODUCER_STATE_MISSING || baseOffset == 0) {
       return table;
     }
     ProducerState empty = new ProducerState();
@@ -1364,7 +1364,7 @@ final class ClusterNode implements ClusterStore.Listener {
     }
     WriterShell writer = writers.get(pid);
     if (writer != null && writer.isLive() && writer.record.id().equals(partition.last().id())) {
-      writer.askTenure(
+      writer.askLeadership(
           highWatermark ->
               onAnswer.accept(
                   highWatermark < 0
@@ -1447,7 +1447,7 @@ final class ClusterNode implements ClusterStore.Listener {
   }
 
   private void plan() {
-    sight.look();
+    livenessView.look();
     NodeRecord self = metadata().node(nodeId());
     if (self != null && self.replica().equals(replica()) && self.writer().equals(writerId())) {
       seals.plan();

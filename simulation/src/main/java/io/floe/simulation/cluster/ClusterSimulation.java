@@ -349,7 +349,7 @@ public final class ClusterSimulation {
 
   /// Any other node that seems to be up, with a copy or without.
   private @Nullable NodeId anotherLive(ClusterNode node) {
-    List<NodeId> live = new ArrayList<>(node.sight().now().live());
+    List<NodeId> live = new ArrayList<>(node.livenessView().now().live());
     live.remove(node.nodeId());
     return live.isEmpty() ? null : live.get(world.below(live.size()));
   }

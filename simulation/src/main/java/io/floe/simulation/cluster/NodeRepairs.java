@@ -32,16 +32,16 @@ import org.jspecify.annotations.Nullable;
 /// for its own copies: the simulator's `Repairer`.
 final class NodeRepairs {
   private final ClusterNode node;
-  private final NodeSight sight;
+  private final NodeSight livenessView;
   private final Map<SegmentId, RepairShell> repairs = new TreeMap<>();
   private int removalsUnderWay;
 
   /// Of which the planners wanted nothing here. They would say the same again.
   private @Nullable LivenessView settled;
 
-  NodeRepairs(ClusterNode node, NodeSight sight) {
+  NodeRepairs(ClusterNode node, NodeSight livenessView) {
     this.node = node;
-    this.sight = sight;
+    this.livenessView = livenessView;
   }
 
   /// The process ends.
@@ -78,7 +78,7 @@ final class NodeRepairs {
         }
       }
     }
-    LivenessView now = sight.now();
+    LivenessView now = livenessView.now();
     if (!repairs.isEmpty() || !Objects.equals(now, settled)) {
       plan(now);
     }
@@ -147,7 +147,7 @@ final class NodeRepairs {
 
   /// Nodes that a copy can be read from now.
   List<NodeId> sources(List<ReplicaId> listed) {
-    LivenessView now = sight.now();
+    LivenessView now = livenessView.now();
     List<NodeId> sources = new ArrayList<>();
     for (ReplicaId replica : listed) {
       if (!replica.equals(node.replica()) && now.isGood(replica)) {
@@ -204,7 +204,7 @@ final class NodeRepairs {
               List.of(),
               0);
     } else if (copy != null && file != null && !isBad) {
-      start = copy.standing();
+      start = copy.status();
       store.rewriteFrom(file, start.durableEnd());
     } else {
       store.files.remove(segment.id());

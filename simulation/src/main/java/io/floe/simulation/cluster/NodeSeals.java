@@ -22,26 +22,26 @@ import java.util.TreeMap;
 /// The seals on failure that a simulated node works on, begun as the real planners say: the
 /// simulator's `SealOffice`.
 final class NodeSeals {
-  private static final SealTriggers.Settings PATIENCE =
+  private static final SealTriggers.Settings TIMEOUT =
       new SealTriggers.Settings(40 * World.MILLISECOND, 60 * World.MILLISECOND);
 
   /// Of sealers that always pre-empt each other.
   private static final SealTriggers.Settings NO_PATIENCE = new SealTriggers.Settings(1, 1);
 
   private final ClusterNode node;
-  private final NodeSight sight;
+  private final NodeSight livenessView;
   private final Map<SegmentId, SealerShell> sealers = new TreeMap<>();
   private ArmedSeals armed;
 
-  NodeSeals(ClusterNode node, NodeSight sight) {
+  NodeSeals(ClusterNode node, NodeSight livenessView) {
     this.node = node;
-    this.sight = sight;
+    this.livenessView = livenessView;
     armed = arm(node);
   }
 
   private static ArmedSeals arm(ClusterNode node) {
     return new ArmedSeals(
-        node.nodeId(), node.bug == ClusterBug.SEALERS_PREEMPT_EACH_OTHER ? NO_PATIENCE : PATIENCE);
+        node.nodeId(), node.bug == ClusterBug.SEALERS_PREEMPT_EACH_OTHER ? NO_PATIENCE : TIMEOUT);
   }
 
   /// The process ends.
@@ -89,23 +89,23 @@ final class NodeSeals {
 
   void plan() {
     for (SealerShell sealer : List.copyOf(sealers.values())) {
-      sealer.step(new SealerEvent.Lost(sight.lostOf(sealer.segment.replicas())));
-      sealer.step(new SealerEvent.Alive(sight.aliveStores()));
+      sealer.step(new SealerEvent.Lost(livenessView.lostOf(sealer.segment.replicas())));
+      sealer.step(new SealerEvent.Alive(livenessView.aliveStores()));
     }
-    LivenessView now = sight.now();
+    LivenessView now = livenessView.now();
     armed.plan(now, sealers::containsKey, node.world.nowNanos());
     beginDue(now);
     if (armed.isWaitingForOthers()) {
-      sight.askHeard(
+      livenessView.askHeard(
           (by, heard) -> {
             armed.told(by, heard);
-            beginDue(sight.now());
+            beginDue(livenessView.now());
           });
     }
   }
 
   private void beginDue(LivenessView now) {
-    armed.takeDue(now, sight.heard(), node.world.nowNanos()).forEach(this::begin);
+    armed.takeDue(now, livenessView.heard(), node.world.nowNanos()).forEach(this::begin);
   }
 
   private void begin(SealTrigger trigger) {
@@ -131,7 +131,7 @@ final class NodeSeals {
     SealerShell sealer = new SealerShell(node, segment);
     sealers.put(segment.id(), sealer);
     armed.forget(segment.id());
-    sealer.begin(sight.aliveStores(), sight.lostOf(segment.replicas()));
+    sealer.begin(livenessView.aliveStores(), livenessView.lostOf(segment.replicas()));
     return sealer;
   }
 

@@ -35,7 +35,7 @@ final class NodeSight {
   private final List<ClusterNode> nodes;
   private final ClusterNetwork network;
   private Liveness liveness;
-  private DeprioritizedNodes spared = new DeprioritizedNodes();
+  private DeprioritizedNodes deprioritized = new DeprioritizedNodes();
 
   /// What was believed at the last look, with the metadata of then.
   private @Nullable LivenessView seen;
@@ -53,7 +53,7 @@ final class NodeSight {
   /// The process ends.
   void forget() {
     liveness = new Liveness(node.nodeId(), Set.of(), GONE_AFTER_NANOS);
-    spared = new DeprioritizedNodes();
+    deprioritized = new DeprioritizedNodes();
     silentLooks.clear();
     seen = null;
   }
@@ -101,8 +101,8 @@ final class NodeSight {
   /// Asks the others whom they hear.
   void askHeard(BiConsumer<NodeId, Set<NodeId>> onHeard) {
     for (ClusterNode other : nodes) {
-      if (other != node && hears(other) && other.sight().hears(node)) {
-        Set<NodeId> heardThere = other.sight().heard();
+      if (other != node && hears(other) && other.livenessView().hears(node)) {
+        Set<NodeId> heardThere = other.livenessView().heard();
         node.world.soon(
             ROUND_TRIP_NANOS_MAX,
             node.inThisLife(() -> onHeard.accept(other.nodeId(), heardThere)));
@@ -118,8 +118,8 @@ final class NodeSight {
       last =
           liveness
               .with(node.metadata(), now)
-              .sparing(spared.at(SPARED_HASTE * now))
-              .withUnable(spared.unable(SPARED_HASTE * now));
+              .sparing(deprioritized.at(SPARED_HASTE * now))
+              .withExcluded(deprioritized.excluded(SPARED_HASTE * now));
       seen = last;
     }
     return last;
@@ -132,7 +132,7 @@ final class NodeSight {
     LivenessView now = now();
     for (ReplicaId replica : replicas) {
       if (now.isLive(replica.node())) {
-        spared.leftBehind(
+        deprioritized.leftBehind(
             replica.node(), SPARED_HASTE * node.world.nowNanos(), idle.contains(replica));
         seen = null;
       }

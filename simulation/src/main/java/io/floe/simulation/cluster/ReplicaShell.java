@@ -272,7 +272,7 @@ final class ReplicaShell implements ReplicaEffects {
   }
 
   /// What a repair goes on with.
-  ReplicaStart standing() {
+  ReplicaStart status() {
     @Nullable ReplicaFile file = node.store().file(segment.id());
     return new ReplicaStart(
         file != null && file.isTableSynced,

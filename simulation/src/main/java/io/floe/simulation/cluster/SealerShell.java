@@ -157,7 +157,7 @@ final class SealerShell implements SealerEffects {
   @Override
   public void askPlacement(List<ReplicaId> complete) {
     // Without a place it is asked again.
-    if (new SuccessorPlanner(node.sight().now()).onFailure(segment.partition(), complete)
+    if (new SuccessorPlanner(node.livenessView().now()).onFailure(segment.partition(), complete)
         instanceof io.floe.consensus.placement.NextSegment placed) {
       NextSegment next = new NextSegment(placed.writer(), placed.replicas(), placed.ackQuorum());
       node.later(() -> step(new SealerEvent.Placed(next)));

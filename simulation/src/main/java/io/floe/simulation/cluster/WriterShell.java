@@ -58,7 +58,7 @@ final class WriterShell implements WriterEffects {
   /// Tokens of requests that were written while the metadata did not answer.
   private final Set<Long> writtenWhileAway = new TreeSet<>();
 
-  private final Map<Long, Consumer<Long>> tenures = new TreeMap<>();
+  private final Map<Long, Consumer<Long>> leaderships = new TreeMap<>();
   final List<ClusterNode.Request> handedOver = new ArrayList<>();
   private final int ownReplica;
   private long nextToken = 1;
@@ -144,10 +144,10 @@ final class WriterShell implements WriterEffects {
     }
 
     @Override
-    public void askStanding() {
+    public void askStatus() {
       node.send(
           follower.node().value(),
-          new ReplicationMessage.AskStanding(segment.id(), segment.epoch()),
+          new ReplicationMessage.AskStatus(segment.id(), segment.epoch()),
           Payload.NONE);
     }
 
@@ -281,7 +281,7 @@ final class WriterShell implements WriterEffects {
     List<NodeId> laggards = core.laggards().stream().map(ReplicaId::node).toList();
     List<NodeId> idle = core.idle().stream().map(ReplicaId::node).toList();
     SuccessorPlanner planner =
-        new SuccessorPlanner(node.sight().now().sparing(laggards).withUnable(idle));
+        new SuccessorPlanner(node.livenessView().now().sparing(laggards).withExcluded(idle));
     NodeId wanted = nextWriter;
     NextPlacement next =
         wanted == null ? planner.onRoll(partition, holders) : planner.onHandOver(partition, wanted);
@@ -323,7 +323,7 @@ final class WriterShell implements WriterEffects {
     }
   }
 
-  void tenureAnswered(int peer, ReplicationMessage.TenureReply reply) {
+  void leadershipAnswered(int peer, ReplicationMessage.LeadershipReply reply) {
     for (Sender sender : senders.values()) {
       if (sender.follower.node().value() == peer
           && sender.follower.incarnation().equals(reply.store())) {
@@ -332,7 +332,7 @@ final class WriterShell implements WriterEffects {
           return;
         }
         step(
-            new WriterEvent.TenureAnswered(
+            new WriterEvent.LeadershipAnswered(
                 segment.id(), sender.index, reply.nonce(), reply.fencedAttempt()));
       }
     }
@@ -341,28 +341,28 @@ final class WriterShell implements WriterEffects {
   /// Asks whether this still is the writer.
   ///
   /// @param onAnswer hears the high watermark, or -1 when nobody knows
-  void askTenure(Consumer<Long> onAnswer) {
+  void askLeadership(Consumer<Long> onAnswer) {
     long token = nextToken++;
-    tenures.put(token, onAnswer);
-    if (node.bug == ClusterBug.TENURE_NOT_CHECKED) {
-      tenureHeld(token, core.highWatermark());
+    leaderships.put(token, onAnswer);
+    if (node.bug == ClusterBug.LEADERSHIP_NOT_CHECKED) {
+      leadershipHeld(token, core.highWatermark());
     } else if (node.bug == ClusterBug.ASKED_WHILE_PROPOSED
         && core.state() == WriterState.PROPOSED) {
       // The core would not answer: it is asked in its place whether the replicas are fenced.
       askedWhileProposed.put(-token, new TreeSet<>(Set.of(ownReplica)));
-      checkTenure(-token);
+      checkLeadership(-token);
     } else {
-      step(new WriterEvent.TenureAsked(token));
+      step(new WriterEvent.LeadershipAsked(token));
     }
   }
 
-  private void answeredWhileProposed(int replica, ReplicationMessage.TenureReply reply) {
+  private void answeredWhileProposed(int replica, ReplicationMessage.LeadershipReply reply) {
     Set<Integer> held = askedWhileProposed.get(reply.nonce());
     if (held != null && reply.fencedAttempt() == 0) {
       held.add(replica);
       if (held.size() >= segment.ackQuorum()) {
         askedWhileProposed.remove(reply.nonce());
-        tenureHeld(-reply.nonce(), core.highWatermark());
+        leadershipHeld(-reply.nonce(), core.highWatermark());
       }
     }
   }
@@ -462,25 +462,25 @@ final class WriterShell implements WriterEffects {
   }
 
   @Override
-  public void checkTenure(long nonce) {
+  public void checkLeadership(long nonce) {
     for (Sender sender : senders.values()) {
       node.send(
           sender.follower.node().value(),
-          new ReplicationMessage.TenureCheck(segment.id(), segment.epoch(), nonce),
+          new ReplicationMessage.LeadershipCheck(segment.id(), segment.epoch(), nonce),
           Payload.NONE);
     }
   }
 
   @Override
-  public void tenureHeld(long token, long highWatermark) {
-    world.count(ClusterFault.TENURE_HELD);
-    Objects.requireNonNull(tenures.remove(token)).accept(highWatermark);
+  public void leadershipHeld(long token, long highWatermark) {
+    world.count(ClusterFault.LEADERSHIP_HELD);
+    Objects.requireNonNull(leaderships.remove(token)).accept(highWatermark);
   }
 
   @Override
-  public void tenureUnknown(long token) {
-    world.count(ClusterFault.TENURE_UNKNOWN);
-    Objects.requireNonNull(tenures.remove(token)).accept(-1L);
+  public void leadershipUnknown(long token) {
+    world.count(ClusterFault.LEADERSHIP_UNKNOWN);
+    Objects.requireNonNull(leaderships.remove(token)).accept(-1L);
   }
 
   @Override
@@ -490,8 +490,8 @@ final class WriterShell implements WriterEffects {
     if (!idle.isEmpty()
         && !isOvertaken()
         && !node.isMetadataAway()
-        && SealTriggers.isQuorumElsewhere(node.sight().now(), partition, idle)) {
-      node.sight().spare(idle, idle);
+        && SealTriggers.isQuorumElsewhere(node.livenessView().now(), partition, idle)) {
+      node.livenessView().spare(idle, idle);
       node.later(() -> resign(idle));
     }
   }
@@ -532,7 +532,7 @@ final class WriterShell implements WriterEffects {
       return;
     }
     NextSegment next = placement(core.finalReplicas());
-    node.sight().spare(core.laggards(), core.idle());
+    node.livenessView().spare(core.laggards(), core.idle());
     if (next == null) {
       next = new NextSegment(record.writer(), true, record.replicas(), record.ackQuorum());
     }

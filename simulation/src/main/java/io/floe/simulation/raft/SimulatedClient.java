@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedClient {
   private static final int KEYS = 3;
   private static final long LINK_NANOS_MAX = 3 * World.MILLISECOND;
-  private static final long PATIENCE_NANOS_MAX = 300 * World.MILLISECOND;
+  private static final long TIMEOUT_NANOS_MAX = 300 * World.MILLISECOND;
   private static final long REST_NANOS_MAX = 10 * World.MILLISECOND;
 
   private final World<RaftFault> world;
@@ -122,7 +122,7 @@ final class SimulatedClient {
       world.soon(LINK_NANOS_MAX, () -> send(trying, member));
     }
     world.after(
-        PATIENCE_NANOS_MAX / 3 + (long) (world.below(100) / 100.0 * PATIENCE_NANOS_MAX),
+        TIMEOUT_NANOS_MAX / 3 + (long) (world.below(100) / 100.0 * TIMEOUT_NANOS_MAX),
         () -> {
           if (isStill(trying) && attempt == thisAttempt) {
             hint = world.below(members.size());

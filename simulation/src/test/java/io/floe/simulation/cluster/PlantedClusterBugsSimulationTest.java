@@ -33,7 +33,8 @@ class PlantedClusterBugsSimulationTest {
   private static ClusterSimulation.Special special(ClusterBug bug) {
     return switch (bug) {
       // The counterexample that TLC found needs replicas that hear late of a roll to others.
-      case TENURE_NOT_CHECKED, ASKED_WHILE_PROPOSED -> ClusterSimulation.Special.UNINFORMED_WRITERS;
+      case LEADERSHIP_NOT_CHECKED, ASKED_WHILE_PROPOSED ->
+          ClusterSimulation.Special.UNINFORMED_WRITERS;
       case UNSYNCED_NOT_IN_DOUBT -> ClusterSimulation.Special.WRITTEN;
       default -> ClusterSimulation.Special.NONE;
     };
@@ -84,11 +85,11 @@ class PlantedClusterBugsSimulationTest {
       case NEXT_OPENED_BEFORE_THE_SEAL -> List.of("I2", "I18");
       case ORPHANS_CLEANED_BY_OLDER_METADATA -> List.of("I4", "I5", "I19");
       case OFFSET_REASSIGNED_AFTER_FAILURE -> List.of("I1");
-      case PRODUCER_TABLE_MISSING -> List.of("I18");
+      case PRODUCER_STATE_MISSING -> List.of("I18");
       // What one copy holds under a wrong digest no other one takes: a seal may never end.
       case DIGEST_NOT_CHECKED -> List.of("I1", "I6", "I9", "liveness");
       case SEALERS_PREEMPT_EACH_OTHER -> List.of("liveness");
-      case TENURE_NOT_CHECKED, ASKED_WHILE_PROPOSED -> List.of("I20");
+      case LEADERSHIP_NOT_CHECKED, ASKED_WHILE_PROPOSED -> List.of("I20");
       case FORMER_STORE_REGISTERED_LATE -> List.of("I13");
     };
   }

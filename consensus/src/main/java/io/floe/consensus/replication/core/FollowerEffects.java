@@ -10,7 +10,7 @@ public interface FollowerEffects {
   void send(long fromOffset, int maxBytes);
 
   /// Send `AskStanding`.
-  void askStanding();
+  void askStatus();
 
   /// Send the high watermark alone; may be merged with those of other segments.
   void sendHighWatermark(long highWatermark);

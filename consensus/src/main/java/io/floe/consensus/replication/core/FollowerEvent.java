@@ -2,7 +2,7 @@ package io.floe.consensus.replication.core;
 
 import io.floe.consensus.replication.message.ReplicationMessage.Fenced;
 import io.floe.consensus.replication.message.ReplicationMessage.Nack;
-import io.floe.consensus.replication.message.ReplicationMessage.Standing;
+import io.floe.consensus.replication.message.ReplicationMessage.Status;
 import io.floe.model.StoreIncarnation;
 
 /// What happens between a writer and one of its followers.
@@ -35,7 +35,7 @@ public sealed interface FollowerEvent {
 
   record Nacked(Nack nack) implements FollowerEvent {}
 
-  record StandingTold(Standing standing) implements FollowerEvent {}
+  record StatusTold(Status status) implements FollowerEvent {}
 
   record FencedTold(Fenced fenced) implements FollowerEvent {}
 

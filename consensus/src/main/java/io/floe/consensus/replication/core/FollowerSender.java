@@ -2,7 +2,7 @@ package io.floe.consensus.replication.core;
 
 import io.floe.consensus.replication.message.ReplicationMessage.Fenced;
 import io.floe.consensus.replication.message.ReplicationMessage.Nack;
-import io.floe.consensus.replication.message.ReplicationMessage.Standing;
+import io.floe.consensus.replication.message.ReplicationMessage.Status;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.metadata.ReplicaId;
@@ -37,7 +37,7 @@ public final class FollowerSender {
   private final LagMeter lag;
 
   private boolean isSessionOpen;
-  private boolean isStandingKnown;
+  private boolean isStatusKnown;
   private boolean isReady;
 
   /// Its last word was that it takes nothing: not for want of room, but as it is.
@@ -117,7 +117,7 @@ public final class FollowerSender {
       case FollowerEvent.SessionClosed e -> isSessionOpen = false;
       case FollowerEvent.Acked e -> acked(e.store(), e.life(), e.endOffset(), effects);
       case FollowerEvent.Nacked e -> nacked(e.nack(), effects);
-      case FollowerEvent.StandingTold e -> standing(e.standing(), effects);
+      case FollowerEvent.StatusTold e -> status(e.status(), effects);
       case FollowerEvent.FencedTold e -> fenced(e.fenced(), effects);
       case FollowerEvent.HighWatermarkAdvanced e -> {
         highWatermark = Math.max(highWatermark, e.highWatermark());
@@ -150,7 +150,7 @@ public final class FollowerSender {
   /// segment must not stay open for ever with one copy less.
   private void judgeUse(FollowerEffects effects) {
     boolean was = isLagging();
-    boolean mayTake = isStandingKnown && !saysUnready;
+    boolean mayTake = isStatusKnown && !saysUnready;
     if (mayTake || ackedEnd >= endOffset) {
       unreadySinceNanos = -1;
       isUseless = false;
@@ -166,7 +166,7 @@ public final class FollowerSender {
   }
 
   private void sendNext(FollowerEffects effects) {
-    boolean mayTalk = isSessionOpen && isStandingKnown && isReady && !isFenced;
+    boolean mayTalk = isSessionOpen && isStatusKnown && isReady && !isFenced;
     if (!mayTalk || isSending || isBlocked || nextOffset >= endOffset) {
       return;
     }
@@ -191,7 +191,7 @@ public final class FollowerSender {
 
   private void sessionOpened(FollowerEffects effects) {
     isSessionOpen = true;
-    isStandingKnown = false;
+    isStatusKnown = false;
     saysUnready = false;
     unreadySinceNanos = -1;
     isBlocked = false;
@@ -201,7 +201,7 @@ public final class FollowerSender {
 
   private void ask(FollowerEffects effects) {
     newsNanos = nowNanos;
-    effects.askStanding();
+    effects.askStatus();
   }
 
   /// Whether what a store says in one of its lives is to be heard now.
@@ -211,8 +211,8 @@ public final class FollowerSender {
     }
     if (itsLife > life) {
       // It was restarted, and may have less than it acked before.
-      if (isStandingKnown) {
-        isStandingKnown = false;
+      if (isStatusKnown) {
+        isStatusKnown = false;
         ask(effects);
       }
       return false;
@@ -252,37 +252,37 @@ public final class FollowerSender {
     nextOffset = offset;
   }
 
-  private void standing(Standing standing, FollowerEffects effects) {
-    if (!standing.store().equals(follower.incarnation()) || standing.life() < life) {
+  private void status(Status status, FollowerEffects effects) {
+    if (!status.store().equals(follower.incarnation()) || status.life() < life) {
       return;
     }
     newsNanos = nowNanos;
-    boolean isNewLife = standing.life() > life;
-    if (standing.fencedAttempt() > 0) {
-      stop(standing.fencedAttempt(), effects);
+    boolean isNewLife = status.life() > life;
+    if (status.fencedAttempt() > 0) {
+      stop(status.fencedAttempt(), effects);
       return;
     }
     if (isNewLife) {
-      life = standing.life();
-      ackedEnd = standing.durableEnd();
+      life = status.life();
+      ackedEnd = status.durableEnd();
       sent.clear();
-      nextOffset = standing.acceptedEnd();
+      nextOffset = status.acceptedEnd();
       toldHighWatermark = 0; // It has forgotten.
       highWatermarkRepeats = 0;
-      effects.rejoined(standing.durableEnd());
+      effects.rejoined(status.durableEnd());
     } else {
-      if (standing.durableEnd() > ackedEnd) {
-        ackedEnd = standing.durableEnd();
+      if (status.durableEnd() > ackedEnd) {
+        ackedEnd = status.durableEnd();
         sent.ackedTo(ackedEnd);
         effects.durableEnd(ackedEnd);
       }
-      rewind(Math.max(ackedEnd, standing.acceptedEnd()));
+      rewind(Math.max(ackedEnd, status.acceptedEnd()));
     }
     lag.acked(ackedEnd, ackedEnd == endOffset);
     judgeLag(effects);
-    isStandingKnown = true;
-    isReady = standing.isReady();
-    saysUnready = !standing.isReady();
+    isStatusKnown = true;
+    isReady = status.isReady();
+    saysUnready = !status.isReady();
   }
 
   private void fenced(Fenced fenced, FollowerEffects effects) {
@@ -301,11 +301,11 @@ public final class FollowerSender {
     if (!isSessionOpen || isFenced) {
       return;
     }
-    boolean isWaiting = !isStandingKnown || !isReady || ackedEnd < nextOffset;
+    boolean isWaiting = !isStatusKnown || !isReady || ackedEnd < nextOffset;
     if (isWaiting && now - newsNanos >= settings.resendNanos()) {
       ask(effects);
     }
-    if (isStandingKnown && !isSending) {
+    if (isStatusKnown && !isSending) {
       tellHighWatermark(now, effects);
     }
     judgeUse(effects);
@@ -342,7 +342,7 @@ public final class FollowerSender {
         + ", in flight "
         + sent.bytes()
         + " bytes"
-        + (isStandingKnown ? "" : ", standing unknown")
+        + (isStatusKnown ? "" : ", standing unknown")
         + (isReady ? "" : ", not ready")
         + (isBlocked ? ", channel full" : "")
         + (isFenced ? ", fenced" : "");

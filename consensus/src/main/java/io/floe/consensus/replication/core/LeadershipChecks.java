@@ -48,7 +48,7 @@ final class LeadershipChecks {
 
   void ask(long token, long highWatermark, boolean mayAnswer, WriterEffects effects) {
     if (count() == QUESTIONS_MAX) {
-      effects.tenureUnknown(token);
+      effects.leadershipUnknown(token);
       return;
     }
     waiting.add(token);
@@ -68,7 +68,7 @@ final class LeadershipChecks {
       isHeld[ownReplica] = true; // Its fence would have stopped the writer first.
     }
     if (isHeld.length > 1) {
-      effects.checkTenure(nonce);
+      effects.checkLeadership(nonce);
     }
     answerWhenHeld(highWatermark, mayAnswer, effects);
   }
@@ -90,7 +90,7 @@ final class LeadershipChecks {
     if (held < ackQuorum || !mayAnswer) {
       return;
     }
-    asking.forEach(token -> effects.tenureHeld(token, highWatermark));
+    asking.forEach(token -> effects.leadershipHeld(token, highWatermark));
     asking.clear();
     if (!waiting.isEmpty()) {
       begin(highWatermark, true, effects);
@@ -106,23 +106,23 @@ final class LeadershipChecks {
     if (asking.isEmpty()) {
       return;
     }
-    if (now - begunNanos >= settings.tenureTimeoutNanos()) {
-      asking.forEach(effects::tenureUnknown);
+    if (now - begunNanos >= settings.leadershipTimeoutNanos()) {
+      asking.forEach(effects::leadershipUnknown);
       asking.clear();
       if (!waiting.isEmpty()) {
         begin(highWatermark, mayAnswer, effects);
       }
-    } else if (now - sentNanos >= settings.tenureResendNanos()) {
+    } else if (now - sentNanos >= settings.leadershipResendNanos()) {
       sentNanos = now;
-      effects.checkTenure(nonce);
+      effects.checkLeadership(nonce);
     }
   }
 
   /// The writer ends: nobody knows.
   void end(WriterEffects effects) {
-    asking.forEach(effects::tenureUnknown);
+    asking.forEach(effects::leadershipUnknown);
     asking.clear();
-    waiting.forEach(effects::tenureUnknown);
+    waiting.forEach(effects::leadershipUnknown);
     waiting.clear();
   }
 }

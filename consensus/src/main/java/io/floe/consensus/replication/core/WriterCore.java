@@ -42,7 +42,7 @@ public final class WriterCore {
   private final ArrayDeque<Queued> queue = new ArrayDeque<>();
 
   private final ReplicaEnds ends;
-  private final LeadershipChecks tenure;
+  private final LeadershipChecks leadership;
   private WriterState state = WriterState.OPEN;
   private AppendRefusal refusalAtEnd = AppendRefusal.NOT_WRITER;
   private long queuedBytes;
@@ -97,7 +97,7 @@ public final class WriterCore {
     this.trace = trace;
     inflight = new PendingAppends(settings.inflightBatchesMax(), settings.inflightBytesMax());
     ends = new ReplicaEnds(segment);
-    tenure = new LeadershipChecks(segment, settings);
+    leadership = new LeadershipChecks(segment, settings);
     endOffset = segment.baseOffset();
     highWatermark = segment.baseOffset();
   }
@@ -172,8 +172,8 @@ public final class WriterCore {
       case WriterEvent.ReplicaRejoined e -> replicaRejoined(e, effects);
       case WriterEvent.FencedBy e -> fencedBy(e, effects);
       case WriterEvent.Lagging e -> lagging(e, effects);
-      case WriterEvent.TenureAsked e -> tenureAsked(e.token(), effects);
-      case WriterEvent.TenureAnswered e -> tenureAnswered(e, effects);
+      case WriterEvent.LeadershipAsked e -> leadershipAsked(e.token(), effects);
+      case WriterEvent.LeadershipAnswered e -> leadershipAnswered(e, effects);
       case WriterEvent.MetadataAnswers e -> metadataAnswers(e.isAnswering(), effects);
       case WriterEvent.Tick e -> tick(e.nowNanos(), effects);
       case WriterEvent.Resign e ->
@@ -335,15 +335,15 @@ public final class WriterCore {
     }
   }
 
-  private void tenureAsked(long token, WriterEffects effects) {
+  private void leadershipAsked(long token, WriterEffects effects) {
     if (state.isFinal()) {
-      effects.tenureUnknown(token);
+      effects.leadershipUnknown(token);
     } else {
-      tenure.ask(token, highWatermark, mayAnswerTenure(), effects);
+      leadership.ask(token, highWatermark, mayAnswerLeadership(), effects);
     }
   }
 
-  private void tenureAnswered(WriterEvent.TenureAnswered event, WriterEffects effects) {
+  private void leadershipAnswered(WriterEvent.LeadershipAnswered event, WriterEffects effects) {
     if (state.isFinal() || !event.segment().equals(segment.id())) {
       return;
     }
@@ -352,11 +352,12 @@ public final class WriterCore {
           new WriterEvent.FencedBy(event.segment(), event.replica(), event.fencedAttempt()),
           effects);
     } else {
-      tenure.answered(event.replica(), event.nonce(), highWatermark, mayAnswerTenure(), effects);
+      leadership.answered(
+          event.replica(), event.nonce(), highWatermark, mayAnswerLeadership(), effects);
     }
   }
 
-  private boolean mayAnswerTenure() {
+  private boolean mayAnswerLeadership() {
     return state == WriterState.OPEN || state == WriterState.DRAINING;
   }
 
@@ -395,7 +396,7 @@ public final class WriterCore {
     } else if (now - progressNanos >= settings.stallNanos()) {
       effects.quorumStalled(now - progressNanos);
     }
-    tenure.tick(now, highWatermark, mayAnswerTenure(), effects);
+    leadership.tick(now, highWatermark, mayAnswerLeadership(), effects);
     if (state == WriterState.DRAINING) {
       proposeWhenDrained(effects);
     }
@@ -474,7 +475,7 @@ public final class WriterCore {
       effects.handOver(queue.remove().token());
     }
     queuedBytes = 0;
-    tenure.end(effects);
+    leadership.end(effects);
   }
 
   private void stepDown(String reason, WriterEffects effects) {
@@ -514,7 +515,7 @@ public final class WriterCore {
       effects.refused(queue.remove().token(), refusal);
     }
     queuedBytes = 0;
-    tenure.end(effects);
+    leadership.end(effects);
     effects.halt(reason);
   }
 

@@ -31,16 +31,16 @@ public interface WriterEffects {
   void proposeSealAndOpen(long endOffset);
 
   /// Ask every follower whether it is fenced (`TenureCheck`), again when the answers do not come.
-  default void checkTenure(long nonce) {}
+  default void checkLeadership(long nonce) {}
 
   /// Answer: when it was asked, and after it, no segment followed this one.
   ///
   /// @param highWatermark nothing below it can be taken back, nothing above it was acked before the
   ///   question came
-  default void tenureHeld(long token, long highWatermark) {}
+  default void leadershipHeld(long token, long highWatermark) {}
 
   /// Answer: nobody knows; someone else may write the partition.
-  default void tenureUnknown(long token) {}
+  default void leadershipUnknown(long token) {}
 
   /// Nothing was committed for so long although something waits, or a roll does: too few followers
   /// ack. Said with every tick. A shell that finds that others can go on without those who are

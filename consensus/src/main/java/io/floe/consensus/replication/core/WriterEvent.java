@@ -42,12 +42,12 @@ public sealed interface WriterEvent {
   /// Someone wants to know that this writer still is the writer: a reader that asks for the end.
   ///
   /// @param token names the question; unique among those not answered yet
-  record TenureAsked(long token) implements WriterEvent {}
+  record LeadershipAsked(long token) implements WriterEvent {}
 
-  /// A follower answered a [WriterEffects#checkTenure].
+  /// A follower answered a [WriterEffects#checkLeadership].
   ///
   /// @param fencedAttempt 0 when it is not fenced
-  record TenureAnswered(SegmentId segment, int replica, long nonce, long fencedAttempt)
+  record LeadershipAnswered(SegmentId segment, int replica, long nonce, long fencedAttempt)
       implements WriterEvent {}
 
   /// Whether the metadata group answers. A roll is begun and proposed only while it does; true

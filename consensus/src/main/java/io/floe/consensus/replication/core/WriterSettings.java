@@ -7,8 +7,8 @@ package io.floe.consensus.replication.core;
 /// @param queuedBatchesMax appends that wait for a roll
 /// @param queuedBytesMax bytes of those; one batch is taken in any case
 /// @param rollGraceNanos how long a roll waits for followers that are behind, once enough are not
-/// @param tenureResendNanos between two askings of one tenure check
-/// @param tenureTimeoutNanos after so long its outcome is unknown
+/// @param leadershipResendNanos between two askings of one tenure check
+/// @param leadershipTimeoutNanos after so long its outcome is unknown
 /// @param stallNanos without a commit for so long, though something waits, the quorum has stalled
 public record WriterSettings(
     int inflightBatchesMax,
@@ -16,8 +16,8 @@ public record WriterSettings(
     int queuedBatchesMax,
     long queuedBytesMax,
     long rollGraceNanos,
-    long tenureResendNanos,
-    long tenureTimeoutNanos,
+    long leadershipResendNanos,
+    long leadershipTimeoutNanos,
     long stallNanos) {
   private static final long MILLIS = 1_000_000;
   public static final WriterSettings DEFAULT =
@@ -39,14 +39,17 @@ public record WriterSettings(
               + queuedBytesMax
               + " bytes");
     }
-    if (rollGraceNanos < 0 || tenureResendNanos < 1 || tenureTimeoutNanos < 1 || stallNanos < 1) {
+    if (rollGraceNanos < 0
+        || leadershipResendNanos < 1
+        || leadershipTimeoutNanos < 1
+        || stallNanos < 1) {
       throw new IllegalArgumentException(
           "every patience of a writer must be positive: roll "
               + rollGraceNanos
               + " ns, tenure "
-              + tenureResendNanos
+              + leadershipResendNanos
               + " and "
-              + tenureTimeoutNanos
+              + leadershipTimeoutNanos
               + " ns, stall "
               + stallNanos
               + " ns");

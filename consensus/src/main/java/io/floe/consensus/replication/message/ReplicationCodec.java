@@ -2,7 +2,7 @@ package io.floe.consensus.replication.message;
 
 import io.floe.consensus.replication.message.ReplicationMessage.Acks;
 import io.floe.consensus.replication.message.ReplicationMessage.Append;
-import io.floe.consensus.replication.message.ReplicationMessage.AskStanding;
+import io.floe.consensus.replication.message.ReplicationMessage.AskStatus;
 import io.floe.consensus.replication.message.ReplicationMessage.AskSummary;
 import io.floe.consensus.replication.message.ReplicationMessage.DurableEnd;
 import io.floe.consensus.replication.message.ReplicationMessage.Fence;
@@ -16,14 +16,14 @@ import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
 import io.floe.consensus.replication.message.ReplicationMessage.FetchedTable;
 import io.floe.consensus.replication.message.ReplicationMessage.HighWatermark;
 import io.floe.consensus.replication.message.ReplicationMessage.HighWatermarks;
+import io.floe.consensus.replication.message.ReplicationMessage.LeadershipCheck;
+import io.floe.consensus.replication.message.ReplicationMessage.LeadershipReply;
 import io.floe.consensus.replication.message.ReplicationMessage.Nack;
 import io.floe.consensus.replication.message.ReplicationMessage.Recover;
 import io.floe.consensus.replication.message.ReplicationMessage.RecoverFailed;
 import io.floe.consensus.replication.message.ReplicationMessage.Recovered;
-import io.floe.consensus.replication.message.ReplicationMessage.Standing;
+import io.floe.consensus.replication.message.ReplicationMessage.Status;
 import io.floe.consensus.replication.message.ReplicationMessage.Summary;
-import io.floe.consensus.replication.message.ReplicationMessage.TenureCheck;
-import io.floe.consensus.replication.message.ReplicationMessage.TenureReply;
 import io.floe.consensus.replication.message.ReplicationMessage.WithBytes;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -76,16 +76,16 @@ public final class ReplicationCodec {
   private static final int ACKS = 3;
   private static final int NACK = 4;
   private static final int FENCED = 5;
-  private static final int ASK_STANDING = 6;
-  private static final int STANDING = 7;
+  private static final int ASK_STATUS = 6;
+  private static final int STATUS = 7;
   private static final int FENCE = 8;
   private static final int FENCE_REPORT = 9;
   private static final int FENCE_REFUSED = 10;
   private static final int RECOVER = 11;
   private static final int RECOVERED = 12;
   private static final int RECOVER_FAILED = 13;
-  private static final int TENURE_CHECK = 14;
-  private static final int TENURE_REPLY = 15;
+  private static final int LEADERSHIP_CHECK = 14;
+  private static final int LEADERSHIP_REPLY = 15;
   private static final int FETCH = 16;
   private static final int FETCHED = 17;
   private static final int FETCH_REFUSED = 18;
@@ -140,9 +140,9 @@ public final class ReplicationCodec {
               .putLong(m.acceptedEnd())
               .put(code(m.reason()));
       case Fenced m -> store(segment(out, FENCED, m.segment()), m.store()).putLong(m.attempt());
-      case AskStanding m -> segment(out, ASK_STANDING, m.segment()).putInt(m.epoch());
-      case Standing m ->
-          store(segment(out, STANDING, m.segment()), m.store())
+      case AskStatus m -> segment(out, ASK_STATUS, m.segment()).putInt(m.epoch());
+      case Status m ->
+          store(segment(out, STATUS, m.segment()), m.store())
               .putLong(m.life())
               .putLong(m.durableEnd())
               .putLong(m.acceptedEnd())
@@ -184,10 +184,10 @@ public final class ReplicationCodec {
               .putLong(m.attempt())
               .putInt(m.source().value())
               .put(code(m.reason()));
-      case TenureCheck m ->
-          segment(out, TENURE_CHECK, m.segment()).putInt(m.epoch()).putLong(m.nonce());
-      case TenureReply m ->
-          store(segment(out, TENURE_REPLY, m.segment()), m.store())
+      case LeadershipCheck m ->
+          segment(out, LEADERSHIP_CHECK, m.segment()).putInt(m.epoch()).putLong(m.nonce());
+      case LeadershipReply m ->
+          store(segment(out, LEADERSHIP_REPLY, m.segment()), m.store())
               .putLong(m.nonce())
               .putLong(m.fencedAttempt());
       case Fetch m ->
@@ -258,9 +258,9 @@ public final class ReplicationCodec {
       case NACK ->
           new Nack(in.segment(), in.store(), in.i64(), in.offset(), in.oneOf(Nack.Reason.values()));
       case FENCED -> new Fenced(in.segment(), in.store(), in.offset());
-      case ASK_STANDING -> new AskStanding(in.segment(), in.i32());
-      case STANDING ->
-          new Standing(
+      case ASK_STATUS -> new AskStatus(in.segment(), in.i32());
+      case STATUS ->
+          new Status(
               in.segment(), in.store(), in.i64(), in.offset(), in.offset(), in.offset(), in.flag());
       case FENCE -> new Fence(in.description(), in.offset(), in.offset());
       case FENCE_REPORT ->
@@ -290,8 +290,8 @@ public final class ReplicationCodec {
               in.offset(),
               in.node(),
               in.oneOf(RecoverFailed.Reason.values()));
-      case TENURE_CHECK -> new TenureCheck(in.segment(), in.i32(), in.i64());
-      case TENURE_REPLY -> new TenureReply(in.segment(), in.store(), in.i64(), in.offset());
+      case LEADERSHIP_CHECK -> new LeadershipCheck(in.segment(), in.i32(), in.i64());
+      case LEADERSHIP_REPLY -> new LeadershipReply(in.segment(), in.store(), in.i64(), in.offset());
       case FETCH ->
           new Fetch(in.i64(), in.segment(), in.offset(), in.offset(), in.size(), in.flag());
       case FETCHED -> fetched(in);

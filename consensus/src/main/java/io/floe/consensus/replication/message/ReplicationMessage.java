@@ -76,7 +76,7 @@ public sealed interface ReplicationMessage {
       /// It begins behind what the replica has.
       GAP,
       /// OPEN is not applied here, or the file or the producer table is not durable yet. The
-      /// replica sends its [Standing] by itself when that has changed.
+      /// replica sends its [Status] by itself when that has changed.
       NOT_READY,
       /// CRC, chain digest, offsets or epoch are wrong.
       BAD_BYTES,
@@ -92,8 +92,8 @@ public sealed interface ReplicationMessage {
     public static final long SEALED = Long.MAX_VALUE;
   }
 
-  /// Asks a follower for its [Standing]; at the begin of each session, and when nothing is heard.
-  record AskStanding(SegmentId segment, int epoch) implements OfSegment {}
+  /// Asks a follower for its [Status]; at the begin of each session, and when nothing is heard.
+  record AskStatus(SegmentId segment, int epoch) implements OfSegment {}
 
   /// Where a follower stands. Replaces the writer's view, even if it is less.
   ///
@@ -102,7 +102,7 @@ public sealed interface ReplicationMessage {
   /// @param acceptedEnd what would be taken next
   /// @param fencedAttempt 0 when not fenced, [Fenced#SEALED] when sealed
   /// @param isReady whether appends are taken
-  record Standing(
+  record Status(
       SegmentId segment,
       StoreIncarnation store,
       long life,
@@ -219,12 +219,12 @@ public sealed interface ReplicationMessage {
   /// Asks whether the writer's tenure still holds at a replica.
   ///
   /// @param nonce increases with each check of this writer
-  record TenureCheck(SegmentId segment, int epoch, long nonce) implements OfSegment {}
+  record LeadershipCheck(SegmentId segment, int epoch, long nonce) implements OfSegment {}
 
   /// Whether the sender takes appends of the writer.
   ///
   /// @param fencedAttempt 0 when it does
-  record TenureReply(SegmentId segment, StoreIncarnation store, long nonce, long fencedAttempt)
+  record LeadershipReply(SegmentId segment, StoreIncarnation store, long nonce, long fencedAttempt)
       implements OfSegment {}
 
   // ---- bulk

@@ -11,12 +11,12 @@ import io.floe.consensus.replication.core.FollowerEvent.NotSent;
 import io.floe.consensus.replication.core.FollowerEvent.Sent;
 import io.floe.consensus.replication.core.FollowerEvent.SessionClosed;
 import io.floe.consensus.replication.core.FollowerEvent.SessionOpened;
-import io.floe.consensus.replication.core.FollowerEvent.StandingTold;
+import io.floe.consensus.replication.core.FollowerEvent.StatusTold;
 import io.floe.consensus.replication.core.FollowerEvent.Tick;
 import io.floe.consensus.replication.core.FollowerEvent.Writable;
 import io.floe.consensus.replication.message.ReplicationMessage.Fenced;
 import io.floe.consensus.replication.message.ReplicationMessage.Nack;
-import io.floe.consensus.replication.message.ReplicationMessage.Standing;
+import io.floe.consensus.replication.message.ReplicationMessage.Status;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
@@ -45,7 +45,7 @@ class FollowerSenderTest {
         }
 
         @Override
-        public void askStanding() {
+        public void askStatus() {
           lines.add("ask");
         }
 
@@ -82,8 +82,8 @@ class FollowerSenderTest {
     return taken;
   }
 
-  private static StandingTold standing(long life, long durable, long accepted) {
-    return new StandingTold(new Standing(SEGMENT, STORE, life, durable, accepted, 0, true));
+  private static StatusTold status(long life, long durable, long accepted) {
+    return new StatusTold(new Status(SEGMENT, STORE, life, durable, accepted, 0, true));
   }
 
   private static Nacked nack(long acceptedEnd, Nack.Reason reason) {
@@ -97,15 +97,14 @@ class FollowerSenderTest {
   /// A follower of which everything is known.
   private void connect() {
     assertThat(step(new SessionOpened())).containsExactly("ask");
-    assertThat(step(standing(1, 10, 10))).containsExactly("rejoined 10");
+    assertThat(step(status(1, 10, 10))).containsExactly("rejoined 10");
   }
 
   @Test
   void sendsNothingBeforeTheFollowerSaidWhereItStands() {
     assertThat(step(new Appended(20, 500))).isEmpty();
     assertThat(step(new SessionOpened())).containsExactly("ask");
-    assertThat(step(standing(1, 13, 15)))
-        .containsExactly("rejoined 13", "send from 15 at most 100");
+    assertThat(step(status(1, 13, 15))).containsExactly("rejoined 13", "send from 15 at most 100");
   }
 
   @Test
@@ -176,7 +175,7 @@ class FollowerSenderTest {
     assertThat(step(new Tick(110 * MILLIS))).contains("ask");
     assertThat(step(new Tick(150 * MILLIS))).doesNotContain("ask");
     // The frame was lost.
-    assertThat(step(standing(1, 10, 10))).containsExactly("send from 10 at most 100");
+    assertThat(step(status(1, 10, 10))).containsExactly("send from 10 at most 100");
   }
 
   @Test
@@ -185,11 +184,11 @@ class FollowerSenderTest {
     step(new Appended(40, 900));
     step(new Sent(10, 40, 100));
     assertThat(step(new Acked(WIPED, 1, 40))).isEmpty();
-    assertThat(step(new StandingTold(new Standing(SEGMENT, WIPED, 1, 40, 40, 0, true)))).isEmpty();
+    assertThat(step(new StatusTold(new Status(SEGMENT, WIPED, 1, 40, 40, 0, true)))).isEmpty();
     assertThat(step(new FencedTold(new Fenced(SEGMENT, WIPED, 1)))).isEmpty();
-    step(standing(2, 30, 30));
+    step(status(2, 30, 30));
     assertThat(step(ack(40))).isEmpty();
-    assertThat(step(standing(1, 40, 40))).isEmpty();
+    assertThat(step(status(1, 40, 40))).isEmpty();
     assertThat(sender.ackedEnd()).isEqualTo(30);
   }
 
@@ -201,8 +200,7 @@ class FollowerSenderTest {
     assertThat(step(ack(40))).containsExactly("durable 40");
     // An ack of a life that has not told where it stands is none.
     assertThat(step(new Acked(STORE, 2, 40))).containsExactly("ask");
-    assertThat(step(standing(2, 25, 25)))
-        .containsExactly("rejoined 25", "send from 25 at most 100");
+    assertThat(step(status(2, 25, 25))).containsExactly("rejoined 25", "send from 25 at most 100");
   }
 
   @Test
@@ -212,7 +210,7 @@ class FollowerSenderTest {
     step(new Sent(10, 40, 100));
     step(ack(40));
     assertThat(step(ack(30))).isEmpty();
-    assertThat(step(standing(1, 20, 20))).isEmpty();
+    assertThat(step(status(1, 20, 20))).isEmpty();
     assertThat(sender.ackedEnd()).isEqualTo(40);
     assertThat(sender.nextOffset()).isEqualTo(40);
   }
@@ -225,7 +223,7 @@ class FollowerSenderTest {
     step(new SessionClosed());
     assertThat(step(new Sent(20, 30, 100))).isEmpty();
     assertThat(step(new SessionOpened())).containsExactly("ask");
-    assertThat(step(standing(1, 10, 20))).containsExactly("send from 20 at most 100");
+    assertThat(step(status(1, 10, 20))).containsExactly("send from 20 at most 100");
   }
 
   @Test
@@ -290,11 +288,11 @@ class FollowerSenderTest {
     assertThat(step(nack(10, Nack.Reason.NO_ROOM))).isEmpty();
     assertThat(step(new Appended(30, 200))).isEmpty();
     assertThat(step(new Tick(150 * MILLIS))).contains("ask");
-    assertThat(step(standing(1, 10, 10))).contains("send from 10 at most 100");
+    assertThat(step(status(1, 10, 10))).contains("send from 10 at most 100");
   }
 
-  private static StandingTold unready(long life) {
-    return new StandingTold(new Standing(SEGMENT, STORE, life, 10, 10, 0, false));
+  private static StatusTold unready(long life) {
+    return new StatusTold(new Status(SEGMENT, STORE, life, 10, 10, 0, false));
   }
 
   /// A damaged copy: however little is written, the segment must not stay open for ever without it.
@@ -309,7 +307,7 @@ class FollowerSenderTest {
     assertThat(step(unready(1))).doesNotContain("lagging true");
     assertThat(step(new Tick(2_003 * MILLIS))).contains("lagging true");
     assertThat(sender.isLagging()).isTrue();
-    step(standing(2, 10, 10));
+    step(status(2, 10, 10));
     assertThat(step(new Tick(2_004 * MILLIS))).contains("lagging false");
   }
 
@@ -320,7 +318,7 @@ class FollowerSenderTest {
     step(new Tick(MILLIS));
     step(unready(1));
     step(new Tick(2 * MILLIS));
-    step(standing(1, 10, 10));
+    step(status(1, 10, 10));
     step(new Tick(3 * MILLIS));
     step(unready(1));
     assertThat(step(new Tick(2_002 * MILLIS))).doesNotContain("lagging true");

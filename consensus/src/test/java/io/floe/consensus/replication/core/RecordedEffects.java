@@ -60,17 +60,17 @@ final class RecordedEffects implements WriterEffects {
   }
 
   @Override
-  public void checkTenure(long nonce) {
+  public void checkLeadership(long nonce) {
     lines.add("check tenure " + nonce);
   }
 
   @Override
-  public void tenureHeld(long token, long highWatermark) {
+  public void leadershipHeld(long token, long highWatermark) {
     lines.add("tenure " + token + " held at " + highWatermark);
   }
 
   @Override
-  public void tenureUnknown(long token) {
+  public void leadershipUnknown(long token) {
     lines.add("tenure " + token + " unknown");
   }
 

@@ -8,14 +8,14 @@ import io.floe.consensus.replication.core.WriterEvent.Append;
 import io.floe.consensus.replication.core.WriterEvent.DurableEnd;
 import io.floe.consensus.replication.core.WriterEvent.FencedBy;
 import io.floe.consensus.replication.core.WriterEvent.Lagging;
+import io.floe.consensus.replication.core.WriterEvent.LeadershipAnswered;
+import io.floe.consensus.replication.core.WriterEvent.LeadershipAsked;
 import io.floe.consensus.replication.core.WriterEvent.MetadataAnswers;
 import io.floe.consensus.replication.core.WriterEvent.NextOpened;
 import io.floe.consensus.replication.core.WriterEvent.ReplicaRejoined;
 import io.floe.consensus.replication.core.WriterEvent.Resign;
 import io.floe.consensus.replication.core.WriterEvent.RollPending;
 import io.floe.consensus.replication.core.WriterEvent.RollRequested;
-import io.floe.consensus.replication.core.WriterEvent.TenureAnswered;
-import io.floe.consensus.replication.core.WriterEvent.TenureAsked;
 import io.floe.consensus.replication.core.WriterEvent.Tick;
 import io.floe.consensus.replication.message.ReplicationMessage.Fenced;
 import io.floe.model.NodeId;
@@ -191,43 +191,45 @@ class WriterWithFollowersTest {
 
   @Test
   void tenureHoldsWhenTheQuorumIsNotFencedAfterTheQuestion() {
-    assertThat(step(new TenureAsked(7))).containsExactly("check tenure 1");
-    assertThat(step(new TenureAnswered(SEGMENT, 1, 1, 0))).containsExactly("tenure 7 held at 0");
+    assertThat(step(new LeadershipAsked(7))).containsExactly("check tenure 1");
+    assertThat(step(new LeadershipAnswered(SEGMENT, 1, 1, 0)))
+        .containsExactly("tenure 7 held at 0");
   }
 
   @Test
   void anAnswerThatIsOlderThanTheQuestionDoesNotCount() {
-    step(new TenureAsked(7));
-    assertThat(step(new TenureAsked(8))).isEmpty();
-    assertThat(step(new TenureAnswered(SEGMENT, 1, 1, 0)))
+    step(new LeadershipAsked(7));
+    assertThat(step(new LeadershipAsked(8))).isEmpty();
+    assertThat(step(new LeadershipAnswered(SEGMENT, 1, 1, 0)))
         .containsExactly("tenure 7 held at 0", "check tenure 2");
-    assertThat(step(new TenureAnswered(SEGMENT, 2, 1, 0))).isEmpty();
-    assertThat(step(new TenureAnswered(SEGMENT, 2, 2, 0))).containsExactly("tenure 8 held at 0");
+    assertThat(step(new LeadershipAnswered(SEGMENT, 2, 1, 0))).isEmpty();
+    assertThat(step(new LeadershipAnswered(SEGMENT, 2, 2, 0)))
+        .containsExactly("tenure 8 held at 0");
   }
 
   @Test
   void aFencedFollowerEndsTheTenure() {
-    step(new TenureAsked(7));
-    assertThat(step(new TenureAnswered(SEGMENT, 1, 1, 2)))
+    step(new LeadershipAsked(7));
+    assertThat(step(new LeadershipAnswered(SEGMENT, 1, 1, 2)))
         .containsExactly("tenure 7 unknown", "halt FENCED");
-    assertThat(step(new TenureAsked(8))).containsExactly("tenure 8 unknown");
+    assertThat(step(new LeadershipAsked(8))).containsExactly("tenure 8 unknown");
   }
 
   @Test
   void nobodyIsToldOfATenureAfterAProposal() {
     append(1);
     durableEverywhere(10);
-    step(new TenureAsked(7));
+    step(new LeadershipAsked(7));
     step(new RollRequested("move"));
     // Another writer may be open by now, without any fence.
-    assertThat(step(new TenureAnswered(SEGMENT, 1, 1, 0))).isEmpty();
+    assertThat(step(new LeadershipAnswered(SEGMENT, 1, 1, 0))).isEmpty();
     assertThat(step(new NextOpened(new SegmentId(2)))).containsExactly("tenure 7 unknown");
   }
 
   @Test
   void asksAgainAndGivesUp() {
     step(new Tick(MILLIS));
-    step(new TenureAsked(7));
+    step(new LeadershipAsked(7));
     assertThat(step(new Tick(100 * MILLIS))).isEmpty();
     assertThat(step(new Tick(300 * MILLIS))).containsExactly("check tenure 1");
     assertThat(step(new Tick(6_000 * MILLIS))).containsExactly("tenure 7 unknown");

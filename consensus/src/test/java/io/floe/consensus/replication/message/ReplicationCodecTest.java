@@ -139,7 +139,7 @@ class ReplicationCodecTest {
 
   @Test
   void refusesAnotherVersion() {
-    byte[] bytes = encoded(draw(ReplicationMessage.TenureCheck.class));
+    byte[] bytes = encoded(draw(ReplicationMessage.LeadershipCheck.class));
     bytes[0] = 2;
     assertThatThrownBy(() -> ReplicationCodec.decode(ByteBuffer.wrap(bytes)))
         .isInstanceOf(MalformedMessage.class)

@@ -52,7 +52,7 @@ public final class ClusterFacts {
   static @Nullable String of(LogService log, String name, Collection<NodeId> voters) {
     if (name.startsWith(AdminConfigs.SEGMENTS_OF)) {
       TopicRecord topic = log.metadata().topic(name.substring(AdminConfigs.SEGMENTS_OF.length()));
-      return topic == null ? null : SegmentFacts.of(topic, sight(log));
+      return topic == null ? null : SegmentFacts.of(topic, livenessView(log));
     }
     return switch (name) {
       case AdminConfigs.DOCTOR -> doctor(log, voters);
@@ -83,7 +83,7 @@ public final class ClusterFacts {
   }
 
   /// Who is live, as this node believes.
-  static LivenessView sight(LogService log) {
+  static LivenessView livenessView(LogService log) {
     MetadataState metadata = log.metadata();
     List<NodeId> live = metadata.nodes().stream().map(NodeRecord::id).filter(log::isLive).toList();
     return LivenessView.of(metadata, live);
@@ -91,7 +91,7 @@ public final class ClusterFacts {
 
   private static String doctor(LogService log, Collection<NodeId> voters) {
     MetadataState metadata = log.metadata();
-    Diagnosis diagnosis = Doctor.examine(sight(log), voters, log.standing());
+    Diagnosis diagnosis = Doctor.examine(livenessView(log), voters, log.status());
     StringBuilder text =
         new StringBuilder("safe\t").append(join(diagnosis.safeToStop())).append('\n');
     for (Finding finding : diagnosis.findings()) {
@@ -121,7 +121,7 @@ public final class ClusterFacts {
     MetadataState metadata = log.metadata();
     StringBuilder text = new StringBuilder();
     for (BalancePlan.Move move :
-        BalancePlan.plan(sight(log), BalancePlan.Settings.BY_HAND).moves()) {
+        BalancePlan.plan(livenessView(log), BalancePlan.Settings.BY_HAND).moves()) {
       text.append(
           String.join(
               "\t",

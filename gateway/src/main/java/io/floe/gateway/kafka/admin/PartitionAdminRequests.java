@@ -191,8 +191,8 @@ public final class PartitionAdminRequests {
 
   private Map<PartitionId, Moves> moves() {
     Map<PartitionId, Moves> moves = new LinkedHashMap<>();
-    LivenessView sight = ClusterFacts.sight(log);
-    RepairPlan plan = RepairPlan.plan(sight, RepairPlan.Bounds.NONE, segment -> false);
+    LivenessView livenessView = ClusterFacts.livenessView(log);
+    RepairPlan plan = RepairPlan.plan(livenessView, RepairPlan.Bounds.NONE, segment -> false);
     for (RepairJob job : plan.copies()) {
       Moves of = moves.computeIfAbsent(job.partition(), _ -> new Moves());
       of.adding().add(job.target().node().value());
@@ -200,9 +200,9 @@ public final class PartitionAdminRequests {
         of.removing().add(job.remove().node().value());
       }
     }
-    SuccessorPlanner successors = new SuccessorPlanner(sight);
+    SuccessorPlanner successors = new SuccessorPlanner(livenessView);
     for (RollWanted roll : plan.rolls()) {
-      PartitionRecord partition = sight.metadata().partition(roll.partition());
+      PartitionRecord partition = livenessView.metadata().partition(roll.partition());
       if (partition != null && roll.why() == RollWanted.Why.MORE_COPIES) {
         List<ReplicaId> now = partition.last().replicas();
         if (successors.onRoll(roll.partition(), now) instanceof NextSegment next) {

@@ -24,7 +24,7 @@ final class SegmentFacts {
 
   private SegmentFacts() {}
 
-  static String of(TopicRecord topic, LivenessView sight) {
+  static String of(TopicRecord topic, LivenessView livenessView) {
     StringBuilder text = new StringBuilder();
     for (PartitionRecord partition : topic.partitions()) {
       int from = Math.max(0, partition.chain().size() - SEGMENTS_MAX);
@@ -32,7 +32,7 @@ final class SegmentFacts {
         text.append("omitted\t").append(partition.index()).append('\t').append(from).append('\n');
       }
       for (SegmentRecord segment : partition.chain().subList(from, partition.chain().size())) {
-        append(text, partition.index(), segment, sight);
+        append(text, partition.index(), segment, livenessView);
       }
       for (ForcedGap gap : partition.gaps()) {
         text.append(
@@ -51,7 +51,7 @@ final class SegmentFacts {
   }
 
   private static void append(
-      StringBuilder text, int partition, SegmentRecord segment, LivenessView sight) {
+      StringBuilder text, int partition, SegmentRecord segment, LivenessView livenessView) {
     List<ReplicaId> replicas = segment.replicas();
     long end = -1;
     String state;
@@ -77,16 +77,16 @@ final class SegmentFacts {
             state,
             segment.writer().node().toString(),
             replicas.stream()
-                .map(replica -> replica.node() + mark(replica, sight))
+                .map(replica -> replica.node() + mark(replica, livenessView))
                 .collect(Collectors.joining(",")),
             Integer.toString(segment.ackQuorum())));
     text.append('\n');
   }
 
-  private static String mark(ReplicaId replica, LivenessView sight) {
-    if (!sight.isRegistered(replica)) {
+  private static String mark(ReplicaId replica, LivenessView livenessView) {
+    if (!livenessView.isRegistered(replica)) {
       return "(lost)";
     }
-    return sight.isLive(replica.node()) ? "" : "(down)";
+    return livenessView.isLive(replica.node()) ? "" : "(down)";
   }
 }

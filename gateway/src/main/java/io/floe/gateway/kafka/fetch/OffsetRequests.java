@@ -84,7 +84,7 @@ public final class OffsetRequests {
             && partitions.find(topic.name(), partition.partitionIndex())
                 instanceof Lookup.Served(PartitionLog log, var _, var _)) {
           asked.add(
-              log.confirmTenure()
+              log.confirmLeadership()
                   .exceptionally(_ -> false)
                   .thenApply(
                       isSure -> {

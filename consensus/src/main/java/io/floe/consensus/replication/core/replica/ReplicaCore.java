@@ -8,12 +8,12 @@ import io.floe.consensus.replication.message.ReplicationMessage.FenceRefused;
 import io.floe.consensus.replication.message.ReplicationMessage.FenceReport;
 import io.floe.consensus.replication.message.ReplicationMessage.Fenced;
 import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
+import io.floe.consensus.replication.message.ReplicationMessage.LeadershipReply;
 import io.floe.consensus.replication.message.ReplicationMessage.Nack;
 import io.floe.consensus.replication.message.ReplicationMessage.Recover;
 import io.floe.consensus.replication.message.ReplicationMessage.RecoverFailed;
 import io.floe.consensus.replication.message.ReplicationMessage.Recovered;
-import io.floe.consensus.replication.message.ReplicationMessage.Standing;
-import io.floe.consensus.replication.message.ReplicationMessage.TenureReply;
+import io.floe.consensus.replication.message.ReplicationMessage.Status;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.ReplicaId;
@@ -179,8 +179,8 @@ public final class ReplicaCore {
       case ReplicaEvent.WriterWrote e -> writerWrote(e);
       case ReplicaEvent.Durable e -> durable(e.endOffset(), effects);
       case ReplicaEvent.HighWatermarkReceived e -> learnHighWatermark(e.highWatermark(), effects);
-      case ReplicaEvent.StandingAsked e -> standing(e.from(), effects);
-      case ReplicaEvent.TenureChecked e -> tenure(e, effects);
+      case ReplicaEvent.StatusAsked e -> status(e.from(), effects);
+      case ReplicaEvent.LeadershipChecked e -> leadership(e, effects);
       case ReplicaEvent.FenceReceived e -> fence(e.from(), e.fence(), effects);
       case ReplicaEvent.FencePersisted e -> fencePersisted(e.attempt(), effects);
       case ReplicaEvent.RecoverReceived e -> recover(e.from(), e.recover(), effects);
@@ -234,7 +234,7 @@ public final class ReplicaCore {
   private void becomeOpen(ReplicaEffects effects) {
     become(ReplicaState.OPEN, "prepared");
     if (!isWriterHere) {
-      effects.send(segment.writer().node(), standing());
+      effects.send(segment.writer().node(), status());
     }
   }
 
@@ -370,14 +370,14 @@ public final class ReplicaCore {
 
   // ---- questions
 
-  private void standing(NodeId from, ReplicaEffects effects) {
+  private void status(NodeId from, ReplicaEffects effects) {
     if (state != ReplicaState.FENCING) {
-      effects.send(from, standing());
+      effects.send(from, status());
     }
   }
 
-  private Standing standing() {
-    return new Standing(
+  private Status status() {
+    return new Status(
         segment.id(),
         self.incarnation(),
         life,
@@ -387,10 +387,10 @@ public final class ReplicaCore {
         state == ReplicaState.OPEN && isWritable);
   }
 
-  private void tenure(ReplicaEvent.TenureChecked event, ReplicaEffects effects) {
+  private void leadership(ReplicaEvent.LeadershipChecked event, ReplicaEffects effects) {
     effects.send(
         event.from(),
-        new TenureReply(
+        new LeadershipReply(
             segment.id(),
             self.incarnation(),
             event.nonce(),

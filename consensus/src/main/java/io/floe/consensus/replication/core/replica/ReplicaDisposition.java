@@ -2,15 +2,15 @@ package io.floe.consensus.replication.core.replica;
 
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Disposition;
 import io.floe.consensus.replication.message.ReplicationMessage.Append;
-import io.floe.consensus.replication.message.ReplicationMessage.AskStanding;
+import io.floe.consensus.replication.message.ReplicationMessage.AskStatus;
 import io.floe.consensus.replication.message.ReplicationMessage.Fence;
 import io.floe.consensus.replication.message.ReplicationMessage.FenceRefused;
 import io.floe.consensus.replication.message.ReplicationMessage.Fenced;
+import io.floe.consensus.replication.message.ReplicationMessage.LeadershipCheck;
+import io.floe.consensus.replication.message.ReplicationMessage.LeadershipReply;
 import io.floe.consensus.replication.message.ReplicationMessage.OfSegment;
 import io.floe.consensus.replication.message.ReplicationMessage.Recover;
 import io.floe.consensus.replication.message.ReplicationMessage.RecoverFailed;
-import io.floe.consensus.replication.message.ReplicationMessage.TenureCheck;
-import io.floe.consensus.replication.message.ReplicationMessage.TenureReply;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentState;
@@ -43,9 +43,9 @@ public final class ReplicaDisposition {
   public static @Nullable OfSegment answerForPast(OfSegment message, StoreIncarnation store) {
     return switch (message) {
       case Append append -> new Fenced(append.segment(), store, Fenced.SEALED);
-      case AskStanding ask -> new Fenced(ask.segment(), store, Fenced.SEALED);
-      case TenureCheck check ->
-          new TenureReply(check.segment(), store, check.nonce(), Fenced.SEALED);
+      case AskStatus ask -> new Fenced(ask.segment(), store, Fenced.SEALED);
+      case LeadershipCheck check ->
+          new LeadershipReply(check.segment(), store, check.nonce(), Fenced.SEALED);
       case Fence fence ->
           new FenceRefused(fence.segment(), store, fence.attempt(), FenceRefused.Reason.SEALED, 0);
       case Recover recover ->

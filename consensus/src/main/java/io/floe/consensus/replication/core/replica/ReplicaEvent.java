@@ -38,9 +38,9 @@ public sealed interface ReplicaEvent {
   record HighWatermarkReceived(long highWatermark) implements ReplicaEvent {}
 
   /// The writer asks where this copy stands, or a new session to the writer began.
-  record StandingAsked(NodeId from) implements ReplicaEvent {}
+  record StatusAsked(NodeId from) implements ReplicaEvent {}
 
-  record TenureChecked(NodeId from, long nonce) implements ReplicaEvent {}
+  record LeadershipChecked(NodeId from, long nonce) implements ReplicaEvent {}
 
   record FenceReceived(NodeId from, Fence fence) implements ReplicaEvent {}
 

@@ -643,8 +643,7 @@ public final class SealerCore {
       return;
     }
     if (takeoverNanos < 0) {
-      takeoverNanos =
-          nowNanos + rules.patienceNanos(settings, appliedAttempt(), isSealerLost, draw);
+      takeoverNanos = nowNanos + rules.timeoutNanos(settings, appliedAttempt(), isSealerLost, draw);
     } else if (nowNanos >= takeoverNanos) {
       takeoverNanos = -1;
       takeOver("the named sealer shows no progress", effects);

@@ -48,7 +48,7 @@ public class SealerRules {
   /// Sealers that always replace each other never end. See [SealerSettings].
   ///
   /// @return how long to wait without a sign of progress
-  protected long patienceNanos(SealerSettings settings, long attempt, boolean isLost, long draw) {
+  protected long timeoutNanos(SealerSettings settings, long attempt, boolean isLost, long draw) {
     long spread = settings.spreadNanos() * Math.clamp(attempt, 1, 16);
     return (isLost ? 0 : settings.idleNanos()) + Long.remainderUnsigned(draw, spread);
   }

@@ -36,7 +36,7 @@ final class RecordedEffects implements ReplicaEffects {
           case ReplicationMessage.Fenced m ->
               "fenced "
                   + (m.attempt() == ReplicationMessage.Fenced.SEALED ? "sealed" : m.attempt());
-          case ReplicationMessage.Standing m ->
+          case ReplicationMessage.Status m ->
               "standing " + m.durableEnd() + " " + m.acceptedEnd() + (m.isReady() ? " ready" : "");
           case ReplicationMessage.FenceReport m ->
               "report "
@@ -57,7 +57,8 @@ final class RecordedEffects implements ReplicaEffects {
           case ReplicationMessage.Recovered m -> "recovered " + m.attempt() + " " + m.endOffset();
           case ReplicationMessage.RecoverFailed m ->
               "recovery failed " + m.attempt() + " " + m.reason();
-          case ReplicationMessage.TenureReply m -> "tenure " + m.nonce() + " " + m.fencedAttempt();
+          case ReplicationMessage.LeadershipReply m ->
+              "tenure " + m.nonce() + " " + m.fencedAttempt();
           default -> message.toString();
         });
   }

@@ -13,14 +13,14 @@ import io.floe.consensus.replication.core.replica.ReplicaEvent.FetchArrived;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.FetchFailed;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Finished;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.HighWatermarkReceived;
+import io.floe.consensus.replication.core.replica.ReplicaEvent.LeadershipChecked;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Opened;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Prepared;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.RecoverReceived;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Removed;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.SealedApplied;
-import io.floe.consensus.replication.core.replica.ReplicaEvent.StandingAsked;
+import io.floe.consensus.replication.core.replica.ReplicaEvent.StatusAsked;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.StoreFailed;
-import io.floe.consensus.replication.core.replica.ReplicaEvent.TenureChecked;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Unfinished;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.WriterWrote;
 import io.floe.consensus.replication.message.OffsetRange;
@@ -316,11 +316,11 @@ class ReplicaCoreTest {
   @Test
   void tenureIsOverFromTheMomentThatAFenceBegins() {
     ReplicaCore copy = open();
-    assertThat(step(copy, new TenureChecked(WRITER, 5))).containsExactly("tenure 5 0");
+    assertThat(step(copy, new LeadershipChecked(WRITER, 5))).containsExactly("tenure 5 0");
     step(copy, frame(10, 12));
     step(copy, fence(7)); // Waits for the write in flight.
-    assertThat(step(copy, new TenureChecked(WRITER, 6))).containsExactly("tenure 6 7");
-    assertThat(step(copy, new StandingAsked(WRITER))).isEmpty();
+    assertThat(step(copy, new LeadershipChecked(WRITER, 6))).containsExactly("tenure 6 7");
+    assertThat(step(copy, new StatusAsked(WRITER))).isEmpty();
   }
 
   // ---- the writer's own copy
@@ -481,23 +481,23 @@ class ReplicaCoreTest {
     step(copy, new StoreFailed());
     assertThat(step(copy, new Durable(14))).isEmpty();
     assertThat(step(copy, fence(1))).isEmpty();
-    assertThat(step(copy, new TenureChecked(WRITER, 1))).isEmpty();
-    assertThat(step(copy, new StandingAsked(WRITER))).isEmpty();
+    assertThat(step(copy, new LeadershipChecked(WRITER, 1))).isEmpty();
+    assertThat(step(copy, new StatusAsked(WRITER))).isEmpty();
   }
 
   @Test
   void saysWhereItStands() {
     ReplicaCore copy = absent();
-    assertThat(step(copy, new StandingAsked(WRITER))).containsExactly("standing 10 10");
+    assertThat(step(copy, new StatusAsked(WRITER))).containsExactly("standing 10 10");
     step(copy, new Opened());
     step(copy, new Prepared());
     step(copy, frame(10, 12));
-    assertThat(step(copy, new StandingAsked(WRITER))).containsExactly("standing 10 12 ready");
+    assertThat(step(copy, new StatusAsked(WRITER))).containsExactly("standing 10 12 ready");
     step(copy, sealed(12, Disposition.FINAL));
-    step(copy, new StandingAsked(WRITER));
+    step(copy, new StatusAsked(WRITER));
     assertThat(effects.sent.getLast())
         .isInstanceOfSatisfying(
-            io.floe.consensus.replication.message.ReplicationMessage.Standing.class,
-            standing -> assertThat(standing.fencedAttempt()).isEqualTo(Fenced.SEALED));
+            io.floe.consensus.replication.message.ReplicationMessage.Status.class,
+            status -> assertThat(status.fencedAttempt()).isEqualTo(Fenced.SEALED));
   }
 }

@@ -3,14 +3,14 @@ package io.floe.consensus.replication.core.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Disposition;
-import io.floe.consensus.replication.message.ReplicationMessage.AskStanding;
+import io.floe.consensus.replication.message.ReplicationMessage.AskStatus;
 import io.floe.consensus.replication.message.ReplicationMessage.Fence;
 import io.floe.consensus.replication.message.ReplicationMessage.FenceRefused;
 import io.floe.consensus.replication.message.ReplicationMessage.Fenced;
+import io.floe.consensus.replication.message.ReplicationMessage.LeadershipCheck;
+import io.floe.consensus.replication.message.ReplicationMessage.LeadershipReply;
 import io.floe.consensus.replication.message.ReplicationMessage.Recover;
 import io.floe.consensus.replication.message.ReplicationMessage.RecoverFailed;
-import io.floe.consensus.replication.message.ReplicationMessage.TenureCheck;
-import io.floe.consensus.replication.message.ReplicationMessage.TenureReply;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -70,10 +70,10 @@ class ReplicaDispositionTest {
 
   @Test
   void tellsWhoeverAsksThatTheSegmentIsOver() {
-    assertThat(ReplicaDisposition.answerForPast(new AskStanding(SEGMENT, 9), STORE))
+    assertThat(ReplicaDisposition.answerForPast(new AskStatus(SEGMENT, 9), STORE))
         .isEqualTo(new Fenced(SEGMENT, STORE, Fenced.SEALED));
-    assertThat(ReplicaDisposition.answerForPast(new TenureCheck(SEGMENT, 9, 5), STORE))
-        .isEqualTo(new TenureReply(SEGMENT, STORE, 5, Fenced.SEALED));
+    assertThat(ReplicaDisposition.answerForPast(new LeadershipCheck(SEGMENT, 9, 5), STORE))
+        .isEqualTo(new LeadershipReply(SEGMENT, STORE, 5, Fenced.SEALED));
     assertThat(ReplicaDisposition.answerForPast(new Fence(DESCRIBED, 3, 10), STORE))
         .isEqualTo(new FenceRefused(SEGMENT, STORE, 3, FenceRefused.Reason.SEALED, 0));
     assertThat(

@@ -513,11 +513,11 @@ class SealerCoreTest {
 
   @Test
   void patienceGrowsWithTheAttempts() {
-    assertThat(SealerRules.SAFE.patienceNanos(SETTINGS, 1, true, 99 * MILLIS))
+    assertThat(SealerRules.SAFE.timeoutNanos(SETTINGS, 1, true, 99 * MILLIS))
         .isEqualTo(99 * MILLIS);
-    assertThat(SealerRules.SAFE.patienceNanos(SETTINGS, 5, true, 499 * MILLIS))
+    assertThat(SealerRules.SAFE.timeoutNanos(SETTINGS, 5, true, 499 * MILLIS))
         .isEqualTo(499 * MILLIS);
-    assertThat(SealerRules.SAFE.patienceNanos(SETTINGS, 1, true, 499 * MILLIS))
+    assertThat(SealerRules.SAFE.timeoutNanos(SETTINGS, 1, true, 499 * MILLIS))
         .isLessThan(100 * MILLIS);
   }
 
