@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
       "  floe bench node --help",
       "",
       "Everyone is measured in the same run, in turns, with a flush probe of the disk",
-      "beside each round; compare numbers only within a run. docs/benchmarks.md says",
+      "beside each round; compare only within a run. docs/evidence/benchmarks.md says",
       "what is measured and why.",
     })
 public final class BenchMain implements Runnable {

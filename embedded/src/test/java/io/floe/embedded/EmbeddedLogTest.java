@@ -717,7 +717,7 @@ class EmbeddedLogTest {
       }
     }
     System.out.println("opening an embedded log took " + millis + " ms");
-    // On an idle machine it is less than 200 ms (docs/embedded.md); this one may be busy, so the
+    // On an idle machine it is less than 200 ms; this one may be busy, so the
     // quickest of five counts, and leniently.
     assertThat(millis.first()).isLessThan(1_500);
   }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What Walrus's library gets wrong, by the numbers of `docs/walrus.md`.
+/// What Walrus's library gets wrong, by the numbers of `docs/guides/from-walrus.md`.
 @Timeout(120)
 class WalrusRegressionTest {
   @TempDir Path dir;

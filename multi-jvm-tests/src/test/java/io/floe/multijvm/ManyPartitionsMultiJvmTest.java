@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Far more partitions than the process may have files open. What 10,000 cost under the default
-/// settings stands in `docs/benchmarks.md`.
+/// settings stands in `docs/evidence/benchmarks.md`.
 @Tag("full")
 final class ManyPartitionsMultiJvmTest {
   private static final int PARTITIONS = 1_000;

@@ -21,7 +21,7 @@ public final class StartBenchmark {
   private static final String FIRST_UNTUNED = "first start, default compilers and collector";
   private static final String SECOND = "second start";
 
-  /// What `docs/native-client.md` gives the JVM of a test.
+  /// What `docs/guides/testing.md` gives the JVM of a test.
   private static final List<String> TEST_FLAGS =
       List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 

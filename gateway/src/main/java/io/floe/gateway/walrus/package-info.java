@@ -1,5 +1,5 @@
 /// The Walrus text protocol on a node's log: the same commands, frames and texts, without its
-/// losses. `docs/walrus.md` says what a client can rely on.
+/// losses. `docs/guides/from-walrus.md` says what a client can rely on.
 ///
 /// ```
 ///   WalrusServer ─▶ WalrusConnection ─▶ CommandParser

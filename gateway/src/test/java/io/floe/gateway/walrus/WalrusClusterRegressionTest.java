@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a Walrus cluster gets wrong, by the numbers of `docs/walrus.md`, on three whole nodes with
-/// segments of ten entries.
+/// What a Walrus cluster gets wrong, by the numbers of `docs/guides/from-walrus.md`, on three whole
+/// nodes with segments of ten entries.
 @Timeout(300)
 class WalrusClusterRegressionTest {
   private static final int ENTRIES = 10;

@@ -7,7 +7,7 @@ import io.floe.api.log.LogRead;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// What Walrus's listener gets wrong, by the numbers of `docs/walrus.md`.
+/// What Walrus's listener gets wrong, by the numbers of `docs/guides/from-walrus.md`.
 @Timeout(60)
 class WalrusRegressionTest {
 
