@@ -1,7 +1,7 @@
 <configuration>
   <!-- Clients choose group ids and client ids: control characters in them must not reach the log. -->
-  <conversionRule conversionWord="escaped" class="io.floe.cli.LogEscaping$Line"/>
-  <conversionRule conversionWord="escapedException" class="io.floe.cli.LogEscaping$StackTrace"/>
+  <conversionRule conversionWord="escaped" class="io.floe.cli.output.LogEscaping$Line"/>
+  <conversionRule conversionWord="escapedException" class="io.floe.cli.output.LogEscaping$StackTrace"/>
   <!-- Everything goes to standard error: standard output belongs to READY and to the tools' data. -->
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>

@@ -1,5 +1,6 @@
 package io.floe.cli;
 
+import io.floe.cli.output.CommandFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

@@ -1,5 +1,6 @@
 package io.floe.cli;
 
+import io.floe.cli.output.CommandFailure;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;

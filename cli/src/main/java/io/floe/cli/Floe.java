@@ -2,7 +2,24 @@ package io.floe.cli;
 
 import io.floe.actors.node.HostPort;
 import io.floe.adminclient.RemoteException;
+import io.floe.cli.cluster.ClusterCommand;
+import io.floe.cli.cluster.DoctorCommand;
+import io.floe.cli.demo.DemoCommand;
+import io.floe.cli.group.GroupCommand;
+import io.floe.cli.inspect.InspectCommand;
+import io.floe.cli.options.ConsumeFrom;
+import io.floe.cli.options.HelpOption;
+import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.ControlCharacters;
+import io.floe.cli.output.ExitCodes;
+import io.floe.cli.output.OutputClosedException;
+import io.floe.cli.output.Terminal;
 import io.floe.cli.process.NodeProcessException;
+import io.floe.cli.records.ConsumeCommand;
+import io.floe.cli.records.ProduceCommand;
+import io.floe.cli.segment.SegmentCommand;
+import io.floe.cli.start.StartCommand;
+import io.floe.cli.topic.TopicCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.InvalidPathException;
@@ -94,7 +111,7 @@ public final class Floe implements Runnable {
     return code;
   }
 
-  static CommandLine commandLine() {
+  public static CommandLine commandLine() {
     CommandLine line = new CommandLine(new Floe());
     line.registerConverter(HostPort.class, Floe::hostPort);
     line.registerConverter(ConsumeFrom.class, ConsumeFrom::parseOption);

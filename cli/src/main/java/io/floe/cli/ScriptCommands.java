@@ -1,5 +1,6 @@
 package io.floe.cli;
 
+import io.floe.cli.output.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

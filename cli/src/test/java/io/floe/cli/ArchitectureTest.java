@@ -21,7 +21,7 @@ final class ArchitectureTest {
     assertThat(floe.contain("io.floe.client.Consumer")).isTrue();
     noClasses()
         .that()
-        .resideOutsideOfPackage("io.floe.gateway..")
+        .resideOutsideOfPackages("io.floe.gateway..", "io.floe.adminclient..")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("org.apache.kafka..")

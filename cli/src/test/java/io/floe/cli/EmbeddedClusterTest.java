@@ -6,6 +6,8 @@ import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
 import io.floe.adminclient.RemoteLog;
 import io.floe.adminclient.TopicDescription;
+import io.floe.cli.start.ConfigOverrides;
+import io.floe.cli.start.RunningNode;
 import io.floe.client.Consumer;
 import io.floe.client.ConsumerRecord;
 import io.floe.client.ConsumerSettings;

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
+import io.floe.cli.demo.DemoCommand;
+import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.ExitCodes;
+import io.floe.cli.output.OutputClosedException;
+import io.floe.cli.output.StandardOutput;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -30,7 +30,7 @@ final class ArchitectureTest {
   void onlyTheGatewayUsesKafkaClasses() {
     noClasses()
         .that()
-        .resideOutsideOfPackage("io.floe.gateway..")
+        .resideOutsideOfPackages("io.floe.gateway..", "io.floe.adminclient..")
         .should()
         .dependOnClassesThat()
         .resideInAPackage(KAFKA)
@@ -73,7 +73,7 @@ final class ArchitectureTest {
   void toolsShowNoKafkaTypes() {
     ArchRuleDefinition.classes()
         .that()
-        .resideInAnyPackage("io.floe.gateway.tool..", "io.floe.gateway")
+        .resideInAnyPackage("io.floe.adminclient..", "io.floe.gateway")
         .and()
         .arePublic()
         .should(showNoKafkaTypes())

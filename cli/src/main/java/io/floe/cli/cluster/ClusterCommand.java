@@ -1,0 +1,220 @@
+package io.floe.cli.cluster;
+
+import io.floe.adminclient.ClusterDescription;
+import io.floe.adminclient.ClusterDescription.ClusterNode;
+import io.floe.adminclient.RemoteLog;
+import io.floe.cli.options.BootstrapOption;
+import io.floe.cli.options.HelpOption;
+import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.Json;
+import io.floe.cli.output.StandardOutput;
+import io.floe.cli.output.TextTable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `floe cluster …`.
+@Command(
+    name = "cluster",
+    description = "Show the nodes of a cluster, and change who keeps its metadata.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      ClusterCommand.Status.class,
+      ClusterCommand.AddVoter.class,
+      ClusterCommand.RemoveNode.class,
+      ClusterCommand.TransferLeader.class,
+      ClusterCommand.Drain.class,
+      RebalanceCommand.class,
+      ForceSealCommand.class,
+    },
+    footer = {"", "Examples:", "  floe cluster status", "  floe cluster drain 2"})
+public final class ClusterCommand implements Runnable {
+  @Mixin HelpOption help = new HelpOption();
+
+  @Spec @Nullable CommandSpec spec;
+
+  @Override
+  public void run() {
+    if (spec != null) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "say what to do: status, add-voter, remove-node, transfer-leader, drain, rebalance or"
+              + " force-seal");
+    }
+  }
+
+  /// `floe cluster status`.
+  @Command(
+      name = "status",
+      description = "Show who is there, who votes and who leads.",
+      footer = {
+        "",
+        "Voters keep the metadata: more than half of them must be up for topics",
+        "to change. Observers follow. 'behind' counts entries that the leader has",
+        "committed and the node has not; '-' when no leader answers.",
+        "",
+        "Examples:",
+        "  floe cluster status",
+        "  floe cluster status --json | jq .leader",
+      })
+  static final class Status implements Runnable {
+    @Mixin HelpOption help = new HelpOption();
+
+    @Mixin BootstrapOption node = new BootstrapOption();
+
+    @Option(names = "--json", description = "Print one JSON object.")
+    boolean isJson;
+
+    @Override
+    public void run() {
+      try (RemoteLog log = RemoteLog.connect(node.address());
+          StandardOutput out = StandardOutput.open()) {
+        ClusterDescription cluster = log.describeCluster();
+        if (isJson) {
+          writeJson(out, cluster);
+        } else {
+          writeText(out, cluster);
+        }
+      }
+    }
+
+    static void writeText(StandardOutput out, ClusterDescription cluster) {
+      out.line(
+          "cluster "
+              + cluster.clusterId()
+              + (cluster.leader() < 0
+                  ? ", no leader now"
+                  : ", leader " + cluster.leader() + " in term " + cluster.term()));
+      TextTable table = new TextTable("node", "part", "kafka", "behind");
+      for (ClusterNode node : cluster.nodes()) {
+        table.row(
+            Integer.toString(node.id()),
+            node.id() == cluster.leader() ? "leader" : node.isVoter() ? "voter" : "observer",
+            node.kafka().isEmpty() ? "unreachable" : node.kafka(),
+            node.lastIndex() < 0
+                ? "-"
+                : Long.toString(Math.max(0, cluster.commitIndex() - node.lastIndex())));
+      }
+      table.lines().forEach(out::line);
+    }
+
+    static void writeJson(StandardOutput out, ClusterDescription cluster) {
+      Json.line(
+          out,
+          json -> {
+            json.writeStringField("clusterId", cluster.clusterId());
+            json.writeNumberField("leader", cluster.leader());
+            json.writeNumberField("term", cluster.term());
+            json.writeNumberField("commitIndex", cluster.commitIndex());
+            json.writeArrayFieldStart("nodes");
+            for (ClusterNode node : cluster.nodes()) {
+              json.writeStartObject();
+              json.writeNumberField("node", node.id());
+              json.writeBooleanField("voter", node.isVoter());
+              json.writeStringField("kafka", node.kafka());
+              json.writeNumberField("lastIndex", node.lastIndex());
+              json.writeEndObject();
+            }
+            json.writeEndArray();
+          });
+    }
+  }
+
+  /// What the commands that change a node have in common.
+  abstract static class OfNode implements Runnable {
+    @Mixin final HelpOption help = new HelpOption();
+
+    @Mixin BootstrapOption bootstrap = new BootstrapOption();
+
+    @Parameters(paramLabel = "NODE", description = "Id of the node.")
+    int node;
+
+    abstract String change(RemoteLog log);
+
+    @Override
+    public void run() {
+      if (node < 0) {
+        throw CommandFailure.usage("node " + node + ": a node id is 0 or more");
+      }
+      try (RemoteLog log = RemoteLog.connect(bootstrap.address());
+          StandardOutput out = StandardOutput.open()) {
+        out.line(change(log));
+      }
+    }
+  }
+
+  /// `floe cluster add-voter`.
+  @Command(
+      name = "add-voter",
+      description = "Make an observer that has caught up a voter.",
+      footer = {"", "Examples:", "  floe cluster add-voter 4"})
+  static final class AddVoter extends OfNode {
+    @Override
+    String change(RemoteLog log) {
+      log.addVoter(node);
+      return "node " + node + " is a voter";
+    }
+  }
+
+  /// `floe cluster remove-node`.
+  @Command(
+      name = "remove-node",
+      description =
+          "Take a node out of the cluster for good. Refused while it holds a segment of a topic.",
+      footer = {
+        "",
+        "Examples:",
+        "  floe cluster drain 2         # first; 'floe doctor' says when it is empty",
+        "  floe cluster remove-node 2",
+      })
+  static final class RemoveNode extends OfNode {
+    @Override
+    String change(RemoteLog log) {
+      log.removeNode(node);
+      return "node " + node + " is removed";
+    }
+  }
+
+  /// `floe cluster transfer-leader`.
+  @Command(
+      name = "transfer-leader",
+      description = "Make a voter the leader of the group that keeps the metadata.",
+      footer = {"", "Examples:", "  floe cluster transfer-leader 3"})
+  static final class TransferLeader extends OfNode {
+    @Override
+    String change(RemoteLog log) {
+      log.transferLeadership(node);
+      return "node " + node + " leads";
+    }
+  }
+
+  /// `floe cluster drain`.
+  @Command(
+      name = "drain",
+      description = "Empty a node: its leaders and its copies move to the others.",
+      footer = {
+        "",
+        "It gets nothing new from now on, also after a restart. 'floe doctor' says",
+        "what is left on it, and when it is empty and can be removed. Replication",
+        "factors are lowered to the nodes that do not drain.",
+        "",
+        "Examples:",
+        "  floe cluster drain 2",
+        "  floe cluster drain 2 --undo",
+      })
+  static final class Drain extends OfNode {
+    @Option(names = "--undo", description = "Let the node take leaders and copies again.")
+    boolean isUndo;
+
+    @Override
+    String change(RemoteLog log) {
+      log.setDraining(node, !isUndo);
+      return isUndo ? "node " + node + " drains no more" : "node " + node + " drains";
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package io.floe.cli.cluster;
+
+import io.floe.adminclient.ClusterHealth;
+import io.floe.adminclient.ClusterHealth.HealthFinding;
+import io.floe.adminclient.RemoteLog;
+import io.floe.cli.options.BootstrapOption;
+import io.floe.cli.options.HelpOption;
+import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.Json;
+import io.floe.cli.output.StandardOutput;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `floe doctor`.
+@Command(
+    name = "doctor",
+    description = "Say what is wrong with a cluster, and what is safe to do.",
+    footer = {
+      "",
+      "Examples:",
+      "  floe doctor",
+      "  floe doctor --bootstrap 10.0.0.7:9092 || alarm",
+      "",
+      "The first line is the verdict. Findings follow, worst first: partitions that",
+      "cannot be written, replicas that are missing or behind, full disks. The last",
+      "line says which nodes are safe to stop. The command changes nothing, and",
+      "reports the view of the node that it asks.",
+      "",
+      "Exit codes: 0 healthy, 1 something is wrong, or nobody answers.",
+    })
+public final class DoctorCommand implements Runnable {
+  private static final int PARTITIONS_SHOWN = 5;
+
+  @Mixin HelpOption help = new HelpOption();
+
+  @Mixin BootstrapOption node = new BootstrapOption();
+
+  @Option(names = "--json", description = "Print one JSON object.")
+  boolean isJson;
+
+  @Override
+  public void run() {
+    ClusterHealth health;
+    try (RemoteLog log = RemoteLog.connect(node.address());
+        StandardOutput out = StandardOutput.open()) {
+      health = log.diagnose();
+      if (isJson) {
+        writeJson(out, health);
+      } else {
+        lines(health, isSingleNode(health, log)).forEach(out::line);
+      }
+    }
+    if (!health.isHealthy()) {
+      throw new CommandFailure("the cluster is not healthy");
+    }
+  }
+
+  /// Only a healthy cluster is asked for its nodes: all of them are live then, and it answers.
+  private static boolean isSingleNode(ClusterHealth health, RemoteLog log) {
+    return health.isHealthy() && log.liveNodeCount() == 1;
+  }
+
+  /// @param isSingleNode whether the cluster is healthy and has one node
+  static List<String> lines(ClusterHealth health, boolean isSingleNode) {
+    List<String> lines = new ArrayList<>(List.of(verdict(health)));
+    for (HealthFinding finding : health.findings()) {
+      if (isSingleNode && finding.kind().equals("FACTOR_LOWERED")) {
+        // True of every topic with the default replication factor. The last line covers it.
+        continue;
+      }
+      lines.add(finding.severity() + "  " + finding.what());
+      if (finding.partitionCount() > 0) {
+        lines.add("       " + partitions(finding));
+      }
+      lines.add("       → " + finding.advice());
+    }
+    if (isSingleNode) {
+      lines.add(
+          "single node: each partition has one replica, so stopping the node stops the service");
+      return lines;
+    }
+    lines.add(
+        health.safeToStop().isEmpty()
+            ? "no node is safe to stop now"
+            : "safe to stop, one at a time: "
+                + health.safeToStop().stream()
+                    .map(id -> "node " + id)
+                    .collect(Collectors.joining(", ")));
+    return lines;
+  }
+
+  private static String verdict(ClusterHealth health) {
+    if (health.isHealthy()) {
+      return "healthy: all is well";
+    }
+    return Stream.of(count(health, "ERROR", "error"), count(health, "WARN", "warning"))
+        .filter(count -> !count.isEmpty())
+        .collect(Collectors.joining(", ", "NOT HEALTHY: ", ""));
+  }
+
+  private static String count(ClusterHealth health, String severity, String noun) {
+    long count = health.findings().stream().filter(f -> f.severity().equals(severity)).count();
+    return count == 0 ? "" : count + " " + noun + (count == 1 ? "" : "s");
+  }
+
+  private static String partitions(HealthFinding finding) {
+    List<String> shown =
+        finding.partitions().subList(0, Math.min(PARTITIONS_SHOWN, finding.partitions().size()));
+    int more = finding.partitionCount() - shown.size();
+    return (finding.partitionCount() == 1
+            ? "1 partition: "
+            : finding.partitionCount() + " partitions: ")
+        + String.join(", ", shown)
+        + (more > 0 ? " and " + more + " more" : "");
+  }
+
+  static void writeJson(StandardOutput out, ClusterHealth health) {
+    Json.line(
+        out,
+        json -> {
+          json.writeBooleanField("healthy", health.isHealthy());
+          json.writeArrayFieldStart("safeToStop");
+          for (int id : health.safeToStop()) {
+            json.writeNumber(id);
+          }
+          json.writeEndArray();
+          json.writeArrayFieldStart("findings");
+          for (HealthFinding finding : health.findings()) {
+            json.writeStartObject();
+            json.writeStringField("severity", finding.severity());
+            json.writeStringField("kind", finding.kind());
+            json.writeArrayFieldStart("nodes");
+            for (int id : finding.nodes()) {
+              json.writeNumber(id);
+            }
+            json.writeEndArray();
+            json.writeNumberField("partitionCount", finding.partitionCount());
+            Json.strings(json, "partitions", finding.partitions());
+            json.writeStringField("what", finding.what());
+            json.writeStringField("advice", finding.advice());
+            json.writeEndObject();
+          }
+          json.writeEndArray();
+        });
+  }
+}

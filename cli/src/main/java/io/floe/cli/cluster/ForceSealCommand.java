@@ -1,0 +1,370 @@
+package io.floe.cli.cluster;
+
+import io.floe.adminclient.ClusterDescription;
+import io.floe.adminclient.RemoteException;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.TopicSegments;
+import io.floe.adminclient.TopicSegments.GapLine;
+import io.floe.adminclient.TopicSegments.SegmentLine;
+import io.floe.cli.options.BootstrapOption;
+import io.floe.cli.options.HelpOption;
+import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.StandardOutput;
+import io.floe.cli.output.Terminal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `floe cluster force-seal`.
+@Command(
+    name = "force-seal",
+    description =
+        "Make a partition writable after its replicas were lost. ACKNOWLEDGED RECORDS MAY BE LOST"
+            + " FOR EVER.",
+    footer = {
+      "",
+      "Examples:",
+      "  floe cluster force-seal orders 3     # what would be lost",
+      "  floe cluster force-seal orders 3 --accept-loss --reason 'disks burnt'",
+      "  floe cluster force-seal --lost-node 2",
+      "",
+      "Only for a partition that 'floe doctor' shows as not writable and whose",
+      "missing data directories will never come back: a node that is merely down",
+      "is to be started instead. Without --accept-loss it changes nothing and",
+      "says what would be given up.",
+      "",
+      "Sealed segments of which only missing nodes have copies are given up, too.",
+      "The open segment ends where the longest copy that can be read ends.",
+      "Records behind it that were acknowledged are lost. The partition goes on",
+      "far beyond every offset that a lost copy may have held; the gap stays",
+      "visible for ever, in 'floe doctor' and 'floe segment list', with the",
+      "reason. A copy that comes back later is not taken in any more.",
+    })
+public final class ForceSealCommand implements Runnable {
+  private static final long POLL_MILLIS = 300;
+  private static final long TIMEOUT_NANOS = 60_000_000_000L;
+
+  @Mixin HelpOption help = new HelpOption();
+
+  @Mixin BootstrapOption bootstrap = new BootstrapOption();
+
+  @Parameters(index = "0", arity = "0..1", paramLabel = "TOPIC", description = "Name of the topic.")
+  @Nullable String topic;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "PARTITION",
+      description = "Number of the partition.")
+  @Nullable Integer partition;
+
+  @Option(
+      names = "--lost-node",
+      paramLabel = "ID",
+      split = ",",
+      description =
+          "Instead of a topic and a partition: give up everything that only this node had, because"
+              + " its disk is gone for good. Separate several nodes with commas.")
+  Set<Integer> lostNodes = new TreeSet<>();
+
+  @Option(names = "--accept-loss", description = "Do it.")
+  boolean isLossAccepted;
+
+  @Option(
+      names = "--reason",
+      paramLabel = "TEXT",
+      description = "Why, kept for ever; needed with --accept-loss.")
+  String reason = "";
+
+  /// What is given up of one partition.
+  ///
+  /// @param sealed segments of which no copy is left
+  /// @param open the segment that cannot end by itself; null when the partition can be written
+  /// @param nodes that will not come back
+  public record Loss(
+      String topic,
+      int partition,
+      List<SegmentLine> sealed,
+      @Nullable SegmentLine open,
+      Set<Integer> nodes) {
+    String name() {
+      return topic + "-" + partition;
+    }
+
+    /// Null when nothing waits for the nodes.
+    public static @Nullable Loss of(TopicSegments all, int partition, Set<Integer> nodes) {
+      List<SegmentLine> lost =
+          all.segments().stream()
+              .filter(line -> line.partition() == partition && line.isLostWith(nodes))
+              .toList();
+      List<SegmentLine> sealed = lost.stream().filter(SegmentLine::isSealed).toList();
+      return lost.isEmpty()
+          ? null
+          : new Loss(
+              all.topic(),
+              partition,
+              sealed,
+              sealed.size() == lost.size() ? null : lost.getLast(),
+              nodes);
+    }
+  }
+
+  @Override
+  public void run() {
+    if (isLossAccepted && reason.isBlank()) {
+      throw CommandFailure.usage("--accept-loss needs a --reason, which is kept for ever");
+    }
+    if (lostNodes.isEmpty() == (topic == null) || (topic == null) != (partition == null)) {
+      throw CommandFailure.usage("say either TOPIC and PARTITION or --lost-node ID");
+    }
+    try (RemoteLog log = RemoteLog.connect(bootstrap.address());
+        StandardOutput out = StandardOutput.open()) {
+      List<Loss> losses = new ArrayList<>();
+      if (topic != null && partition != null) {
+        TopicSegments all = log.segments(topic);
+        sayWhatIsNotListed(all);
+        Loss loss = lossOf(all, partition);
+        explanation(loss).forEach(out::line);
+        losses.add(loss);
+      } else {
+        losses.addAll(lossesWith(log, lostNodes));
+        summary(lostNodes, losses).forEach(out::line);
+      }
+      out.flush();
+      if (losses.isEmpty()) {
+        return;
+      }
+      if (!isLossAccepted) {
+        throw new CommandFailure(
+            "nothing was changed; add --accept-loss and --reason TEXT to give it up");
+      }
+      Set<Integer> reachable = reachable(log);
+      for (Loss loss : losses) {
+        giveUp(log, loss, reachable);
+      }
+      out.line("");
+      long deadline = System.nanoTime() + TIMEOUT_NANOS;
+      for (Loss loss : losses) {
+        if (!loss.sealed().isEmpty()) {
+          out.line(loss.name() + ": gave up " + offsetsOf(loss.sealed()));
+        }
+        SegmentLine open = loss.open();
+        if (open != null) {
+          out.line(loss.name() + ": " + result(open, await(log, loss, open, deadline)));
+        }
+      }
+    }
+  }
+
+  private void giveUp(RemoteLog log, Loss loss, Set<Integer> reachable) {
+    SegmentLine open = loss.open();
+    int node = sealer(reachable, open == null ? List.of() : open.answering());
+    if (!loss.sealed().isEmpty()) {
+      log.giveUp(node, loss.topic(), loss.partition(), loss.nodes(), reason);
+    }
+    if (open != null) {
+      log.forceSeal(node, loss.topic(), loss.partition(), reason);
+    }
+  }
+
+  /// Of the partition that was named: its open segment, whether it needs force or not, and what
+  /// else went with the nodes that this one misses.
+  public static Loss lossOf(TopicSegments all, int partition) {
+    SegmentLine open = last(all, partition);
+    if (open == null) {
+      throw new CommandFailure("topic " + all.topic() + " has no partition " + partition);
+    }
+    // Not the nodes of lost stores: they may have another one by now, which is only down.
+    Set<Integer> nodes = new TreeSet<>();
+    open.missing().stream()
+        .filter(copy -> copy.endsWith("(down)"))
+        .forEach(copy -> nodes.add(SegmentLine.nodeOf(copy)));
+    Loss loss = Loss.of(all, partition, nodes);
+    return new Loss(all.topic(), partition, loss == null ? List.of() : loss.sealed(), open, nodes);
+  }
+
+  private static List<Loss> lossesWith(RemoteLog log, Set<Integer> nodes) {
+    Terminal terminal = Terminal.standardError();
+    List<Loss> losses = new ArrayList<>();
+    for (String topic : log.listAllTopics()) {
+      terminal.progress("looking at " + topic);
+      TopicSegments all = log.segments(topic);
+      sayWhatIsNotListed(all);
+      Set<Integer> partitions = new TreeSet<>();
+      all.segments().forEach(line -> partitions.add(line.partition()));
+      for (int partition : partitions) {
+        Loss loss = Loss.of(all, partition, nodes);
+        if (loss != null) {
+          losses.add(loss);
+        }
+      }
+    }
+    terminal.clearProgress();
+    return losses;
+  }
+
+  private static void sayWhatIsNotListed(TopicSegments all) {
+    if (all.omitted() > 0) {
+      Terminal terminal = Terminal.standardError();
+      terminal.clearProgress();
+      terminal.say(
+          "!! "
+              + all.omitted()
+              + " older segments of "
+              + all.topic()
+              + " are not listed; those that are lost are given up, too");
+    }
+  }
+
+  private static @Nullable SegmentLine last(TopicSegments segments, int partition) {
+    SegmentLine last = null;
+    for (SegmentLine segment : segments.segments()) {
+      last = segment.partition() == partition ? segment : last;
+    }
+    return last;
+  }
+
+  private static Set<Integer> reachable(RemoteLog log) {
+    Set<Integer> reachable = new TreeSet<>();
+    for (ClusterDescription.ClusterNode node : log.describeCluster().nodes()) {
+      if (!node.kafka().isEmpty()) {
+        reachable.add(node.id());
+      }
+    }
+    return reachable;
+  }
+
+  /// A node that has a copy of it, or any.
+  private static int sealer(Set<Integer> reachable, List<String> copies) {
+    return copies.stream()
+        .map(Integer::valueOf)
+        .filter(reachable::contains)
+        .findFirst()
+        .or(() -> reachable.stream().findFirst())
+        .orElseThrow(() -> new CommandFailure("no node can be asked"));
+  }
+
+  private static String offsetsOf(List<SegmentLine> sealed) {
+    return sealed.size()
+        + (sealed.size() == 1 ? " sealed segment" : " sealed segments")
+        + " with offsets from "
+        + sealed.getFirst().baseOffset()
+        + " to "
+        + (sealed.getLast().endOffset() - 1);
+  }
+
+  public static List<String> explanation(Loss loss) {
+    SegmentLine open = Objects.requireNonNull(loss.open());
+    List<String> good = open.answering();
+    List<String> missing = open.missing();
+    int needed = open.recoveryQuorum();
+    List<String> lines = new ArrayList<>();
+    lines.add("partition " + loss.name() + ", segment " + open.id());
+    lines.add("  begins at offset   " + open.baseOffset());
+    lines.add("  state              " + open.state());
+    lines.add("  copies that answer " + (good.isEmpty() ? "none" : String.join(", ", good)));
+    lines.add("  copies missing     " + (missing.isEmpty() ? "none" : String.join(", ", missing)));
+    lines.add(
+        "  to know what was acknowledged, "
+            + needed
+            + " of "
+            + open.replicas().size()
+            + " copies have to answer");
+    lines.add("");
+    if (good.isEmpty()) {
+      lines.add(
+          "!! NO COPY IS LEFT: EVERY RECORD FROM OFFSET " + open.baseOffset() + " ON IS LOST,");
+      lines.add("!! acknowledged or not.");
+    } else if (good.size() >= needed) {
+      lines.add("!! ENOUGH COPIES ANSWER. The seal most likely needs no force: wait, look at the");
+      lines.add("!! logs. Where copies are damaged, records that only those hold ARE LOST; with");
+      lines.add("!! floe.durability=written also those that only missing copies hold.");
+    } else {
+      lines.add("!! ACKNOWLEDGED RECORDS THAT ONLY MISSING COPIES HOLD ARE LOST FOR EVER,");
+      lines.add("!! from where the longest of the copies that answer ends.");
+    }
+    if (loss.sealed().isEmpty()) {
+      lines.add("!! Everything below offset " + open.baseOffset() + " is safe.");
+    } else {
+      lines.add("!! ALSO LOST: " + offsetsOf(loss.sealed()) + ",");
+      lines.add("!! which no other node has.");
+    }
+    lines.add("!! If a missing copy's disk still exists, start its node instead.");
+    return lines;
+  }
+
+  public static List<String> summary(Set<Integer> nodes, List<Loss> losses) {
+    String who =
+        (nodes.size() == 1 ? "node " : "nodes ")
+            + nodes.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    if (losses.isEmpty()) {
+      return List.of("nothing is lost with " + who);
+    }
+    List<String> lines = new ArrayList<>();
+    lines.add(losses.size() + " partitions lose records with " + who + ":");
+    for (Loss loss : losses) {
+      List<String> parts = new ArrayList<>();
+      if (!loss.sealed().isEmpty()) {
+        parts.add(offsetsOf(loss.sealed()));
+      }
+      SegmentLine open = loss.open();
+      if (open != null) {
+        parts.add(
+            open.answering().isEmpty()
+                ? "NO COPY IS LEFT of what begins at offset " + open.baseOffset()
+                : "what only " + String.join(", ", open.missing()) + " had");
+      }
+      lines.add("  " + loss.name() + ": " + String.join("; ", parts));
+    }
+    lines.add("!! Acknowledged records are among them. If such a disk still exists, start");
+    lines.add("!! its node with it instead.");
+    return lines;
+  }
+
+  private static TopicSegments await(RemoteLog log, Loss loss, SegmentLine open, long deadline) {
+    Terminal terminal = Terminal.standardError();
+    do {
+      try {
+        Thread.sleep(POLL_MILLIS);
+        TopicSegments now = log.segments(loss.topic());
+        SegmentLine last = last(now, loss.partition());
+        if (last != null && last.id() != open.id()) {
+          terminal.clearProgress();
+          return now;
+        }
+        terminal.progress("waiting for the seal of " + loss.name());
+      } catch (RemoteException e) {
+        terminal.progress(String.valueOf(e.getMessage()));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new CommandFailure("interrupted; the seal goes on", e);
+      }
+    } while (System.nanoTime() - deadline < 0);
+    throw new CommandFailure(
+        loss.name()
+            + " is not sealed yet: the next segment needs as many live nodes as the topic's ack"
+            + " quorum; look at 'floe doctor'");
+  }
+
+  private static String result(SegmentLine open, TopicSegments now) {
+    SegmentLine next = last(now, open.partition());
+    for (GapLine gap : now.gaps()) {
+      if (gap.partition() == open.partition() && gap.segment() == open.id()) {
+        return "sealed by force at offset "
+            + gap.fromOffset()
+            + "; the log goes on at "
+            + gap.toOffset()
+            + (next == null ? "" : ", written by node " + next.writer());
+      }
+    }
+    return "sealed without loss, enough copies answered in the end";
+  }
+}

@@ -1,0 +1,5 @@
+/// `floe demo`.
+@NullMarked
+package io.floe.cli.demo;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,366 @@
+package io.floe.cli.group;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.floe.adminclient.GroupDescription;
+import io.floe.adminclient.GroupLine;
+import io.floe.adminclient.GroupReset;
+import io.floe.adminclient.RemoteLog;
+import io.floe.cli.options.BootstrapOption;
+import io.floe.cli.options.ConsumeFrom;
+import io.floe.cli.options.HelpOption;
+import io.floe.cli.output.Json;
+import io.floe.cli.output.StandardOutput;
+import io.floe.cli.output.Terminal;
+import io.floe.cli.output.TextTable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `floe group …`.
+@Command(
+    name = "group",
+    description = "Look at consumer groups, move or forget their offsets.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      GroupCommand.ListGroups.class,
+      GroupCommand.Describe.class,
+      GroupCommand.Reset.class,
+      GroupCommand.Delete.class,
+    },
+    footer = {"", "Examples:", "  floe group list", "  floe group describe billing"})
+public final class GroupCommand implements Runnable {
+  @Mixin HelpOption help = new HelpOption();
+
+  @Spec @Nullable CommandSpec spec;
+
+  @Override
+  public void run() {
+    if (spec != null) {
+      throw new ParameterException(
+          spec.commandLine(), "say what to do: list, describe, reset or delete");
+    }
+  }
+
+  /// `floe group list`.
+  @Command(
+      name = "list",
+      description = "List all groups of the cluster.",
+      footer = {"", "Examples:", "  floe group list", "  floe group list --json | jq .group"})
+  static final class ListGroups implements Runnable {
+    @Mixin HelpOption help = new HelpOption();
+
+    @Mixin BootstrapOption node = new BootstrapOption();
+
+    @Option(names = "--json", description = "Print one JSON object per group.")
+    boolean isJson;
+
+    @Override
+    public void run() {
+      try (RemoteLog log = RemoteLog.connect(node.address());
+          StandardOutput out = StandardOutput.open()) {
+        List<GroupLine> groups = log.groups().list();
+        if (isJson) {
+          groups.forEach(group -> json(out, group));
+          return;
+        }
+        TextTable table = new TextTable("group", "type", "state");
+        groups.forEach(group -> table.row(group.group(), group.type(), group.state()));
+        table.lines().forEach(out::line);
+      }
+    }
+
+    private static void json(StandardOutput out, GroupLine group) {
+      Json.line(
+          out,
+          json -> {
+            json.writeStringField("group", group.group());
+            json.writeStringField("type", group.type());
+            json.writeStringField("state", group.state());
+          });
+    }
+  }
+
+  /// `floe group describe`.
+  @Command(
+      name = "describe",
+      description = "Show the members of a group and how far it is behind.",
+      footer = {
+        "",
+        "lag is in records; behind is the age of the oldest record that is not",
+        "committed: 0 when there is none, ? when it could not be read.",
+        "Every partition of the group's topics is listed. Where nothing is committed,",
+        "the lag counts from the first record.",
+        "The end and the lag are - where no node writes the partition now.",
+        "A member of a Kafka Streams group reads the partitions of its active tasks.",
+        "",
+        "Examples:",
+        "  floe group describe billing",
+        "  floe group describe billing --json | jq '.partitions[].lagMillis'",
+      })
+  public static final class Describe implements Runnable {
+    @Mixin HelpOption help = new HelpOption();
+
+    @Mixin BootstrapOption node = new BootstrapOption();
+
+    @Parameters(paramLabel = "GROUP", description = "Which group.")
+    String group = "";
+
+    @Option(names = "--members", description = "Show the members instead of the lag.")
+    boolean isMembers;
+
+    @Option(names = "--json", description = "Print one JSON object: state, members, partitions.")
+    boolean isJson;
+
+    @Override
+    public void run() {
+      try (RemoteLog log = RemoteLog.connect(node.address());
+          StandardOutput out = StandardOutput.open()) {
+        GroupDescription found = log.groups().describe(group);
+        if (isJson) {
+          writeJson(out, found);
+          return;
+        }
+        out.line(
+            "group "
+                + found.group()
+                + ": "
+                + found.type()
+                + ", "
+                + found.state()
+                + ", "
+                + found.members().size()
+                + (found.members().size() == 1 ? " member" : " members")
+                + ", coordinator "
+                + found.coordinator());
+        (isMembers ? members(found) : progress(found)).lines().forEach(out::line);
+      }
+    }
+
+    private static TextTable members(GroupDescription found) {
+      TextTable table = new TextTable("member", "instance", "client", "host", "partitions");
+      for (GroupDescription.Member member : found.members()) {
+        String instance = member.instanceId();
+        table.row(
+            member.memberId(),
+            instance == null ? "-" : instance,
+            member.clientId(),
+            member.host(),
+            String.join(",", member.partitions()));
+      }
+      return table;
+    }
+
+    private static TextTable progress(GroupDescription found) {
+      TextTable table =
+          new TextTable("topic", "partition", "committed", "end", "lag", "behind", "member");
+      for (GroupDescription.Progress progress : found.progress()) {
+        String member = progress.member();
+        table.row(
+            progress.topic(),
+            Integer.toString(progress.partition()),
+            numberOrDash(progress.committed()),
+            numberOrDash(progress.end()),
+            numberOrDash(progress.lagRecords()),
+            behind(progress.lagMillis()),
+            member == null ? "-" : member);
+      }
+      return table;
+    }
+
+    private static String numberOrDash(long number) {
+      return number < 0 ? "-" : Long.toString(number);
+    }
+
+    /// Seconds, with tenths while they tell something.
+    static String behind(long millis) {
+      if (millis < 0) {
+        return "?";
+      }
+      return millis < 10_000
+          ? String.format(Locale.ROOT, "%.1f s", millis / 1_000.0)
+          : millis / 1_000 + " s";
+    }
+
+    public static void writeJson(StandardOutput out, GroupDescription found) {
+      Json.line(
+          out,
+          json -> {
+            json.writeStringField("group", found.group());
+            json.writeStringField("type", found.type());
+            json.writeStringField("state", found.state());
+            json.writeNumberField("coordinator", found.coordinator());
+            json.writeArrayFieldStart("members");
+            for (GroupDescription.Member member : found.members()) {
+              write(json, member);
+            }
+            json.writeEndArray();
+            json.writeArrayFieldStart("partitions");
+            for (GroupDescription.Progress progress : found.progress()) {
+              write(json, progress);
+            }
+            json.writeEndArray();
+          });
+    }
+
+    private static void write(JsonGenerator json, GroupDescription.Member member)
+        throws IOException {
+      json.writeStartObject();
+      json.writeStringField("member", member.memberId());
+      json.writeStringField("instance", member.instanceId());
+      json.writeStringField("client", member.clientId());
+      json.writeStringField("host", member.host());
+      Json.strings(json, "partitions", member.partitions());
+      json.writeEndObject();
+    }
+
+    private static void write(JsonGenerator json, GroupDescription.Progress progress)
+        throws IOException {
+      json.writeStartObject();
+      json.writeStringField("topic", progress.topic());
+      json.writeNumberField("partition", progress.partition());
+      Json.known(json, "committed", progress.committed());
+      Json.known(json, "start", progress.start());
+      Json.known(json, "end", progress.end());
+      Json.known(json, "lag", progress.lagRecords());
+      Json.known(json, "lagMillis", progress.lagMillis());
+      json.writeStringField("member", progress.member());
+      json.writeEndObject();
+    }
+  }
+
+  /// `floe group reset`.
+  @Command(
+      name = "reset",
+      description = "Move the committed offsets of a group that has no members.",
+      footer = {
+        "",
+        "Examples:",
+        "  floe group reset billing --topic orders --to earliest --dry-run",
+        "  floe group reset billing --topic orders --to 2026-01-31T12:00:00Z",
+        "  floe group reset billing --topic orders --to 2h      # two hours ago",
+        "  floe group reset billing --topic orders --partition 2 --to 1500",
+        "",
+        "A group that does not exist is made by it.",
+      })
+  static final class Reset implements Runnable {
+    @Mixin HelpOption help = new HelpOption();
+
+    @Mixin BootstrapOption node = new BootstrapOption();
+
+    @Parameters(paramLabel = "GROUP", description = "Which group.")
+    String group = "";
+
+    @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "Where.")
+    String topic = "";
+
+    @Option(
+        names = {"-p", "--partition"},
+        paramLabel = "N",
+        split = ",",
+        description = "Only this partition; may be repeated.")
+    Set<Integer> partitions = Set.of();
+
+    @Option(
+        names = "--to",
+        paramLabel = "WHERE",
+        required = true,
+        description = ConsumeFrom.HELP + ".")
+    ConsumeFrom to = ConsumeFrom.parse("latest");
+
+    @Option(names = "--dry-run", description = "Only say what would be done.")
+    boolean isDryRun;
+
+    @Option(names = "--json", description = "Print one JSON object per partition.")
+    boolean isJson;
+
+    @Override
+    public void run() {
+      to.echo("--to", Terminal.standardError());
+      try (RemoteLog log = RemoteLog.connect(node.address());
+          StandardOutput out = StandardOutput.open()) {
+        List<GroupReset> resets =
+            log.groups().reset(group, topic, partitions, to.start(), isDryRun);
+        if (isJson) {
+          resets.forEach(reset -> json(out, reset));
+          return;
+        }
+        TextTable table = new TextTable("topic", "partition", "committed", "now");
+        for (GroupReset reset : resets) {
+          table.row(
+              reset.topic(),
+              Integer.toString(reset.partition()),
+              reset.before() < 0 ? "-" : Long.toString(reset.before()),
+              Long.toString(reset.after()));
+        }
+        table.lines().forEach(out::line);
+        if (isDryRun) {
+          out.line("nothing was changed (--dry-run)");
+        }
+      }
+    }
+
+    private void json(StandardOutput out, GroupReset reset) {
+      Json.line(
+          out,
+          json -> {
+            json.writeStringField("topic", reset.topic());
+            json.writeNumberField("partition", reset.partition());
+            if (reset.before() < 0) {
+              json.writeNullField("before");
+            } else {
+              json.writeNumberField("before", reset.before());
+            }
+            json.writeNumberField("after", reset.after());
+            json.writeBooleanField("dryRun", isDryRun);
+          });
+    }
+  }
+
+  /// `floe group delete`.
+  @Command(
+      name = "delete",
+      description = "Forget a group without members, or its offsets for one topic.",
+      footer = {
+        "",
+        "Examples:",
+        "  floe group delete billing",
+        "  floe group delete billing --topic orders",
+      })
+  static final class Delete implements Runnable {
+    @Mixin HelpOption help = new HelpOption();
+
+    @Mixin BootstrapOption node = new BootstrapOption();
+
+    @Parameters(paramLabel = "GROUP", description = "Which group.")
+    String group = "";
+
+    @Option(
+        names = "--topic",
+        paramLabel = "TOPIC",
+        description = "Only what was committed for this topic; no member may read it.")
+    @Nullable String topic;
+
+    @Override
+    public void run() {
+      try (RemoteLog log = RemoteLog.connect(node.address());
+          StandardOutput out = StandardOutput.open()) {
+        if (topic == null) {
+          log.groups().delete(group);
+          out.line("deleted group " + group);
+        } else {
+          log.groups().deleteOffsets(group, topic);
+          out.line("deleted the offsets of group " + group + " for topic " + topic);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/// Options and value parsers that several commands share.
+@NullMarked
+package io.floe.cli.options;
+
+import org.jspecify.annotations.NullMarked;

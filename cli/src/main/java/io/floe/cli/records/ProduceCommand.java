@@ -1,0 +1,295 @@
+package io.floe.cli.records;
+
+import io.floe.adminclient.Position;
+import io.floe.adminclient.ProduceOptions;
+import io.floe.adminclient.RemoteException;
+import io.floe.adminclient.RemoteHeader;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.RemoteProducer;
+import io.floe.cli.options.BootstrapOption;
+import io.floe.cli.options.HelpOption;
+import io.floe.cli.options.Timeouts;
+import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.Json;
+import io.floe.cli.output.StandardOutput;
+import io.floe.cli.output.Terminal;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `floe produce`.
+@Command(
+    name = "produce",
+    description = "Append the lines of standard input to a topic, one record each.",
+    footer = {
+      "",
+      "Examples:",
+      "  seq 1000 | floe produce numbers",
+      "  printf 'alice:42\\nbob:7\\n' | floe produce scores --key-separator :",
+      "  floe produce orders --text < saved-on-windows.csv",
+      "",
+      "Without --text, each line is stored byte for byte, without its line feed.",
+      "",
+      "With --acks all (the default) the command ends with 0 only when every record",
+      "is synced on a quorum of disks (only written, for topics with",
+      "floe.durability=written). Records of one key keep their order. Interrupted, it",
+      "sends the lines that it has read and says how many were acknowledged.",
+    })
+public final class ProduceCommand implements Runnable {
+  @Mixin HelpOption help = new HelpOption();
+
+  @Mixin BootstrapOption node = new BootstrapOption();
+
+  @Parameters(paramLabel = "TOPIC", description = "Which topic.")
+  String topic = "";
+
+  @Option(
+      names = {"-k", "--key-separator"},
+      paramLabel = "TEXT",
+      description =
+          "Split each line at its first TEXT into key and value. Blank lines at the end of the input are skipped.")
+  @Nullable String keySeparator;
+
+  @Option(
+      names = "--text",
+      description =
+          "Treat the input as text and store it as UTF-8: accept CRLF and CR as line ends, drop a"
+              + " byte order mark, and convert UTF-16.")
+  boolean isText;
+
+  @Option(
+      names = "--acks",
+      paramLabel = "0|1|all",
+      defaultValue = "all",
+      description = "0: wait for nobody; 1 and all: for the quorum (default: ${DEFAULT-VALUE}).")
+  String acks = "all";
+
+  @Option(
+      names = {"-p", "--partition"},
+      paramLabel = "N",
+      defaultValue = "-1",
+      description = "Put all records there (default: by the key's hash, or spread).",
+      showDefaultValue = picocli.CommandLine.Help.Visibility.NEVER)
+  int partition;
+
+  @Option(
+      names = {"-H", "--header"},
+      paramLabel = "NAME=VALUE",
+      description = "A header for every record; may be repeated.")
+  List<String> headers = List.of();
+
+  @Option(
+      names = "--compression",
+      paramLabel = "CODEC",
+      defaultValue = "none",
+      description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+  ProduceOptions.Compression compression = ProduceOptions.Compression.NONE;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "30",
+      description = "Give a record up after so long, such as 90 or 2m (default: ${DEFAULT-VALUE}).")
+  String timeout = "30";
+
+  @Option(names = "--json", description = "Print one JSON object at the end: counts.")
+  boolean isJson;
+
+  @Override
+  public void run() {
+    ProduceOptions.Acks whom = acks();
+    Terminal terminal = Terminal.standardError();
+    int timeoutSeconds = Timeouts.parseSeconds(timeout, terminal);
+    if (keySeparator != null && keySeparator.isEmpty()) {
+      throw CommandFailure.usage("--key-separator: must not be empty");
+    }
+    List<RemoteHeader> recordHeaders = parsedHeaders();
+    ProduceOptions options =
+        ProduceOptions.defaults()
+            .withAcks(whom)
+            .withCompression(compression)
+            .withTimeout(Duration.ofSeconds(timeoutSeconds));
+    Outcome outcome = new Outcome();
+    long beganNanos = System.nanoTime();
+    try (NormalEnd end = NormalEnd.install();
+        RemoteLog log = RemoteLog.connect(node.address())) {
+      // A wrong name or number fails here and at once, not after each record's timeout.
+      log.requirePartition(topic, partition);
+      // Unlike System.in, a channel that is closed ends the wait for input.
+      FileChannel input = new FileInputStream(FileDescriptor.in).getChannel();
+      try (RemoteProducer producer = log.producer(options)) {
+        end.stopBy(() -> close(input));
+        send(producer, input, recordHeaders, outcome, terminal);
+        producer.flush();
+      }
+      terminal.clearProgress();
+      report(outcome, terminal, System.nanoTime() - beganNanos);
+    }
+  }
+
+  private static void close(FileChannel input) {
+    try {
+      input.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void send(
+      RemoteProducer producer,
+      FileChannel input,
+      List<RemoteHeader> recordHeaders,
+      Outcome outcome,
+      Terminal terminal) {
+    InputRecords records =
+        new InputRecords(Channels.newInputStream(input), isText, keySeparator, terminal);
+    try {
+      while (outcome.firstFailure.get() == null && records.next()) {
+        outcome.read++;
+        outcome.bytes += records.lineBytes();
+        // Blocks while too much is unsent: memory stays bounded however fast the input is.
+        var _ =
+            producer
+                .send(topic, partition, records.key(), records.value(), recordHeaders, -1)
+                .whenComplete(outcome::add);
+        if (terminal.isTerminal() && (outcome.read & 0xff) == 0) {
+          terminal.progress(
+              String.format(
+                  Locale.ROOT, "%,d read, %,d acknowledged", outcome.read, outcome.acked.get()));
+        }
+      }
+      outcome.inputProblem = records.problem();
+    } catch (ClosedChannelException e) {
+      outcome.isInterrupted = true;
+    } catch (IOException e) {
+      throw new CommandFailure("cannot read standard input: " + e.getMessage(), e);
+    }
+  }
+
+  private void report(Outcome outcome, Terminal terminal, long tookNanos) {
+    long acked = outcome.acked.get();
+    long failed = outcome.failed.get();
+    if (isJson) {
+      try (StandardOutput out = StandardOutput.open()) {
+        Json.line(
+            out,
+            json -> {
+              json.writeStringField("topic", topic);
+              json.writeNumberField("acknowledged", acked);
+              json.writeNumberField("failed", failed);
+              json.writeNumberField("bytes", outcome.bytes);
+              json.writeNumberField("millis", tookNanos / 1_000_000);
+            });
+      }
+    }
+    RemoteException failure = outcome.firstFailure.get();
+    if (outcome.isInterrupted) {
+      // Said here, since the process may be gone before an exception is shown.
+      terminal.say(
+          String.format(Locale.ROOT, "floe: interrupted; %,d records %s", acked, acknowledged())
+              + (failure == null ? "" : ", " + failed + " failed: " + failure.getMessage()));
+      return;
+    }
+    if (outcome.inputProblem != null) {
+      throw new CommandFailure(
+          String.format(
+              Locale.ROOT,
+              "%s; stopped there, with %,d %s %s",
+              outcome.inputProblem,
+              acked,
+              acked == 1 ? "record" : "records",
+              acknowledged()));
+    }
+    if (failure != null) {
+      throw new CommandFailure(
+          String.format(
+              Locale.ROOT,
+              "%,d records failed and %,d were acknowledged; the first failure: %s",
+              failed,
+              acked,
+              failure.getMessage()),
+          failure);
+    }
+    if (terminal.isTerminal() && !isJson) {
+      double seconds = Math.max(1e-3, tookNanos / 1e9);
+      terminal.say(
+          String.format(
+              Locale.ROOT,
+              "%,d records %s in %.1f s (%.1f MB/s)",
+              acked,
+              acknowledged(),
+              seconds,
+              outcome.bytes / 1e6 / seconds));
+    }
+  }
+
+  private String acknowledged() {
+    return acks.equals("0") ? "sent" : "acknowledged";
+  }
+
+  private ProduceOptions.Acks acks() {
+    return switch (acks.toLowerCase(Locale.ROOT)) {
+      case "0" -> ProduceOptions.Acks.NONE;
+      case "1" -> ProduceOptions.Acks.WRITER;
+      case "all", "-1" -> ProduceOptions.Acks.QUORUM;
+      default -> throw CommandFailure.usage("--acks " + acks + ": is none of 0, 1, all");
+    };
+  }
+
+  private List<RemoteHeader> parsedHeaders() {
+    List<RemoteHeader> parsed = new ArrayList<>();
+    for (String header : headers) {
+      int equals = header.indexOf('=');
+      if (equals < 1) {
+        throw CommandFailure.usage("--header " + header + ": is not NAME=VALUE");
+      }
+      parsed.add(
+          new RemoteHeader(
+              header.substring(0, equals),
+              header.substring(equals + 1).getBytes(StandardCharsets.UTF_8)));
+    }
+    return parsed;
+  }
+
+  /// What became of the records. The reading thread owns the plain fields.
+  private static final class Outcome {
+    long read;
+    long bytes;
+    @Nullable String inputProblem;
+    boolean isInterrupted;
+    final AtomicLong acked = new AtomicLong();
+    final AtomicLong failed = new AtomicLong();
+    final AtomicReference<@Nullable RemoteException> firstFailure = new AtomicReference<>();
+
+    void add(@Nullable Position position, @Nullable Throwable failure) {
+      if (failure == null) {
+        acked.incrementAndGet();
+        return;
+      }
+      failed.incrementAndGet();
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      firstFailure.compareAndSet(
+          null,
+          cause instanceof RemoteException remote
+              ? remote
+              : new RemoteException(String.valueOf(cause), RemoteException.Kind.FAILED, failure));
+    }
+  }
+}

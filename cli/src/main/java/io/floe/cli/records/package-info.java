@@ -1,0 +1,5 @@
+/// `floe produce` and `floe consume`.
+@NullMarked
+package io.floe.cli.records;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,160 @@
+package io.floe.cli.segment;
+
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.TopicSegments;
+import io.floe.adminclient.TopicSegments.GapLine;
+import io.floe.adminclient.TopicSegments.SegmentLine;
+import io.floe.cli.options.BootstrapOption;
+import io.floe.cli.options.HelpOption;
+import io.floe.cli.output.Json;
+import io.floe.cli.output.StandardOutput;
+import io.floe.cli.output.TextTable;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/// `floe segment …`.
+@Command(
+    name = "segment",
+    description = "Look at the segments that partitions are made of.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {SegmentCommand.ListSegments.class, SegmentVerifyCommand.class},
+    footer = {"", "Examples:", "  floe segment list --topic orders", "  floe segment verify --all"})
+public final class SegmentCommand implements Runnable {
+  @Mixin HelpOption help = new HelpOption();
+
+  @Spec @Nullable CommandSpec spec;
+
+  @Override
+  public void run() {
+    if (spec != null) {
+      throw new ParameterException(spec.commandLine(), "say what to do: list or verify");
+    }
+  }
+
+  /// `floe segment list`.
+  @Command(
+      name = "list",
+      description = "List segments: offsets, epoch, writer, and who has a copy.",
+      footer = {
+        "",
+        "Behind a copy stands (down) when its node is not reachable, and (lost)",
+        "when its store was wiped or its node has left. The newest 1,000 segments",
+        "of each partition are listed; with --json an object with olderSegments says",
+        "how many of a topic are not.",
+        "",
+        "Examples:",
+        "  floe segment list --topic orders",
+      })
+  public static final class ListSegments implements Runnable {
+    @Mixin HelpOption help = new HelpOption();
+
+    @Mixin BootstrapOption node = new BootstrapOption();
+
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "Of this topic only.")
+    @Nullable String topic;
+
+    @Option(names = "--json", description = "Print one JSON object per segment.")
+    boolean isJson;
+
+    @Override
+    public void run() {
+      try (RemoteLog log = RemoteLog.connect(node.address());
+          StandardOutput out = StandardOutput.open()) {
+        for (String name : topic == null ? log.listTopics() : List.of(topic)) {
+          TopicSegments segments = log.segments(name);
+          if (isJson) {
+            writeJson(out, segments);
+          } else {
+            writeText(out, segments);
+          }
+        }
+      }
+    }
+
+    public static void writeText(StandardOutput out, TopicSegments topic) {
+      out.line("topic " + topic.topic());
+      TextTable table =
+          new TextTable(
+              "partition", "segment", "epoch", "base", "end", "writer", "copies", "acks", "state");
+      for (SegmentLine segment : topic.segments()) {
+        table.row(
+            Integer.toString(segment.partition()),
+            Long.toString(segment.id()),
+            Integer.toString(segment.epoch()),
+            Long.toString(segment.baseOffset()),
+            segment.endOffset() < 0 ? "-" : Long.toString(segment.endOffset()),
+            Integer.toString(segment.writer()),
+            String.join(",", segment.replicas()),
+            Integer.toString(segment.ackQuorum()),
+            segment.state());
+      }
+      table.lines().forEach(out::line);
+      if (topic.omitted() > 0) {
+        out.line(topic.omitted() + " older segments are not listed");
+      }
+      for (GapLine gap : topic.gaps()) {
+        out.line(
+            "partition "
+                + gap.partition()
+                + ": segment "
+                + gap.segment()
+                + " was sealed by force at "
+                + gap.fromOffset()
+                + ", records may be lost; the log goes on at "
+                + gap.toOffset()
+                + " ("
+                + gap.reason()
+                + ")");
+      }
+    }
+
+    public static void writeJson(StandardOutput out, TopicSegments topic) {
+      for (SegmentLine segment : topic.segments()) {
+        Json.line(
+            out,
+            json -> {
+              json.writeStringField("topic", topic.topic());
+              json.writeNumberField("partition", segment.partition());
+              json.writeNumberField("segment", segment.id());
+              json.writeNumberField("epoch", segment.epoch());
+              json.writeNumberField("baseOffset", segment.baseOffset());
+              if (segment.endOffset() < 0) {
+                json.writeNullField("endOffset");
+              } else {
+                json.writeNumberField("endOffset", segment.endOffset());
+              }
+              json.writeNumberField("writer", segment.writer());
+              Json.strings(json, "copies", segment.replicas());
+              json.writeNumberField("ackQuorum", segment.ackQuorum());
+              json.writeStringField("state", segment.state());
+            });
+      }
+      if (topic.omitted() > 0) {
+        Json.line(
+            out,
+            json -> {
+              json.writeStringField("topic", topic.topic());
+              json.writeNumberField("olderSegments", topic.omitted());
+            });
+      }
+      for (GapLine gap : topic.gaps()) {
+        Json.line(
+            out,
+            json -> {
+              json.writeStringField("topic", topic.topic());
+              json.writeNumberField("partition", gap.partition());
+              json.writeNumberField("forcedSegment", gap.segment());
+              json.writeNumberField("gapFrom", gap.fromOffset());
+              json.writeNumberField("gapTo", gap.toOffset());
+              json.writeStringField("reason", gap.reason());
+            });
+      }
+    }
+  }
+}

@@ -1,0 +1,290 @@
+package io.floe.cli.segment;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.floe.adminclient.ClusterDescription;
+import io.floe.adminclient.RemoteException;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.ReplicaVerification;
+import io.floe.adminclient.ReplicaVerification.BadCopy;
+import io.floe.cli.options.BootstrapOption;
+import io.floe.cli.options.HelpOption;
+import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.Json;
+import io.floe.cli.output.StandardOutput;
+import io.floe.cli.output.Terminal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `floe segment verify`.
+@Command(
+    name = "verify",
+    description = "Have every node read its copies, and say which are not what was sealed.",
+    footer = {
+      "",
+      "Examples:",
+      "  floe segment verify orders",
+      "  floe segment verify --all",
+      "",
+      "Every batch, the footer and the digest of each sealed copy are compared",
+      "with what the cluster sealed. A copy that is damaged, differs or is",
+      "missing is made anew from another node by itself: verify again after a",
+      "while. Open segments change and are not looked at; a stop of this command",
+      "does not stop the nodes. Each reads one copy after the other, at most",
+      "floe.replication.repair-rate bytes a second. Nodes do the same by",
+      "themselves, slowly (floe.replication.scrub-interval).",
+      "",
+      "Exit codes: 0 all copies are sound, 1 one is not, or a node could not be",
+      "asked.",
+    })
+public final class SegmentVerifyCommand implements Runnable {
+  private static final long POLL_MILLIS = 300;
+
+  /// A node that fails so many times in a row to answer is given up. Two, since a node that is away
+  /// costs the whole timeout of a call, 15 s, each time.
+  private static final int FAILURES_MAX = 2;
+
+  @Mixin HelpOption help = new HelpOption();
+
+  @Mixin BootstrapOption bootstrap = new BootstrapOption();
+
+  @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "The copies of this topic.")
+  @Nullable String topic;
+
+  @Option(names = "--all", description = "The copies of all topics.")
+  boolean isAll;
+
+  @Option(names = "--json", description = "Print one JSON object.")
+  boolean isJson;
+
+  /// What came of it.
+  ///
+  /// @param nodes by id
+  /// @param problems by the id of the node that could not be asked to the end
+  public record Findings(Map<Integer, ReplicaVerification> nodes, Map<Integer, String> problems) {
+    public boolean isSound() {
+      return problems.isEmpty() && badCount() == 0;
+    }
+
+    int badCount() {
+      return nodes.values().stream().mapToInt(ReplicaVerification::badCount).sum();
+    }
+
+    int checked() {
+      return nodes.values().stream().mapToInt(ReplicaVerification::checked).sum();
+    }
+
+    int total() {
+      return nodes.values().stream().mapToInt(ReplicaVerification::total).sum();
+    }
+
+    long checkedBytes() {
+      return nodes.values().stream().mapToLong(ReplicaVerification::checkedBytes).sum();
+    }
+
+    int openSegments() {
+      return nodes.values().stream().mapToInt(ReplicaVerification::openSegments).sum();
+    }
+  }
+
+  @Override
+  public void run() {
+    if (isAll == (topic != null)) {
+      throw CommandFailure.usage("name a TOPIC or say --all");
+    }
+    Findings findings;
+    try (RemoteLog log = RemoteLog.connect(bootstrap.address());
+        StandardOutput out = StandardOutput.open()) {
+      if (topic != null) {
+        // Nodes have no copies of a mistyped name, and find nothing wrong with them.
+        log.requireTopic(topic);
+      }
+      findings = verify(log, Terminal.standardError());
+      if (isJson) {
+        writeJson(out, findings);
+      } else {
+        lines(findings).forEach(out::line);
+      }
+    }
+    if (!findings.isSound()) {
+      throw new CommandFailure(
+          findings.badCount() > 0
+              ? findings.badCount() + " copies are not what was sealed"
+              : "not every node could be asked");
+    }
+  }
+
+  private Findings verify(RemoteLog log, Terminal terminal) {
+    String token = UUID.randomUUID().toString();
+    TreeMap<Integer, ReplicaVerification> found = new TreeMap<>();
+    TreeMap<Integer, String> problems = new TreeMap<>();
+    TreeMap<Integer, Integer> failures = new TreeMap<>();
+    TreeSet<Integer> waiting = new TreeSet<>();
+    for (ClusterDescription.ClusterNode node : log.describeCluster().nodes()) {
+      if (node.kafka().isEmpty()) {
+        problems.put(node.id(), "not reachable");
+        continue;
+      }
+      try {
+        log.verifyCopies(node.id(), token, topic);
+        waiting.add(node.id());
+      } catch (RemoteException e) {
+        problems.put(node.id(), String.valueOf(e.getMessage()));
+      }
+    }
+    while (!waiting.isEmpty()) {
+      pause();
+      for (int node : List.copyOf(waiting)) {
+        try {
+          ReplicaVerification now = log.verification(node, token);
+          if (now == null) {
+            problems.put(node, "it has forgotten the request: restarted, most likely");
+            waiting.remove(node);
+          } else {
+            found.put(node, now);
+            failures.remove(node);
+            if (now.isDone()) {
+              waiting.remove(node);
+            }
+          }
+        } catch (RemoteException e) {
+          if (failures.merge(node, 1, Integer::sum) >= FAILURES_MAX) {
+            problems.put(node, String.valueOf(e.getMessage()));
+            waiting.remove(node);
+          }
+        }
+      }
+      Findings far = new Findings(found, problems);
+      terminal.progress(
+          "verified "
+              + far.checked()
+              + " of "
+              + far.total()
+              + " copies, "
+              + mebibytes(far.checkedBytes())
+              + " MiB; waiting for "
+              + (waiting.size() == 1 ? "node " : "nodes ")
+              + waiting);
+    }
+    terminal.clearProgress();
+    return new Findings(found, problems);
+  }
+
+  private static void pause() {
+    try {
+      Thread.sleep(POLL_MILLIS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandFailure("interrupted; the nodes go on verifying", e);
+    }
+  }
+
+  private static long mebibytes(long bytes) {
+    return bytes / (1 << 20);
+  }
+
+  public static List<String> lines(Findings findings) {
+    List<String> lines = new ArrayList<>();
+    for (ReplicaVerification node : findings.nodes().values()) {
+      for (BadCopy copy : node.bad()) {
+        lines.add(
+            copy.verdict()
+                + "  "
+                + copy.topic()
+                + "-"
+                + copy.partition()
+                + " segment "
+                + copy.segment()
+                + ", offsets ["
+                + copy.baseOffset()
+                + ", "
+                + copy.endOffset()
+                + ") on node "
+                + node.node()
+                + ": "
+                + copy.problem());
+      }
+      if (node.badCount() > node.bad().size()) {
+        lines.add(
+            (node.badCount() - node.bad().size()) + " more on node " + node.node() + " not listed");
+      }
+    }
+    findings
+        .problems()
+        .forEach((node, problem) -> lines.add("node " + node + " was not asked: " + problem));
+    lines.add(
+        "verified "
+            + findings.checked()
+            + " copies on "
+            + findings.nodes().size()
+            + (findings.nodes().size() == 1 ? " node, " : " nodes, ")
+            + mebibytes(findings.checkedBytes())
+            + " MiB: "
+            + result(findings));
+    if (findings.badCount() > 0) {
+      lines.add("they are made anew from other nodes by themselves: verify again after a while");
+    }
+    if (findings.openSegments() > 0) {
+      lines.add(findings.openSegments() + " copies of open segments were not looked at");
+    }
+    return lines;
+  }
+
+  private static String result(Findings findings) {
+    if (findings.badCount() > 0) {
+      return findings.badCount() + " are not what was sealed";
+    }
+    return findings.problems().isEmpty()
+        ? "all are what was sealed"
+        : "nothing is wrong with these";
+  }
+
+  public static void writeJson(StandardOutput out, Findings findings) {
+    Json.line(
+        out,
+        json -> {
+          json.writeBooleanField("sound", findings.isSound());
+          json.writeNumberField("copies", findings.checked());
+          json.writeNumberField("bytes", findings.checkedBytes());
+          json.writeNumberField("openSegments", findings.openSegments());
+          json.writeNumberField("badCopies", findings.badCount());
+          json.writeArrayFieldStart("bad");
+          for (ReplicaVerification node : findings.nodes().values()) {
+            for (BadCopy copy : node.bad()) {
+              writeCopy(json, node.node(), copy);
+            }
+          }
+          json.writeEndArray();
+          json.writeArrayFieldStart("notAsked");
+          for (Map.Entry<Integer, String> problem : findings.problems().entrySet()) {
+            json.writeStartObject();
+            json.writeNumberField("node", problem.getKey());
+            json.writeStringField("problem", problem.getValue());
+            json.writeEndObject();
+          }
+          json.writeEndArray();
+        });
+  }
+
+  private static void writeCopy(JsonGenerator json, int node, BadCopy copy) throws IOException {
+    json.writeStartObject();
+    json.writeNumberField("node", node);
+    json.writeStringField("topic", copy.topic());
+    json.writeNumberField("partition", copy.partition());
+    json.writeNumberField("segment", copy.segment());
+    json.writeNumberField("baseOffset", copy.baseOffset());
+    json.writeNumberField("endOffset", copy.endOffset());
+    json.writeStringField("verdict", copy.verdict());
+    json.writeStringField("problem", copy.problem());
+    json.writeEndObject();
+  }
+}

@@ -1,0 +1,5 @@
+/// `floe segment`.
+@NullMarked
+package io.floe.cli.segment;
+
+import org.jspecify.annotations.NullMarked;

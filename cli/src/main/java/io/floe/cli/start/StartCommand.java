@@ -1,0 +1,248 @@
+package io.floe.cli.start;
+
+import com.typesafe.config.Config;
+import io.floe.actors.node.HostPort;
+import io.floe.actors.node.NodeRejoinException;
+import io.floe.actors.node.NodeStartException;
+import io.floe.cli.options.HelpOption;
+import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.ExitCodes;
+import io.floe.cli.output.StandardOutput;
+import io.floe.cli.process.ReadyLine;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `floe start`: a node in this process, until a signal ends it.
+@Command(
+    name = "start",
+    description =
+        "Start a node. It prints one READY line when it accepts clients and counts as a member of its cluster.",
+    sortOptions = false,
+    footer = {
+      "",
+      "Examples:",
+      "  floe start",
+      "  floe start --data-dir /var/lib/floe --kafka 0.0.0.0:9092",
+      "  floe start --native 0.0.0.0:9094",
+      "  floe start --kafka 127.0.0.1:0 --set floe.store.io=file_channel",
+      "  floe start --walrus 127.0.0.1:9091",
+      "",
+      "The READY line on standard output holds a JSON object: nodeId, kafka, cluster,",
+      "data, dataDir, io (io_uring or file_channel), native unless that is off, and",
+      "walrus where that is on. Logs go to standard error.",
+      "SIGTERM and Ctrl-C stop the node cleanly with exit code 0, or 1 when that took",
+      "more than 9 s; a failed disk, or a start that did not work, ends it with 1.",
+    })
+public final class StartCommand implements Callable<Integer> {
+  private static final Logger LOG = LoggerFactory.getLogger(StartCommand.class);
+
+  @Mixin HelpOption help = new HelpOption();
+
+  @Option(
+      names = {"-d", "--data-dir"},
+      paramLabel = "DIR",
+      defaultValue = "${env:FLOE_DATA_DIR:-data}",
+      description = "Where the node keeps everything (default: $FLOE_DATA_DIR or ./data).")
+  Path dataDir = Path.of("data");
+
+  @Option(
+      names = "--node-id",
+      paramLabel = "N",
+      description =
+          "Number of a new node; with --seeds it must be said (default: 1; later the one in the"
+              + " data directory).")
+  @Nullable Integer nodeId;
+
+  @Option(
+      names = "--kafka",
+      paramLabel = "HOST:PORT",
+      description =
+          "Where Kafka clients connect; port 0: any free one (default: floe.gateway.listen-host and"
+              + " listen-port, which are 127.0.0.1:9092).")
+  @Nullable HostPort kafka;
+
+  @Option(
+      names = "--walrus",
+      paramLabel = "HOST:PORT",
+      description =
+          "Where Walrus clients connect; port 0: any free one (default: floe.walrus.listen, which"
+              + " is off).")
+  @Nullable HostPort walrus;
+
+  @Option(
+      names = "--native",
+      paramLabel = "HOST:PORT",
+      description =
+          "Where Pekko Streams programs connect, and other nodes for the streams inside of them;"
+              + " port 0: any free one; off: nowhere (default: floe.native.listen, or else any free"
+              + " port of the host of --cluster).")
+  @Nullable String nativeClients;
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "HOST:PORT",
+      defaultValue = "127.0.0.1:25520",
+      description = "Where other nodes connect; port 0: any free one (default: ${DEFAULT-VALUE}).")
+  HostPort cluster = new HostPort("127.0.0.1", 25520);
+
+  @Option(
+      names = "--data",
+      paramLabel = "HOST:PORT",
+      description =
+          "Where other nodes send record data, by UDP; port 0: any free one (default: any free port"
+              + " of the host of --cluster).")
+  @Nullable HostPort data;
+
+  @Option(
+      names = "--seeds",
+      paramLabel = "HOST:PORT[,HOST:PORT...]",
+      description =
+          "First nodes of the cluster, as in their --cluster: the same list in the same order on"
+              + " every node (default: none, a cluster of one).")
+  List<String> seedLists = new ArrayList<>();
+
+  @Option(
+      names = "--rack",
+      paramLabel = "NAME",
+      description =
+          "Failure domain of the node: copies are spread over them (default: floe.node.rack).")
+  @Nullable String rack;
+
+  @Option(
+      names = "--found-cluster",
+      description =
+          "Found a new cluster though not every seed can be asked whether it has one. Only when you"
+              + " know that none has.")
+  boolean foundCluster;
+
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description = "Override a setting of reference.conf; may be repeated.")
+  Map<String, String> overrides = new LinkedHashMap<>();
+
+  private static final Duration START_PAUSE = Duration.ofSeconds(5);
+
+  /// READY waits so long for the other nodes; clients are served before it. A lost node keeps new
+  /// ones out until it is given up, which takes some 10 s.
+  private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofSeconds(15);
+
+  /// How long a stop may take before it is cut short.
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(9);
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (nodeId != null && nodeId < 1) {
+      throw CommandFailure.usage("--node-id " + nodeId + ": must be at least 1");
+    }
+    List<HostPort> seeds = seeds();
+    if (rack != null) {
+      overrides.put("floe.node.rack", rack);
+    }
+    Config config = ConfigOverrides.apply(overrides);
+    ProcessEnd end = ProcessEnd.install(STOP_LIMIT);
+    try {
+      RunningNode node =
+          startWhile(
+              // A node without its disk may wait for an operator, a first seed for the others.
+              failure -> failure.isTimeout() || failure.isRemoval(),
+              () ->
+                  RunningNode.start(
+                      dataDir.toAbsolutePath().normalize(),
+                      nodeId,
+                      cluster,
+                      seeds,
+                      foundCluster,
+                      data == null ? new HostPort(cluster.host(), 0) : data,
+                      kafka,
+                      walrus,
+                      nativeClients,
+                      config));
+      end.owns(node);
+      node.awaitMembership(MEMBERSHIP_TIMEOUT);
+      try (StandardOutput out = StandardOutput.open()) {
+        out.line(node.ready().format());
+      }
+      int code = awaitEnd(node, end, config);
+      end.exitCode(code);
+      return code;
+    } catch (RuntimeException e) {
+      end.exitCode(ExitCodes.FAILURE);
+      throw e;
+    }
+  }
+
+  List<HostPort> seeds() {
+    try {
+      return seedLists.stream().flatMap(list -> HostPort.parseList(list).stream()).toList();
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage("--seeds: " + e.getMessage());
+    }
+  }
+
+  /// A node that the cluster removed, after a long pause say, comes back in the same process, on
+  /// the same ports.
+  private int awaitEnd(RunningNode first, ProcessEnd end, Config config)
+      throws InterruptedException {
+    RunningNode node = first;
+    while (true) {
+      try {
+        return node.awaitEnd();
+      } catch (NodeRejoinException removed) {
+        LOG.warn("{}: it starts again", removed.getMessage());
+        node.close();
+        node = startAgain(first.ready(), config);
+        end.owns(node);
+        LOG.info("the node is back");
+      }
+    }
+  }
+
+  /// Also when the cluster cannot be reached: whoever cut this node off may still be at it.
+  private RunningNode startAgain(ReadyLine before, Config config) throws InterruptedException {
+    return startWhile(
+        failure -> failure.isTimeout() || failure.isRemoval(),
+        () ->
+            RunningNode.start(
+                dataDir.toAbsolutePath().normalize(),
+                before.nodeId(),
+                HostPort.parse(before.cluster()),
+                seeds(),
+                false,
+                HostPort.parse(before.data()),
+                HostPort.parse(before.kafka()),
+                before.walrus() == null ? null : HostPort.parse(before.walrus()),
+                before.nativeClients() == null ? NativeEdge.OFF : before.nativeClients(),
+                config));
+  }
+
+  /// Starts the node, as often as it fails for a reason that may pass.
+  private static RunningNode startWhile(
+      Predicate<NodeStartException> mayPass, Supplier<RunningNode> start)
+      throws InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return start.get();
+      } catch (CommandFailure failure) {
+        if (!(failure.getCause() instanceof NodeStartException cause && mayPass.test(cause))) {
+          throw failure;
+        }
+        LOG.warn("{} (attempt {}): it starts again", failure.getMessage(), attempt);
+        Thread.sleep(START_PAUSE);
+      }
+    }
+  }
+}

@@ -1,0 +1,459 @@
+package io.floe.cli.topic;
+
+import io.floe.adminclient.CreatedTopic;
+import io.floe.adminclient.RemoteException;
+import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.TopicDescription;
+import io.floe.adminclient.TopicDescription.PartitionDescription;
+import io.floe.adminclient.TopicDescription.QuorumShortfall;
+import io.floe.cli.options.BootstrapOption;
+import io.floe.cli.options.HelpOption;
+import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.Json;
+import io.floe.cli.output.StandardOutput;
+import io.floe.cli.output.Terminal;
+import io.floe.cli.output.TextTable;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `floe topic …`.
+@Command(
+    name = "topic",
+    description = "Create, list, describe, alter and delete topics.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      TopicCommand.Create.class,
+      TopicCommand.ListNames.class,
+      TopicCommand.Describe.class,
+      TopicCommand.Alter.class,
+      TopicCommand.Delete.class,
+    },
+    footer = {"", "Examples:", "  floe topic create orders --partitions 6", "  floe topic list"})
+public final class TopicCommand implements Runnable {
+  @Mixin HelpOption help = new HelpOption();
+
+  @Spec @Nullable CommandSpec spec;
+
+  @Override
+  public void run() {
+    if (spec != null) {
+      throw new ParameterException(
+          spec.commandLine(), "say what to do: create, list, describe, alter or delete");
+    }
+  }
+
+  /// `floe topic create`.
+  @Command(
+      name = "create",
+      description = "Create a topic; done when it can be used.",
+      footer = {
+        "",
+        "Examples:",
+        "  floe topic create orders --partitions 6",
+        "  floe topic create audit --config retention.ms=30d --if-not-exists",
+        "",
+        "All settings: docs/kafka-compatibility.md, \"Settings of a topic\".",
+      })
+  static final class Create implements Runnable {
+    @Mixin HelpOption help = new HelpOption();
+
+    @Mixin BootstrapOption node = new BootstrapOption();
+
+    @Parameters(paramLabel = "NAME", description = "Letters, digits, '.', '_' and '-'.")
+    String name = "";
+
+    @Option(
+        names = {"-p", "--partitions"},
+        paramLabel = "N",
+        defaultValue = "1",
+        description = "How many partitions (default: ${DEFAULT-VALUE}).")
+    int partitions;
+
+    @Option(
+        names = {"-r", "--replicas", "--replication-factor"},
+        paramLabel = "N",
+        description = "Replication factor (default: the cluster's choice).")
+    @Nullable Integer replicas;
+
+    @Option(
+        names = {"-c", "--config"},
+        paramLabel = "KEY=VALUE",
+        description = TopicSettings.HELP)
+    Map<String, String> configs = new LinkedHashMap<>();
+
+    @Option(
+        names = "--if-not-exists",
+        description = "Succeed, and change nothing, if the topic already exists.")
+    boolean isExistingAllowed;
+
+    @Option(names = "--json", description = "Print one JSON object.")
+    boolean isJson;
+
+    @Override
+    public void run() {
+      if (partitions < 1) {
+        throw CommandFailure.usage("--partitions " + partitions + ": must be at least 1");
+      }
+      if (replicas != null && replicas < 1) {
+        throw CommandFailure.usage("--replicas " + replicas + ": must be at least 1");
+      }
+      Map<String, String> settings = TopicSettings.convert(configs, Terminal.standardError());
+      try (RemoteLog log = RemoteLog.connect(node.address());
+          StandardOutput out = StandardOutput.open()) {
+        CreatedTopic created;
+        try {
+          created = log.createTopic(name, partitions, replicas == null ? -1 : replicas, settings);
+        } catch (RemoteException e) {
+          if (!isExistingAllowed || e.kind() != RemoteException.Kind.TOPIC_EXISTS) {
+            throw e;
+          }
+          reportExisting(out, log.existingTopic(name));
+          return;
+        }
+        if (isJson) {
+          writeJson(out, created, true);
+        } else {
+          out.line(
+              "created "
+                  + name
+                  + " with "
+                  + counted(created.partitions(), "partition")
+                  + ", "
+                  + counted(created.replicas(), "replica")
+                  + " each"
+                  + reduction(created));
+        }
+      }
+    }
+
+    private void reportExisting(StandardOutput out, CreatedTopic topic) {
+      if (isJson) {
+        writeJson(out, topic, false);
+      } else {
+        out.line(
+            name
+                + " already exists with "
+                + counted(topic.partitions(), "partition")
+                + "; nothing was changed");
+      }
+    }
+
+    private void writeJson(StandardOutput out, CreatedTopic topic, boolean isNew) {
+      Json.line(
+          out,
+          json -> {
+            json.writeStringField("topic", name);
+            json.writeStringField("id", topic.id().toString());
+            json.writeNumberField("partitions", topic.partitions());
+            json.writeNumberField("replicas", topic.replicas());
+            if (isExistingAllowed) {
+              json.writeBooleanField("created", isNew);
+            }
+          });
+    }
+
+    /// Fewer copies than asked for: as many as there are nodes.
+    private String reduction(CreatedTopic created) {
+      return replicas != null && created.replicas() < replicas
+          ? " (asked for " + replicas + "; there are no more nodes)"
+          : "";
+    }
+  }
+
+  private static String counted(int count, String noun) {
+    return count + " " + noun + (count == 1 ? "" : "s");
+  }
+
+  /// `floe topic list`.
+  @Command(
+      name = "list",
+      description = "Print the names of all topics, one a line.",
+      footer = {
+        "",
+        "Examples:",
+        "  floe topic list",
+        "  floe topic list --bootstrap 10.0.0.7:9092 | grep '^audit'",
+      })
+  static final class ListNames implements Runnable {
+    @Mixin HelpOption help = new HelpOption();
+
+    @Mixin BootstrapOption node = new BootstrapOption();
+
+    @Option(names = "--json", description = "Print one JSON object a line.")
+    boolean isJson;
+
+    @Override
+    public void run() {
+      try (RemoteLog log = RemoteLog.connect(node.address());
+          StandardOutput out = StandardOutput.open()) {
+        for (String name : log.listTopics()) {
+          if (isJson) {
+            Json.line(out, json -> json.writeStringField("topic", name));
+          } else {
+            out.line(name);
+          }
+        }
+      }
+    }
+  }
+
+  /// `floe topic describe`.
+  @Command(
+      name = "describe",
+      description = "Show partitions, offsets and settings of topics.",
+      footer = {"", "Examples:", "  floe topic describe orders", "  floe topic describe --json"})
+  public static final class Describe implements Runnable {
+    @Mixin HelpOption help = new HelpOption();
+
+    @Mixin BootstrapOption node = new BootstrapOption();
+
+    @Parameters(paramLabel = "NAME", arity = "0..*", description = "Which topics; none for all.")
+    List<String> names = List.of();
+
+    @Option(names = "--json", description = "Print one JSON object a line, one for each topic.")
+    boolean isJson;
+
+    @Override
+    public void run() {
+      try (RemoteLog log = RemoteLog.connect(node.address());
+          StandardOutput out = StandardOutput.open()) {
+        boolean isFirst = true;
+        for (String name : names.isEmpty() ? log.listTopics() : names) {
+          TopicDescription topic = log.describeTopic(name);
+          if (isJson) {
+            writeJson(out, topic);
+          } else {
+            if (!isFirst) {
+              out.line("");
+            }
+            writeText(out, topic);
+          }
+          isFirst = false;
+        }
+      }
+    }
+
+    public static void writeText(StandardOutput out, TopicDescription topic) {
+      out.line(topic.name() + "  " + topic.id());
+      topic.configs().forEach((key, value) -> out.line("  " + key + "=" + value));
+      topic
+          .retentionDefaults()
+          .forEach((key, value) -> out.line("  " + key + "=" + value + " (default)"));
+      int fewest = topic.partitions().stream().mapToInt(each -> each.isr().size()).min().orElse(0);
+      if (topic.replicasWished() > fewest) {
+        // Nodes that should have a copy are named as replicas, too.
+        boolean isShortOfNodes =
+            topic.partitions().stream()
+                .anyMatch(each -> each.replicas().size() < topic.replicasWished());
+        out.line(
+            "  fewer replicas than wished: "
+                + fewest
+                + " of "
+                + topic.replicasWished()
+                + (isShortOfNodes ? " (there are no more nodes)" : " (floe doctor says why)"));
+      }
+      if (topic.quorumShortfall() instanceof QuorumShortfall(int ackQuorum, int minInsync)) {
+        out.line(
+            "  WARNING the ack quorum is "
+                + ackQuorum
+                + ", below min.insync.replicas="
+                + minInsync
+                + " (floe doctor says what to do)");
+      }
+      topic.damagedSegments().forEach(damage -> out.line("  DAMAGED " + damage));
+      if (topic.configs().getOrDefault("cleanup.policy", "").contains("compact")) {
+        out.line("  not compacted: cleanup.policy=compact is kept, cleaning is not done yet");
+      }
+      TextTable table =
+          new TextTable(
+              "partition", "leader", "epoch", "replicas", "earliest", "latest", "records");
+      for (PartitionDescription partition : topic.partitions()) {
+        table.row(
+            Integer.toString(partition.index()),
+            numberOrDash(partition.leader()),
+            numberOrDash(partition.epoch()),
+            partition.replicas().stream().map(String::valueOf).collect(Collectors.joining(",")),
+            numberOrDash(partition.earliest()),
+            numberOrDash(partition.latest()),
+            numberOrDash(partition.latest() < 0 ? -1 : partition.latest() - partition.earliest()));
+      }
+      table.lines().forEach(line -> out.line("  " + line));
+    }
+
+    private static String numberOrDash(long number) {
+      return number < 0 ? "-" : Long.toString(number);
+    }
+
+    public static void writeJson(StandardOutput out, TopicDescription topic) {
+      Json.line(
+          out,
+          json -> {
+            json.writeStringField("topic", topic.name());
+            json.writeStringField("id", topic.id().toString());
+            Json.strings(json, "configs", topic.configs());
+            Json.strings(json, "retentionDefaults", topic.retentionDefaults());
+            Json.known(json, "replicasWished", topic.replicasWished());
+            Json.strings(json, "damagedSegments", topic.damagedSegments());
+            json.writeFieldName("quorumBelowMinInsync");
+            if (topic.quorumShortfall() instanceof QuorumShortfall(int ackQuorum, int minInsync)) {
+              json.writeStartObject();
+              json.writeNumberField("ackQuorum", ackQuorum);
+              json.writeNumberField("minInsyncReplicas", minInsync);
+              json.writeEndObject();
+            } else {
+              json.writeNull();
+            }
+            json.writeArrayFieldStart("partitions");
+            for (PartitionDescription partition : topic.partitions()) {
+              json.writeStartObject();
+              json.writeNumberField("partition", partition.index());
+              Json.known(json, "leader", partition.leader());
+              Json.known(json, "epoch", partition.epoch());
+              Json.numbers(json, "replicas", partition.replicas());
+              Json.numbers(json, "isr", partition.isr());
+              Json.known(json, "earliest", partition.earliest());
+              Json.known(json, "latest", partition.latest());
+              json.writeEndObject();
+            }
+            json.writeEndArray();
+          });
+    }
+  }
+
+  /// `floe topic alter`.
+  @Command(
+      name = "alter",
+      description = "Change settings of a topic, while it is used; all of them or none.",
+      footer = {
+        "",
+        "Examples:",
+        "  floe topic alter orders --config retention.ms=1d",
+        "  floe topic alter orders --config retention.bytes=1GiB",
+        "  floe topic alter orders --delete-config segment.ms",
+        "  floe topic alter orders --replicas 3",
+        "  floe topic alter orders --partitions 12",
+        "",
+        "Partitions are never taken away. With another number of them new records of a",
+        "key may go to another partition than the older ones.",
+        "",
+        "All settings: docs/kafka-compatibility.md, \"Settings of a topic\".",
+      })
+  static final class Alter implements Runnable {
+    @Mixin HelpOption help = new HelpOption();
+
+    @Mixin BootstrapOption node = new BootstrapOption();
+
+    @Parameters(paramLabel = "NAME", description = "Which topic.")
+    String name = "";
+
+    @Option(
+        names = {"-p", "--partitions"},
+        paramLabel = "N",
+        description = "How many partitions there are to be: only more. Not with other changes.")
+    @Nullable Integer partitions;
+
+    @Option(
+        names = {"-r", "--replicas", "--replication-factor"},
+        paramLabel = "N",
+        description = "The new replication factor.")
+    @Nullable Integer replicas;
+
+    @Option(
+        names = {"-c", "--config"},
+        paramLabel = "KEY=VALUE",
+        description = TopicSettings.HELP)
+    Map<String, String> configs = new LinkedHashMap<>();
+
+    @Option(
+        names = "--delete-config",
+        paramLabel = "KEY",
+        description = "A setting that is to have its default again; may be repeated.")
+    List<String> deleted = List.of();
+
+    @Override
+    public void run() {
+      boolean isOtherChange = replicas != null || !configs.isEmpty() || !deleted.isEmpty();
+      if (partitions == null && !isOtherChange) {
+        throw CommandFailure.usage(
+            "say what to change: --config KEY=VALUE, --delete-config KEY, --replicas N or"
+                + " --partitions N");
+      }
+      if (partitions != null && isOtherChange) {
+        // Kafka's protocol has no request that does both or none.
+        throw CommandFailure.usage("--partitions: make the other changes by a second call");
+      }
+      if (replicas != null && replicas < 1) {
+        throw CommandFailure.usage("--replicas " + replicas + ": must be at least 1");
+      }
+      TopicSettings.checkDeleted(deleted, Terminal.standardError());
+      Map<String, String> settings = TopicSettings.convert(configs, Terminal.standardError());
+      for (String key : deleted) {
+        if (settings.containsKey(key)) {
+          throw CommandFailure.usage(key + " is both set and deleted");
+        }
+      }
+      try (RemoteLog log = RemoteLog.connect(node.address());
+          StandardOutput out = StandardOutput.open()) {
+        if (partitions != null) {
+          log.addPartitions(name, partitions);
+          out.line("altered " + name + ", which has " + partitions + " partitions now");
+          return;
+        }
+        log.alterTopic(name, replicas == null ? -1 : replicas, settings, deleted);
+        out.line(
+            "altered "
+                + name
+                + (replicas == null
+                    ? ""
+                    : "; copies are made or removed in the background, 'floe topic describe "
+                        + name
+                        + "' shows how many there are"));
+      }
+    }
+  }
+
+  /// `floe topic delete`.
+  @Command(
+      name = "delete",
+      description = "Delete topics and all their records.",
+      footer = {"", "Examples:", "  floe topic delete orders", "  floe topic delete old-a old-b"})
+  static final class Delete implements Runnable {
+    @Mixin HelpOption help = new HelpOption();
+
+    @Mixin BootstrapOption node = new BootstrapOption();
+
+    @Parameters(paramLabel = "NAME", arity = "1..*", description = "Which topics.")
+    List<String> names = List.of();
+
+    @Option(names = "--if-exists", description = "Skip topics that do not exist.")
+    boolean isMissingAllowed;
+
+    @Override
+    public void run() {
+      try (RemoteLog log = RemoteLog.connect(node.address());
+          StandardOutput out = StandardOutput.open()) {
+        for (String name : names) {
+          try {
+            log.deleteTopic(name);
+            out.line("deleted " + name);
+          } catch (RemoteException e) {
+            if (!isMissingAllowed || e.kind() != RemoteException.Kind.UNKNOWN_TOPIC) {
+              throw e;
+            }
+            out.line(name + " does not exist");
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package io.floe.cli.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.adminclient.ClusterHealth;
+import io.floe.adminclient.ClusterHealth.HealthFinding;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class DoctorCommandTest {
+  private static final HealthFinding LOWERED = finding("INFO", "FACTOR_LOWERED");
+
+  private static HealthFinding finding(String severity, String kind) {
+    return new HealthFinding(severity, kind, List.of(), 0, List.of(), "what", "advice");
+  }
+
+  @Test
+  void beginsWithWhatIsWrong() {
+    HealthFinding down = finding("WARN", "NODE_DOWN");
+    ClusterHealth health =
+        new ClusterHealth(List.of(finding("ERROR", "DISK_FULL"), down, down, LOWERED), List.of());
+
+    assertThat(DoctorCommand.lines(health, false))
+        .startsWith("NOT HEALTHY: 1 error, 2 warnings", "ERROR  what")
+        .endsWith("no node is safe to stop now");
+    assertThat(DoctorCommand.lines(new ClusterHealth(List.of(down), List.of()), false))
+        .startsWith("NOT HEALTHY: 1 warning");
+  }
+
+  @Test
+  void mentionsALoweredReplicationFactorOnlyWithSeveralNodes() {
+    ClusterHealth health = new ClusterHealth(List.of(LOWERED), List.of());
+
+    assertThat(DoctorCommand.lines(health, false)).startsWith("healthy: all is well", "INFO  what");
+    assertThat(DoctorCommand.lines(health, true))
+        .hasSize(2)
+        .startsWith("healthy: all is well")
+        .last()
+        .asString()
+        .startsWith("single node: ");
+  }
+}

@@ -1,0 +1,72 @@
+package io.floe.cli.inspect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.cli.output.ExitCodes;
+import io.floe.cli.output.StandardOutput;
+import io.floe.cli.output.Terminal;
+import io.floe.model.batch.BatchBuilder;
+import io.floe.model.batch.Compression;
+import io.floe.storage.SegmentInspection;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class InspectSegmentCommandTest {
+  private static final String REDRAW = "\r\u001b[K";
+
+  @TempDir private Path directory;
+
+  /// What a person sees who has both outputs on one terminal.
+  private final ByteArrayOutputStream screen = new ByteArrayOutputStream();
+
+  private final InspectSegmentCommand command = new InspectSegmentCommand();
+
+  @BeforeEach
+  void makeFiles() throws IOException {
+    for (int file = 1; file <= 3; file++) {
+      BatchBuilder builder = new BatchBuilder(Compression.NONE, 1 << 20);
+      builder.begin(0);
+      builder.append(1, null, ByteBuffer.allocate(100));
+      ByteBuffer batch = builder.build();
+      byte[] bytes = new byte[batch.remaining()];
+      batch.get(bytes);
+      Files.write(directory.resolve(file + ".log"), bytes);
+    }
+    command.path = directory;
+  }
+
+  private String inspect(boolean isTerminal) throws IOException {
+    Terminal terminal =
+        new Terminal(new PrintStream(screen, false, StandardCharsets.UTF_8), isTerminal);
+    int exitCode =
+        command.inspect(SegmentInspection.find(directory), new StandardOutput(screen), terminal);
+    assertThat(exitCode).isEqualTo(ExitCodes.OK);
+    return screen.toString(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void showsHowFarItIsAndWipesThatBeforeItSaysWhatItFound() throws IOException {
+    assertThat(inspect(true))
+        .startsWith(REDRAW + "verified 0 of 3 files, 0 MiB" + REDRAW + directory.resolve("1.log"))
+        .endsWith("\n3 files, none damaged\n");
+  }
+
+  @Test
+  void showsNoProgressWithoutATerminal() throws IOException {
+    assertThat(inspect(false)).doesNotContain(REDRAW).startsWith(directory.toString());
+  }
+
+  @Test
+  void aListingIsItsOwnProgress() throws IOException {
+    command.isBatches = true;
+    assertThat(inspect(true)).doesNotContain(REDRAW).contains("producer");
+  }
+}

@@ -1,0 +1,121 @@
+package io.floe.cli.start;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import io.floe.actors.node.FreePorts;
+import io.floe.actors.node.HostPort;
+import io.floe.cli.Floe;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/// What `floe start` makes of its command line, in this process.
+@Timeout(120)
+final class RunningNodeTest {
+  private static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
+
+  @TempDir Path dir;
+
+  private static StartCommand parse(String... arguments) {
+    CommandLine floe = Floe.commandLine();
+    floe.parseArgs(arguments);
+    return Objects.requireNonNull(floe.getSubcommands().get("start")).getCommand();
+  }
+
+  private RunningNode start(String... arguments) {
+    StartCommand start = parse(arguments);
+    return RunningNode.start(
+        dir,
+        start.nodeId,
+        ANY_PORT,
+        start.seeds(),
+        start.foundCluster,
+        start.data == null ? ANY_PORT : start.data,
+        start.kafka,
+        start.walrus,
+        start.nativeClients,
+        ConfigOverrides.apply(start.overrides));
+  }
+
+  @Test
+  void hasWhatTheUserSetThenWhatANodeWantsThenTheDefaults() throws Exception {
+    int port = FreePorts.next();
+    try (RunningNode running =
+        start(
+            "start",
+            "--set",
+            "floe.gateway.listen-port=" + port,
+            "--set",
+            "floe.store.io=file_channel")) {
+      assertThat(running.ready().kafka()).isEqualTo("127.0.0.1:" + port);
+      Config config = running.node().system().settings().config();
+      // Not the 8 MiB of programs that use the journal alone.
+      assertThat(config.getBytes("floe.journal.write-bytes-max")).isEqualTo(96L << 20);
+      assertThat(config.getString("pekko.actor.provider")).isEqualTo("cluster");
+      for (String reader : List.of("floe.store", "floe.journal", "floe.snapshot-store")) {
+        assertThat(config.getString(reader + ".io")).as(reader).isEqualTo("file_channel");
+      }
+      // However large a write of the journal may be.
+      assertThat(sizeBytes(dir.resolve("metadata"))).isLessThan(2 << 20);
+    }
+  }
+
+  @Test
+  void readsSeedsWithSpacesAndATrailingCommaButNotAnEmptyList() {
+    assertThat(parse("start", "--seeds", "a:1, [::1]:2, ", "--seeds", "c:3").seeds())
+        .map(HostPort::toString)
+        .containsExactly("a:1", "[::1]:2", "c:3");
+    assertThatThrownBy(() -> parse("start", "--seeds", " ").seeds())
+        .hasMessageStartingWith("--seeds: ");
+  }
+
+  @Test
+  void namesTheOptionWhosePortIsTaken() throws IOException {
+    InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
+    try (ServerSocket tcp = new ServerSocket(0, 1, loopback);
+        DatagramSocket udp = new DatagramSocket(0, loopback)) {
+      String takenTcp = "127.0.0.1:" + tcp.getLocalPort();
+      assertThatThrownBy(() -> start("start", "--kafka", "127.0.0.1:0", "--walrus", takenTcp))
+          .hasMessageContaining("--walrus");
+      String takenUdp = "127.0.0.1:" + udp.getLocalPort();
+      assertThatThrownBy(() -> start("start", "--kafka", "127.0.0.1:0", "--data", takenUdp))
+          .hasMessageContaining("--data");
+    }
+  }
+
+  @Test
+  void refusesAnAdvertisedHostWithAPort() {
+    for (String setting : List.of("floe.gateway", "floe.native")) {
+      String override = setting + ".advertised-host=floe1:9092";
+      assertThatThrownBy(() -> start("start", "--kafka", "127.0.0.1:0", "--set", override))
+          .hasMessageContainingAll(setting, "advertised-host", "'floe1:9092' is not a host name");
+    }
+  }
+
+  private static long sizeBytes(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files.filter(Files::isRegularFile).mapToLong(RunningNodeTest::size).sum();
+    }
+  }
+
+  private static long size(Path file) {
+    try {
+      return Files.size(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
