@@ -3,10 +3,9 @@ package io.floe.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.admin.Admin;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
-import io.floe.consensus.metadata.core.CommandResult;
-import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataState;
@@ -46,8 +45,8 @@ final class CopyReadsTest extends StreamFixture {
     }
 
     @Override
-    public CompletionStage<CommandResult> submit(MetadataCommand command) {
-      return writer.submit(command);
+    public Admin admin() {
+      return writer.admin();
     }
 
     @Override

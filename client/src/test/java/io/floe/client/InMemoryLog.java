@@ -2,9 +2,9 @@ package io.floe.client;
 
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
+import io.floe.api.admin.Admin;
 import io.floe.api.group.Groups;
 import io.floe.api.log.PartitionLog;
-import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
@@ -181,8 +181,8 @@ final class InMemoryLog implements LogService, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<CommandResult> submit(MetadataCommand command) {
-    throw new AssertionError("the client changes no metadata");
+  public Admin admin() {
+    throw new AssertionError("the client uses no admin operation");
   }
 
   @Override

@@ -40,6 +40,7 @@ final class NodeStreamTest {
   static void createTopic(FloeNode node, int partitions, Map<String, String> configs) {
     StreamFixture.get(
         node.log()
+            .admin()
             .submit(
                 new MetadataCommand.CreateTopic(
                     new TopicId(UUID.randomUUID()), TOPIC, partitions, 1, new TreeMap<>(configs))));

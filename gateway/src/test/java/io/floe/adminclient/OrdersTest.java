@@ -40,7 +40,7 @@ final class OrdersTest {
   @BeforeEach
   void start() throws Exception {
     fixture = GatewayFixture.start();
-    fixture.log.upkeep(upkeep);
+    fixture.log.admin.upkeep(upkeep);
     remote = RemoteLog.connect(fixture.bootstrap());
   }
 

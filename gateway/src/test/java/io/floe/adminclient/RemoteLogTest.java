@@ -363,7 +363,8 @@ final class RemoteLogTest {
 
   @Test
   void saysWhoseDiskIsFull() {
-    fixture.log.said(new NodeStatus("write of /a\tb/1.log failed: no space left", new TreeMap<>()));
+    fixture.log.admin.said(
+        new NodeStatus("write of /a\tb/1.log failed: no space left", new TreeMap<>()));
     ClusterHealth health = remote.diagnose();
     assertThat(health.isHealthy()).isFalse();
     assertThat(health.findings().getFirst().kind()).isEqualTo("DISK_FULL");

@@ -1,12 +1,7 @@
 package io.floe.gateway;
 
 import io.floe.actors.log.LogService;
-import io.floe.api.admin.ClusterChange;
-import io.floe.api.admin.ClusterReply;
-import io.floe.api.admin.ClusterView;
-import io.floe.api.admin.StoreUsage;
-import io.floe.api.admin.TrimResult;
-import io.floe.api.admin.Upkeep;
+import io.floe.api.admin.Admin;
 import io.floe.api.group.Groups;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
@@ -18,12 +13,9 @@ import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
-import io.floe.consensus.placement.ClusterStatus;
-import io.floe.consensus.placement.NodeStatus;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
-import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
@@ -31,10 +23,8 @@ import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +37,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -63,28 +52,17 @@ public final class MemoryLog implements LogService, AutoCloseable {
   private final AtomicLong producerIds = new AtomicLong(1000);
   private volatile MetadataState state = MetadataState.EMPTY;
   private volatile boolean isServing = true;
-  private volatile @Nullable Upkeep upkeep;
   private volatile Set<NodeId> down = Set.of();
-  private volatile NodeStatus said = NodeStatus.IN_ORDER;
   private volatile CompletionStage<Boolean> shown = CompletableFuture.completedStage(true);
   private final Map<PartitionId, PartitionReplica> copies = new ConcurrentHashMap<>();
-  private volatile Phaser proposals = new Phaser(1);
   private volatile Groups groups = Groups.NONE;
   private final Map<PeerService, PeerRpc.Handler> handlers = new ConcurrentHashMap<>();
 
+  /// Steers what [#admin()] answers.
+  public final MemoryAdmin admin = new MemoryAdmin(this, partitions::get, thread);
+
   public MemoryLog() {
     apply(new MetadataCommand.FoundCluster("test-cluster"));
-  }
-
-  /// What operators find here.
-  public void upkeep(Upkeep orders) {
-    upkeep = orders;
-  }
-
-  @Override
-  public Upkeep upkeep() {
-    Upkeep orders = upkeep;
-    return orders == null ? LogService.super.upkeep() : orders;
   }
 
   public void register(NodeId node, String host, int port) {
@@ -195,27 +173,13 @@ public final class MemoryLog implements LogService, AutoCloseable {
   }
 
   @Override
+  public Admin admin() {
+    return admin;
+  }
+
+  @Override
   public NodeId nodeId() {
     return NODE;
-  }
-
-  @Override
-  public CompletionStage<ClusterView> cluster() {
-    return CompletableFuture.completedStage(
-        new ClusterView(
-            nodeId(),
-            3,
-            17,
-            List.of(
-                new ClusterView.Member(nodeId(), new StoreIncarnation(1), true, 17),
-                new ClusterView.Member(new NodeId(9), new StoreIncarnation(9), false, -1))));
-  }
-
-  /// Node 9 can be changed, others cannot.
-  @Override
-  public CompletionStage<ClusterReply> changeCluster(ClusterChange change, NodeId node) {
-    return CompletableFuture.completedStage(
-        new ClusterReply(node.value() == 9, change + " of node " + node));
   }
 
   @Override
@@ -226,48 +190,6 @@ public final class MemoryLog implements LogService, AutoCloseable {
   @Override
   public void onMetadataChange(Runnable wake) {
     listeners.add(wake);
-  }
-
-  /// The next proposals are decided when there are so many: none has seen what another changes.
-  public void gather(int count) {
-    proposals = new Phaser(count);
-  }
-
-  @Override
-  public CompletionStage<CommandResult> submit(MetadataCommand command) {
-    Phaser others = proposals;
-    others.arrive();
-    return CompletableFuture.supplyAsync(
-        () -> {
-          others.awaitAdvance(0);
-          return apply(command);
-        },
-        thread);
-  }
-
-  @Override
-  public CompletionStage<Map<PartitionId, TrimResult>> deleteRecords(Map<PartitionId, Long> below) {
-    Map<PartitionId, TrimResult> results = new TreeMap<>();
-    below.forEach((id, offset) -> results.put(id, delete(id, offset)));
-    return CompletableFuture.completedStage(results);
-  }
-
-  private TrimResult delete(PartitionId id, long offset) {
-    MemoryPartition partition = partitions.get(id);
-    TopicRecord topic = state.topic(id.topic());
-    if (partition == null || topic == null) {
-      return new TrimResult.NotWriter();
-    }
-    if (!TopicNames.isInternal(topic.name())
-        && topic.configs().getOrDefault("cleanup.policy", "delete").equals("compact")) {
-      return new TrimResult.NotAllowed("compacted");
-    }
-    long highWatermark = partition.highWatermark();
-    if (offset > highWatermark) {
-      return new TrimResult.OutOfRange(highWatermark);
-    }
-    partition.deleteBelow(offset == HIGH_WATERMARK ? highWatermark : offset);
-    return new TrimResult.Trimmed(partition.logStartOffset());
   }
 
   @Override
@@ -283,20 +205,6 @@ public final class MemoryLog implements LogService, AutoCloseable {
   @Override
   public boolean isLive(NodeId node) {
     return !down.contains(node);
-  }
-
-  /// What every node says of itself from now on.
-  public void said(NodeStatus status) {
-    said = status;
-  }
-
-  @Override
-  public ClusterStatus status() {
-    ClusterStatus status = ClusterStatus.UNKNOWN;
-    for (NodeRecord node : state.nodes()) {
-      status = status.with(node.id(), said, 0);
-    }
-    return status;
   }
 
   /// From now on another node has a replica of the partition, which this node goes on writing.
@@ -397,21 +305,6 @@ public final class MemoryLog implements LogService, AutoCloseable {
   /// What [#shownBy] answers from now on.
   public void shown(CompletionStage<Boolean> answer) {
     shown = answer;
-  }
-
-  @Override
-  public StoreUsage storeUsage() {
-    Map<SegmentId, Long> sizes = new TreeMap<>();
-    for (TopicRecord topic : state.topics()) {
-      for (PartitionRecord partition : topic.partitions()) {
-        MemoryPartition memory = partitions.get(new PartitionId(topic.id(), partition.index()));
-        if (memory != null) {
-          sizes.put(
-              partition.last().id(), memory.stored().stream().mapToLong(b -> b.limit()).sum());
-        }
-      }
-    }
-    return new StoreUsage(Path.of("/data"), 1_000_000, 400_000, sizes);
   }
 
   @Override

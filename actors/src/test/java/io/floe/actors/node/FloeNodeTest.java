@@ -214,7 +214,10 @@ class FloeNodeTest {
       }
       PartitionLog held = partition(node, "t", 0);
       CompletableFuture<CommandResult> deletion =
-          node.log().submit(new MetadataCommand.DeleteTopic(topic.id())).toCompletableFuture();
+          node.log()
+              .admin()
+              .submit(new MetadataCommand.DeleteTopic(topic.id()))
+              .toCompletableFuture();
       while (!deletion.isDone()) {
         CompletableFuture<AppendResult> result = append(held, "x".repeat(900));
         results.add(result);

@@ -59,7 +59,7 @@ class HealingNodesTest {
   }
 
   private Upkeep upkeep(int node) {
-    return Objects.requireNonNull(cluster.nodes.get(node)).log().upkeep();
+    return Objects.requireNonNull(cluster.nodes.get(node)).log().admin().upkeep();
   }
 
   private VerificationReport verified(int node, String token) throws Exception {

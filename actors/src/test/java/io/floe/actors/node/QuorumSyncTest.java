@@ -122,6 +122,7 @@ class QuorumSyncTest {
         cluster
             .node(syncing)
             .log()
+            .admin()
             .submit(
                 new MetadataCommand.CreateTopic(
                     new TopicId(UUID.randomUUID()), topic, 1, 3, new TreeMap<>()))
@@ -173,7 +174,8 @@ class QuorumSyncTest {
   }
 
   private static int metadataLeader() {
-    return eventually(() -> cluster.any().log().cluster().toCompletableFuture().join().leader())
+    return eventually(
+            () -> cluster.any().log().admin().cluster().toCompletableFuture().join().leader())
         .value();
   }
 }

@@ -454,7 +454,8 @@ class ReplicatedNodesTest {
     eventually(() -> copy.highWatermark() == 300 ? copy : null);
     assertThat(recordsOf(copy, 0)).containsExactlyEntriesOf(expected);
     for (FloeNode node : nodes.values()) {
-      long bytes = node.log().storeUsage().segmentBytes().values().stream().mapToLong(b -> b).sum();
+      long bytes =
+          node.log().admin().storeUsage().segmentBytes().values().stream().mapToLong(b -> b).sum();
       assertThat(bytes).isBetween(300 * 70L, 300 * 300L);
     }
     assertThat(submit(any(), new MetadataCommand.DeleteTopic(topic.id())))
@@ -478,11 +479,13 @@ class ReplicatedNodesTest {
     FloeNode asked = node(followers.get(1));
     Objects.requireNonNull(nodes.remove(stopped.value())).close();
     appendSomewhere(partition, 1);
-    eventually(() -> asked.log().status().isLate(last(partition), stopped) ? partition : null);
-    assertThat(asked.log().status().isLate(last(partition), asked.nodeId())).isFalse();
-    assertThat(asked.log().status().isKnown(written.writer().node())).isTrue();
+    eventually(
+        () -> asked.log().admin().status().isLate(last(partition), stopped) ? partition : null);
+    assertThat(asked.log().admin().status().isLate(last(partition), asked.nodeId())).isFalse();
+    assertThat(asked.log().admin().status().isKnown(written.writer().node())).isTrue();
     nodes.put(stopped.value(), startLater(stopped.value(), "").join());
-    eventually(() -> asked.log().status().isLate(last(partition), stopped) ? null : partition);
+    eventually(
+        () -> asked.log().admin().status().isLate(last(partition), stopped) ? null : partition);
   }
 
   private FloeNode node(NodeId id) {

@@ -10,7 +10,7 @@ import static io.floe.actors.node.TestNode.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.floe.actors.log.LogService;
+import io.floe.api.admin.Admin;
 import io.floe.api.admin.TrimResult;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
@@ -92,6 +92,7 @@ class RetentionTest {
       throws Exception {
     Map<PartitionId, TrimResult> results =
         node.log()
+            .admin()
             .deleteRecords(Map.of(partition.id(), below))
             .toCompletableFuture()
             .get(60, TimeUnit.SECONDS);
@@ -273,12 +274,12 @@ class RetentionTest {
       assertThat(recordsOf(partition, 7)).hasSize(33);
       assertThat(partition.read(6, 100)).isInstanceOf(LogRead.OutOfRange.class);
       assertThat(delete(node, partition, 3)).as("no way back").isEqualTo(new TrimResult.Trimmed(7));
-      assertThat(delete(node, partition, LogService.HIGH_WATERMARK))
+      assertThat(delete(node, partition, Admin.HIGH_WATERMARK))
           .isEqualTo(new TrimResult.Trimmed(40));
       assertThat(partition.logStartOffset()).isEqualTo(40);
       assertThat(acked(append(partition, "next"))).isEqualTo(40);
       assertThat(recordsOf(partition, 40)).containsOnlyKeys(40L);
-      assertThat(delete(node, partition, LogService.HIGH_WATERMARK))
+      assertThat(delete(node, partition, Admin.HIGH_WATERMARK))
           .isEqualTo(new TrimResult.Trimmed(41));
       // What was written to goes as well, once all of it is unwanted.
       eventually(() -> hasLogFiles(0));
@@ -307,6 +308,7 @@ class RetentionTest {
       PartitionId unknown = new PartitionId(new TopicId(new UUID(1, 2)), 0);
       assertThat(
               node.log()
+                  .admin()
                   .deleteRecords(Map.of(unknown, 1L))
                   .toCompletableFuture()
                   .get(60, TimeUnit.SECONDS))

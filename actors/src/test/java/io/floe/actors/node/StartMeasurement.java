@@ -32,6 +32,7 @@ final class StartMeasurement {
           for (int i = 0; i < topics; i++) {
             created.add(
                 node.log()
+                    .admin()
                     .submit(
                         new MetadataCommand.CreateTopic(
                             new TopicId(UUID.randomUUID()), "t" + i, 1, 1, new TreeMap<>())));

@@ -43,7 +43,7 @@ final class TestNode {
   }
 
   static CommandResult submit(FloeNode node, MetadataCommand command) throws Exception {
-    return node.log().submit(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    return node.log().admin().submit(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
 
   static TopicRecord createTopic(

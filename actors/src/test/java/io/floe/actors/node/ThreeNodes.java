@@ -169,7 +169,7 @@ final class ThreeNodes implements AutoCloseable {
   }
 
   private static long voters(FloeNode node) {
-    return node.log().cluster().toCompletableFuture().join().members().stream()
+    return node.log().admin().cluster().toCompletableFuture().join().members().stream()
         .filter(ClusterView.Member::isVoter)
         .count();
   }
@@ -255,7 +255,7 @@ final class ThreeNodes implements AutoCloseable {
   void exchangeWithMetadataLeader() throws Exception {
     for (int i = 0; i < ROUND_TRIPS; i++) {
       for (FloeNode node : nodes.values()) {
-        var _ = node.log().cluster().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        var _ = node.log().admin().cluster().toCompletableFuture().get(60, TimeUnit.SECONDS);
       }
     }
   }

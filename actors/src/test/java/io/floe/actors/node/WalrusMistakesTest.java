@@ -207,6 +207,7 @@ class WalrusMistakesTest {
           if (last.writer().node().value() != victim) {
             Objects.requireNonNull(cluster.nodes.get(last.writer().node().value()))
                 .log()
+                .admin()
                 .upkeep()
                 .move(partition, last.id(), new NodeId(victim), null, null);
             return null;

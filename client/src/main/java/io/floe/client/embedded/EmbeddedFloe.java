@@ -208,6 +208,7 @@ public final class EmbeddedFloe implements AutoCloseable {
     try {
       reply =
           node.log()
+              .admin()
               .submit(
                   new MetadataCommand.CreateTopic(
                       new TopicId(UUID.randomUUID()),

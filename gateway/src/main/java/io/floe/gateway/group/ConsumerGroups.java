@@ -267,7 +267,7 @@ public final class ConsumerGroups implements AutoCloseable {
                     settings.partitions(),
                     settings.replicationFactor(),
                     new TreeMap<>(TOPIC_CONFIGS)))
-            .thenCompose(log::submit)
+            .thenCompose(log.admin()::submit)
             .whenComplete(
                 (result, failure) -> {
                   if (failure != null || result instanceof CommandResult.Refused) {

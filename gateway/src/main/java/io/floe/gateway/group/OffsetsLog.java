@@ -233,7 +233,8 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
   /// nothing, the next checkpoint does it.
   private void deleteBelow(PartitionLog partition, long checkpointStart) {
     var _ =
-        log.deleteRecords(Map.of(partition.id(), checkpointStart))
+        log.admin()
+            .deleteRecords(Map.of(partition.id(), checkpointStart))
             .thenAccept(
                 results -> {
                   TrimResult result = results.get(partition.id());

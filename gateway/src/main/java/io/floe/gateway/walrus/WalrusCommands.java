@@ -111,7 +111,8 @@ final class WalrusCommands {
     // Walrus deletes nothing, and its clients have no word for what is gone unread.
     configs.put(TopicConfigs.RETENTION_MS.name(), "-1");
     CompletableFuture<CommandResult> created =
-        log.submit(
+        log.admin()
+            .submit(
                 new MetadataCommand.CreateTopic(
                     new TopicId(UUID.randomUUID()), name, 1, settings.replicationFactor(), configs))
             .toCompletableFuture();
@@ -249,7 +250,8 @@ final class WalrusCommands {
   private Reply metrics() {
     try {
       ClusterView view =
-          log.cluster()
+          log.admin()
+              .cluster()
               .toCompletableFuture()
               .get(settings.commandTimeout().toNanos(), TimeUnit.NANOSECONDS);
       return Reply.text(MetricsReply.of(log.nodeId(), view, log.metadata()));

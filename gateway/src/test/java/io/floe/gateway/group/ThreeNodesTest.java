@@ -145,6 +145,7 @@ final class ThreeNodesTest {
     assertThat(
             ask(
                 log(1)
+                    .admin()
                     .submit(
                         new MetadataCommand.CreateTopic(
                             new TopicId(UUID.randomUUID()), name, partitions, 3, new TreeMap<>()))))
@@ -218,6 +219,7 @@ final class ThreeNodesTest {
     assertThat(
             ask(
                 log(1)
+                    .admin()
                     .submit(
                         new MetadataCommand.AlterTopicConfigs(
                             internal.id(),

@@ -356,7 +356,7 @@ final class AdminClientTest {
   void changesOfATopicThatCrossEachOtherAllHappen() throws Exception {
     create(topic("t", 1, 1)).get();
     try (RawClient client = new RawClient(fixture.port())) {
-      fixture.log.gather(2);
+      fixture.log.admin.gather(2);
       client.send(
           ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, Requests.alterConfig("t", 0, "retention.ms", "77"));
       client.send(
@@ -365,7 +365,7 @@ final class AdminClientTest {
       assertThat(client.receive().errorCounts()).containsOnlyKeys(Errors.NONE);
       assertThat(fixture.log.topic("t").configs()).containsOnlyKeys("retention.ms", "segment.ms");
 
-      fixture.log.gather(2);
+      fixture.log.admin.gather(2);
       client.send(ApiKeys.ALTER_CONFIGS, 2, Requests.replaceConfigs("t", "segment.bytes", "5000"));
       client.send(ApiKeys.ALTER_CONFIGS, 2, Requests.replaceConfigs("t", "flush.ms", "5"));
       assertThat(client.receive().errorCounts()).containsOnlyKeys(Errors.NONE);

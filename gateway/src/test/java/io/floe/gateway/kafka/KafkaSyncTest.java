@@ -48,7 +48,9 @@ final class KafkaSyncTest {
     gateway = KafkaGateway.start(node.log(), settings, groups, ListenSocket.bind(settings));
     client = new RawClient(gateway.boundAddress().getPort());
     assertThat(
-            node.log().submit(new MetadataCommand.CreateTopic(topic, "t", 1, 1, new TreeMap<>())))
+            node.log()
+                .admin()
+                .submit(new MetadataCommand.CreateTopic(topic, "t", 1, 1, new TreeMap<>())))
         .succeedsWithin(60, TimeUnit.SECONDS)
         .isInstanceOf(CommandResult.Applied.class);
   }

@@ -171,7 +171,7 @@ final class MetadataRequestsTest {
     fixture.log.replicate("wide", 0, new NodeId(8));
     SortedSet<SegmentId> written =
         new TreeSet<>(List.of(fixture.log.topic("wide").partitions().getFirst().last().id()));
-    fixture.log.said(
+    fixture.log.admin.said(
         new NodeStatus(
             null, new TreeMap<>(Map.of(MemoryLog.NODE, written, new NodeId(8), written))));
     var partition =
@@ -183,7 +183,7 @@ final class MetadataRequestsTest {
         client.call(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, 0, Requests.describePartitions(10, "wide"));
     assertThat(described.topics().iterator().next().partitions().get(0).isrNodes())
         .containsExactly(7);
-    fixture.log.said(NodeStatus.IN_ORDER);
+    fixture.log.admin.said(NodeStatus.IN_ORDER);
     partition = metadata(12, Requests.metadata("wide")).topics().find("wide").partitions().get(0);
     assertThat(partition.isrNodes()).containsExactly(7, 8);
   }

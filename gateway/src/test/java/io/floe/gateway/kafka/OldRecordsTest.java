@@ -61,6 +61,7 @@ final class OldRecordsTest {
         RawClient slow = new RawClient(gateway.boundAddress().getPort(), 4_096);
         RawClient client = new RawClient(gateway.boundAddress().getPort())) {
       node.log()
+          .admin()
           .submit(new MetadataCommand.CreateTopic(TOPIC, "t", 1, 1, new TreeMap<>()))
           .toCompletableFuture()
           .get(60, TimeUnit.SECONDS);

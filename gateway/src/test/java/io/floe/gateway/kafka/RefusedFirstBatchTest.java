@@ -59,6 +59,7 @@ final class RefusedFirstBatchTest {
                 socket);
         RawClient client = new RawClient(gateway.boundAddress().getPort())) {
       node.log()
+          .admin()
           .submit(
               new MetadataCommand.CreateTopic(
                   TOPIC, "t", 1, 1, new TreeMap<>(Map.of("max.message.bytes", "2000"))))

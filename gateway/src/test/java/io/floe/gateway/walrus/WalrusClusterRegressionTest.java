@@ -333,6 +333,7 @@ class WalrusClusterRegressionTest {
       assertThat(
               cluster
                   .log(node)
+                  .admin()
                   .submit(
                       new MetadataCommand.BeginSeal(nowhere, new SegmentId(1), new NodeId(node)))
                   .toCompletableFuture()

@@ -2,13 +2,11 @@ package io.floe.gateway.walrus;
 
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.log.LogService;
-import io.floe.api.admin.ClusterView;
+import io.floe.api.admin.Admin;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
-import io.floe.consensus.metadata.core.CommandResult;
-import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.gateway.LogFaults;
 import io.floe.gateway.MemoryLog;
 import io.floe.model.NodeId;
@@ -138,18 +136,13 @@ final class WalrusNodes implements AutoCloseable {
     }
 
     @Override
-    public CompletionStage<ClusterView> cluster() {
-      return log.cluster();
-    }
-
-    @Override
     public void onMetadataChange(Runnable wake) {
       log.onMetadataChange(wake);
     }
 
     @Override
-    public CompletionStage<CommandResult> submit(MetadataCommand command) {
-      return log.submit(command);
+    public Admin admin() {
+      return log.admin();
     }
 
     @Override

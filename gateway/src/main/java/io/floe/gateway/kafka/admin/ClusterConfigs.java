@@ -117,7 +117,8 @@ final class ClusterConfigs {
     if (next == commands.size()) {
       return CompletableFuture.completedFuture(ApiError.NONE);
     }
-    return log.submit(commands.get(next))
+    return log.admin()
+        .submit(commands.get(next))
         .toCompletableFuture()
         .copy()
         // No reply: nobody knows.

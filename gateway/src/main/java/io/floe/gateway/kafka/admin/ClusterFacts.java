@@ -91,7 +91,7 @@ public final class ClusterFacts {
 
   private static String doctor(LogService log, Collection<NodeId> voters) {
     MetadataState metadata = log.metadata();
-    Diagnosis diagnosis = Doctor.examine(livenessView(log), voters, log.status());
+    Diagnosis diagnosis = Doctor.examine(livenessView(log), voters, log.admin().status());
     StringBuilder text =
         new StringBuilder("safe\t").append(join(diagnosis.safeToStop())).append('\n');
     for (Finding finding : diagnosis.findings()) {

@@ -73,7 +73,7 @@ public final class ClusterRequests {
       return;
     }
     call.whenComplete(
-        log.cluster(),
+        log.admin().cluster(),
         (view, failure) -> {
           if (view == null) {
             call.refuse(Errors.REQUEST_TIMED_OUT.exception("the node is busy"));
@@ -194,7 +194,8 @@ public final class ClusterRequests {
       return java.util.concurrent.CompletableFuture.completedStage(
           new ClusterReply(false, "a node id is 0 or more"));
     }
-    return log.changeCluster(change, node)
+    return log.admin()
+        .changeCluster(change, node)
         .exceptionally(
             failure ->
                 new ClusterReply(

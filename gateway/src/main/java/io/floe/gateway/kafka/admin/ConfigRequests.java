@@ -84,7 +84,9 @@ public final class ConfigRequests {
     }
     CompletionStage<List<NodeId>> voters =
         isDoctorWanted
-            ? log.cluster().handle((view, failure) -> view == null ? List.of() : voters(view))
+            ? log.admin()
+                .cluster()
+                .handle((view, failure) -> view == null ? List.of() : voters(view))
             : CompletableFuture.completedStage(List.of());
     CompletionStage<String> report =
         isThisNodeWanted ? orders.report() : CompletableFuture.completedStage("");

@@ -57,7 +57,8 @@ public final class DeleteRecordsRequests {
     }
     int waitMillis = AdminTimeouts.waitMillis(call.request().data().timeoutMs());
     call.answerWhen(
-        log.deleteRecords(wanted)
+        log.admin()
+            .deleteRecords(wanted)
             .toCompletableFuture()
             .copy()
             .orTimeout(waitMillis, TimeUnit.MILLISECONDS)

@@ -50,7 +50,7 @@ public final class LogDirsRequests {
   private void answer(Call<DescribeLogDirsRequest> call) {
     try {
       DescribeLogDirsResponseData data = new DescribeLogDirsResponseData();
-      data.results().add(described(log.storeUsage(), call.request().data().topics()));
+      data.results().add(described(log.admin().storeUsage(), call.request().data().topics()));
       call.answer(new DescribeLogDirsResponse(data));
     } catch (IOException | RuntimeException e) {
       LOG.atWarn().addKeyValue("cause", e.toString()).log("the store was not measured");

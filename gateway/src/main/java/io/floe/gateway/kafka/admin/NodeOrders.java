@@ -105,7 +105,8 @@ public final class NodeOrders {
     return validateOnly
         ? done()
         : outcome(
-            log.upkeep()
+            log.admin()
+                .upkeep()
                 .verifyCopies(form.group(1), topic == null ? null : topic.id())
                 .thenApply(report -> ApiError.NONE));
   }
@@ -130,7 +131,8 @@ public final class NodeOrders {
       return refused("segment " + segment + " cannot be");
     }
     if (!validateOnly) {
-      log.upkeep()
+      log.admin()
+          .upkeep()
           .move(
               partition,
               new SegmentId(segment),
@@ -157,7 +159,11 @@ public final class NodeOrders {
     PartitionId partition = new PartitionId(topic.id(), Integer.parseInt(form.group(2)));
     return validateOnly
         ? done()
-        : outcome(log.upkeep().forceSeal(partition, form.group(3)).thenApply(NodeOrders::errorOf));
+        : outcome(
+            log.admin()
+                .upkeep()
+                .forceSeal(partition, form.group(3))
+                .thenApply(NodeOrders::errorOf));
   }
 
   private CompletableFuture<ApiError> giveUp(String value, boolean validateOnly) {
@@ -179,7 +185,10 @@ public final class NodeOrders {
     return validateOnly
         ? done()
         : outcome(
-            log.upkeep().giveUp(partition, lost, form.group(4)).thenApply(NodeOrders::errorOf));
+            log.admin()
+                .upkeep()
+                .giveUp(partition, lost, form.group(4))
+                .thenApply(NodeOrders::errorOf));
   }
 
   private static ApiError errorOf(ClusterReply reply) {
@@ -211,7 +220,7 @@ public final class NodeOrders {
   CompletableFuture<String> report() {
     CompletionStage<List<VerificationReport>> reports;
     try {
-      reports = log.upkeep().copyReports();
+      reports = log.admin().upkeep().copyReports();
     } catch (UnsupportedOperationException e) {
       return CompletableFuture.completedFuture("");
     }

@@ -142,7 +142,7 @@ public final class TopicRequests {
   CompletableFuture<ApiError> submit(MetadataCommand command, int timeoutMillis) {
     // Composed, so that an exception from the call itself also completes the result.
     return CompletableFuture.completedFuture(command)
-        .thenCompose(log::submit)
+        .thenCompose(log.admin()::submit)
         .orTimeout(AdminTimeouts.waitMillis(timeoutMillis), TimeUnit.MILLISECONDS)
         .handle(
             (reply, failure) ->

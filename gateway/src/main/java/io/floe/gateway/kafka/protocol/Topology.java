@@ -132,7 +132,7 @@ public final class Topology {
 
     /// Kafka's clients know no leader that is out of sync.
     private static boolean isLate(LogService log, SegmentRecord last, NodeId node) {
-      return !node.equals(last.writer().node()) && log.status().isLate(last, node);
+      return !node.equals(last.writer().node()) && log.admin().status().isLate(last, node);
     }
 
     private static List<Integer> with(List<Integer> ids, List<NodeRecord> more) {

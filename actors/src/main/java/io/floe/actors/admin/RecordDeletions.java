@@ -1,6 +1,6 @@
-package io.floe.actors.node;
+package io.floe.actors.admin;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.admin.Admin;
 import io.floe.api.admin.TrimResult;
 import io.floe.api.log.PartitionLog;
 import io.floe.consensus.metadata.core.CommandResult;
@@ -100,10 +100,10 @@ final class RecordDeletions {
                     "cleanup.policy of topic " + topic.name() + " does not have delete"));
           } else {
             long highWatermark = log.highWatermark();
-            if (offset > highWatermark || offset < LogService.HIGH_WATERMARK) {
+            if (offset > highWatermark || offset < Admin.HIGH_WATERMARK) {
               results.put(id, new TrimResult.OutOfRange(highWatermark));
             } else {
-              targets.put(id, offset == LogService.HIGH_WATERMARK ? highWatermark : offset);
+              targets.put(id, offset == Admin.HIGH_WATERMARK ? highWatermark : offset);
             }
           }
         });
