@@ -77,6 +77,7 @@ final class ClusterNode implements ClusterStore.Listener {
   final World<ClusterFault> world;
   final ClusterHistory history;
   final @Nullable ClusterBug bug;
+  WriterBug writerBug = WriterBug.NONE;
   private final int id;
   private final @Nullable String rack;
   private final List<ClusterNode> nodes;
@@ -831,8 +832,8 @@ final class ClusterNode implements ClusterStore.Listener {
           && file.batches.size() > file.synced) {
         store.kill();
         file.cut(file.synced);
-        writer.core =
-            resumed(writer.record, file.endOffset(), file.tableAt(file.endOffset()).encode());
+        writer.resume(
+            resumed(writer.record, file.endOffset(), file.tableAt(file.endOffset()).encode()));
         replicas.remove(writer.segment.id());
         return true;
       }
@@ -950,7 +951,7 @@ final class ClusterNode implements ClusterStore.Listener {
     history.trace.applied(id, pid, now.last().id());
     WriterShell writer = writers.get(pid);
     if (writer != null && writer.isLive()) {
-      tellWriter(writer, now);
+      writer.chainChanged(now);
     }
     if (old != null) {
       for (SegmentRecord segment : old.chain()) {
@@ -963,37 +964,6 @@ final class ClusterNode implements ClusterStore.Listener {
       int before = old == null ? -1 : old.indexOf(segment.id());
       if (old == null || before < 0 || !old.chain().get(before).equals(segment)) {
         applySegment(pid, segment);
-      }
-    }
-  }
-
-  private void tellWriter(WriterShell writer, PartitionRecord now) {
-    int index = now.indexOf(writer.segment.id());
-    boolean isProposed = writer.core.state() == WriterState.PROPOSED;
-    if (index < 0) {
-      if (isProposed && now.last().baseOffset() == writer.core.endOffset()) {
-        writer.step(new WriterEvent.NextOpened(now.last().id()));
-      } else {
-        writer.step(new WriterEvent.Fenced());
-      }
-      return;
-    }
-    switch (now.chain().get(index).state()) {
-      case SegmentState.Open open -> {}
-      case SegmentState.Sealing sealing -> {
-        if (isProposed) {
-          world.count(ClusterFault.ROLL_RACED_A_SEAL);
-          writer.rollRefused();
-        } else {
-          writer.step(new WriterEvent.Fenced());
-        }
-      }
-      case SegmentState.Sealed sealed -> {
-        if (isProposed && sealed.endOffset() == writer.core.endOffset()) {
-          writer.step(new WriterEvent.NextOpened(now.chain().get(index + 1).id()));
-        } else {
-          writer.step(new WriterEvent.Fenced());
-        }
       }
     }
   }
@@ -1178,6 +1148,10 @@ final class ClusterNode implements ClusterStore.Listener {
 
   void beginWriting(PartitionId pid, SegmentRecord segment) {
     WriterShell before = writers.get(pid);
+    if (before != null && before.isLive()) {
+      before.whenEnded(() -> isToBeWritten(pid, segment), () -> beginWriting(pid, segment));
+      return;
+    }
     if (before != null
         && before.core.state() == WriterState.SEALED
         && before.core.endOffset() == segment.baseOffset()
@@ -1285,9 +1259,6 @@ final class ClusterNode implements ClusterStore.Listener {
     writers.put(pid, writer);
     if (wasFenced) {
       writer.step(new WriterEvent.Fenced()); // The fence came before OPEN.
-    }
-    if (!isMetadataAnswering) {
-      writer.step(new WriterEvent.MetadataAnswers(false));
     }
     sessions.keySet().forEach(peer -> writer.session(peer, true));
     if (before != null) {
@@ -1433,12 +1404,7 @@ final class ClusterNode implements ClusterStore.Listener {
     world.after(TICK_NANOS, inThisLife(this::tick));
     ticks++;
     long now = world.nowNanos();
-    if (log.isAway() == isMetadataAnswering) {
-      isMetadataAnswering = !log.isAway();
-      writers
-          .values()
-          .forEach(writer -> writer.step(new WriterEvent.MetadataAnswers(isMetadataAnswering)));
-    }
+    isMetadataAnswering = !log.isAway();
     List.copyOf(writers.values()).forEach(writer -> writer.tick(now));
     seals.tick(now, world.below(Integer.MAX_VALUE));
     if (ticks % PLAN_EVERY_TICKS == 0 || bug == ClusterBug.SEALERS_PREEMPT_EACH_OTHER) {

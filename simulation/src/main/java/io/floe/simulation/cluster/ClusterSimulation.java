@@ -136,6 +136,13 @@ public final class ClusterSimulation {
     return new ClusterSimulation(plan, story, traceLines).run();
   }
 
+  /// Runs a plan with a bug planted in every writer.
+  static Report runWith(Plan plan, WriterBug bug) {
+    ClusterSimulation simulation = new ClusterSimulation(plan, null, null);
+    simulation.nodes.forEach(node -> node.writerBug = bug);
+    return simulation.run();
+  }
+
   private Report run() {
     found();
     while (world.steps() < plan.steps()) {

@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,8 @@ final class WriterShell implements WriterEffects {
   private boolean isRollLate;
 
   private boolean isRollUnknown;
+  private boolean wasMetadataAway;
+  private @Nullable Runnable onEnded;
 
   /// Replicas that said "not fenced", by question that a writer must not take.
   private final Map<Long, Set<Integer>> askedWhileProposed = new TreeMap<>();
@@ -201,6 +204,14 @@ final class WriterShell implements WriterEffects {
         senders.put(i, new Sender(i));
       }
     }
+    checkMetadata();
+  }
+
+  private void checkMetadata() {
+    if (wasMetadataAway != node.isMetadataAway()) {
+      wasMetadataAway = !wasMetadataAway;
+      step(new WriterEvent.MetadataAnswers(!wasMetadataAway));
+    }
   }
 
   private ReplicaFile file() {
@@ -228,9 +239,59 @@ final class WriterShell implements WriterEffects {
       isRollUnknown = false;
       node.history.outcome(ClusterOutcome.UNKNOWN_ROLL_FOUND_COMMITTED);
     }
+    if (onEnded != null && !isLive()) {
+      node.later(onEnded);
+      onEnded = null;
+    }
   }
 
   // ---- from the node
+
+  void chainChanged(PartitionRecord now) {
+    int index = now.indexOf(segment.id());
+    boolean isProposed = core.state() == WriterState.PROPOSED;
+    if (index < 0) {
+      if (isProposed && now.last().baseOffset() == core.endOffset()) {
+        step(new WriterEvent.NextOpened(now.last().id()));
+      } else {
+        step(new WriterEvent.Fenced());
+      }
+      return;
+    }
+    switch (now.chain().get(index).state()) {
+      case SegmentState.Open open -> {}
+      case SegmentState.Sealing sealing -> {
+        if (isProposed) {
+          world.count(ClusterFault.ROLL_RACED_A_SEAL);
+          rollRefused();
+        } else {
+          step(new WriterEvent.Fenced());
+        }
+      }
+      case SegmentState.Sealed sealed -> {
+        if (isProposed && sealed.endOffset() == core.endOffset()) {
+          step(new WriterEvent.NextOpened(now.chain().get(index + 1).id()));
+        } else {
+          step(new WriterEvent.Fenced());
+        }
+      }
+    }
+  }
+
+  /// Goes on with another core, which only a planted bug does.
+  void resume(WriterCore resumed) {
+    core = resumed;
+  }
+
+  /// Starts the next segment's writer once this one has ended, if that is still wanted then.
+  void whenEnded(BooleanSupplier isWanted, Runnable startNext) {
+    onEnded =
+        () -> {
+          if (isWanted.getAsBoolean()) {
+            startNext.run();
+          }
+        };
+  }
 
   void request(ClusterNode.Request request) {
     if (node.bug == ClusterBug.DUPLICATE_ACKED_BEFORE_COMMIT && ackEarly(request)) {
@@ -290,6 +351,7 @@ final class WriterShell implements WriterEffects {
 
   void tick(long nowNanos) {
     if (isLive()) {
+      checkMetadata();
       step(new WriterEvent.Tick(nowNanos));
       senders.values().forEach(sender -> sender.step(new FollowerEvent.Tick(nowNanos)));
     }

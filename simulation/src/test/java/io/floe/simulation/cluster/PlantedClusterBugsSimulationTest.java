@@ -49,7 +49,7 @@ class PlantedClusterBugsSimulationTest {
   /// Seeds at which a checker, or a shell, of the simulator was at fault and blamed something that
   /// the planted bug cannot break.
   @ParameterizedTest
-  @CsvSource({"SEALERS_PREEMPT_EACH_OTHER, 144", "TENURE_NOT_CHECKED, 393"})
+  @CsvSource({"SEALERS_PREEMPT_EACH_OTHER, 144", "LEADERSHIP_NOT_CHECKED, 393"})
   void breaksNothingElse(ClusterBug bug, long seed) {
     String broken = brokenBy(new ClusterSimulation.Plan(seed, STEPS, bug));
     if (broken != null) {
