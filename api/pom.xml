@@ -13,6 +13,9 @@
   <description>The typed interfaces of a node that listeners and clients call, and the native protocol.</description>
 
   <properties>
+    <!-- Applications load this module through floe-streams, on JDK 17 and later. -->
+    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <floe.test.jit>1</floe.test.jit>
   </properties>
 

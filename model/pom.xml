@@ -11,6 +11,9 @@
   <artifactId>floe-model</artifactId>
   <description>Vocabulary: ids, offsets, epochs and the record batch codec. No I/O, no Pekko, no Kafka.</description>
   <properties>
+    <!-- Applications load this module through floe-streams, on JDK 17 and later. -->
+    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <floe.test.jit>1</floe.test.jit>
   </properties>
   <dependencies>

@@ -1,6 +1,7 @@
 package io.floe.client;
 
 import io.floe.api.group.CommittedOffset;
+import io.floe.model.Exhaustive;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -87,9 +88,12 @@ public final class ConsumerMessage {
       int count = 0;
       for (Committable part : parts) {
         count += part.batchSize();
-        switch (part) {
-          case CommittableOffset one -> add(one);
-          case CommittableOffsetBatch many -> many.latest.values().forEach(this::add);
+        if (part instanceof CommittableOffset one) {
+          add(one);
+        } else if (part instanceof CommittableOffsetBatch many) {
+          many.latest.values().forEach(this::add);
+        } else {
+          throw Exhaustive.unhandled(Committable.class, part);
         }
       }
       this.size = count;

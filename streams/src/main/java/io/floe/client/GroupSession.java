@@ -9,6 +9,8 @@ import io.floe.api.group.GroupPartition;
 import io.floe.api.group.Membership;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
+import io.floe.client.internal.connection.ClientThreads;
+import io.floe.model.Exhaustive;
 import io.floe.model.PartitionId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,7 +131,7 @@ final class GroupSession {
       stage = toStage;
     }
     // A pattern has to know what there is. Nor could the group be asked before a node answers.
-    var _ =
+    var unused =
         log.refreshed()
             .whenComplete(
                 (done, failure) -> {
@@ -175,21 +177,25 @@ final class GroupSession {
 
   private void run(List<MemberCore.Effect> effects) {
     for (MemberCore.Effect effect : effects) {
-      switch (effect) {
-        case MemberCore.Send send ->
-            log.groups()
-                .heartbeat(send.heartbeat())
-                .whenComplete((answer, failure) -> heard(answer, failure));
-        case MemberCore.BeatAfter after -> beatAfter(after.millis());
-        case MemberCore.Assign assign -> assign(assign.partitions());
-        case MemberCore.Revoke revoke -> take(revoke.partitions(), false);
-        case MemberCore.Lost lost -> take(lost.partitions(), true);
-        case MemberCore.Fail fail ->
-            tell(new Failed(new GroupException(fail.error(), fail.message())));
-        case MemberCore.Left _ -> {
-          failWaiting();
-          ended.complete(Done.getInstance());
-        }
+      if (effect instanceof MemberCore.Send send) {
+        log.groups()
+            .heartbeat(send.heartbeat())
+            .whenComplete((answer, failure) -> heard(answer, failure));
+      } else if (effect instanceof MemberCore.BeatAfter after) {
+        beatAfter(after.millis());
+      } else if (effect instanceof MemberCore.Assign assign) {
+        assign(assign.partitions());
+      } else if (effect instanceof MemberCore.Revoke revoke) {
+        take(revoke.partitions(), false);
+      } else if (effect instanceof MemberCore.Lost lost) {
+        take(lost.partitions(), true);
+      } else if (effect instanceof MemberCore.Fail fail) {
+        tell(new Failed(new GroupException(fail.error(), fail.message())));
+      } else if (effect instanceof MemberCore.Left) {
+        failWaiting();
+        ended.complete(Done.getInstance());
+      } else {
+        throw Exhaustive.unhandled(MemberCore.Effect.class, effect);
       }
     }
   }
@@ -217,7 +223,7 @@ final class GroupSession {
     synchronized (owned) {
       timer = beatTimer;
     }
-    OwnThread.runAfter(Duration.ofMillis(Math.max(1, millis)), () -> beat(timer));
+    ClientThreads.runAfter(Duration.ofMillis(Math.max(1, millis)), () -> beat(timer));
   }
 
   /// Looks up where to begin, as often as it takes; a refusal for good fails the source.
@@ -235,7 +241,7 @@ final class GroupSession {
 
   private void begin(List<OwnedPartition> partitions) {
     List<GroupPartition> ids = partitions.stream().map(partition -> partition.id).toList();
-    var _ =
+    var unused =
         log.refreshed()
             .thenCompose(done -> log.groups().committed(OffsetQuery.of(options.groupId(), ids)))
             .whenComplete(
@@ -259,10 +265,10 @@ final class GroupSession {
     }
     Set<TopicPartition> names =
         partitions.stream().map(partition -> partition.name).collect(Collectors.toSet());
-    var _ =
+    var unused =
         // It may ask a database and wait: on this thread all streams of a node would wait, too.
         CompletableFuture.completedFuture(names)
-            .thenComposeAsync(known, OwnThread::run)
+            .thenComposeAsync(known, ClientThreads::run)
             .thenApply(
                 offsets -> {
                   Map<GroupPartition, CommittedOffset> places = new HashMap<>(committed);
@@ -290,7 +296,7 @@ final class GroupSession {
   }
 
   private void again(List<OwnedPartition> partitions) {
-    OwnThread.runAfter(
+    ClientThreads.runAfter(
         RETRY_PAUSE,
         () -> {
           synchronized (owned) {
@@ -383,7 +389,7 @@ final class GroupSession {
       committing.forEach(commit -> underWay.add(commit.done()));
       waiting.forEach(commit -> underWay.add(commit.done()));
     }
-    var _ =
+    var unused =
         CompletableFuture.allOf(underWay.toArray(CompletableFuture<?>[]::new))
             .whenComplete((nothing, failure) -> letGo(names));
   }
@@ -434,7 +440,7 @@ final class GroupSession {
               GroupError.UNKNOWN_MEMBER, "the source was shut down before this commit"));
       return done;
     }
-    var _ =
+    var unused =
         done.orTimeout(options.commitTimeout().toMillis(), TimeUnit.MILLISECONDS)
             .whenComplete((ok, failure) -> leaveIfDone());
     commitNext();
@@ -517,7 +523,7 @@ final class GroupSession {
     }
     run(effects);
     if (isAgain) {
-      OwnThread.runAfter(RETRY_PAUSE, this::commitNext);
+      ClientThreads.runAfter(RETRY_PAUSE, this::commitNext);
       return;
     }
     for (Commit commit : taken) {
@@ -608,7 +614,7 @@ final class GroupSession {
       hasStageEnded = true;
       isLimited = !isDraining;
     }
-    var _ =
+    var unused =
         reads.whenComplete(
             (nothing, failure) -> {
               synchronized (owned) {
@@ -623,7 +629,7 @@ final class GroupSession {
 
   /// Commits that are still to come have the stop timeout.
   void leaveInTime() {
-    OwnThread.runAfter(options.stopTimeout(), this::shutdown);
+    ClientThreads.runAfter(options.stopTimeout(), this::shutdown);
   }
 
   private void leaveIfDone() {
@@ -652,7 +658,7 @@ final class GroupSession {
       committing.forEach(commit -> underWay.add(commit.done()));
       waiting.forEach(commit -> underWay.add(commit.done()));
     }
-    var _ =
+    var unused =
         CompletableFuture.allOf(underWay.toArray(CompletableFuture<?>[]::new))
             .whenComplete((nothing, failure) -> leave());
   }
@@ -662,7 +668,7 @@ final class GroupSession {
       ended.complete(Done.getInstance());
       return;
     }
-    OwnThread.runAfter(LEAVE_TIMEOUT, () -> ended.complete(Done.getInstance()));
+    ClientThreads.runAfter(LEAVE_TIMEOUT, () -> ended.complete(Done.getInstance()));
     List<MemberCore.Effect> effects;
     synchronized (owned) {
       effects = core.leave();

@@ -8,6 +8,7 @@ import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
 import io.floe.client.internal.connection.Connections;
+import io.floe.model.Exhaustive;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
@@ -101,12 +102,14 @@ final class InNodeLog extends ClientLog {
     TopicRecord topic = log.metadata().topic(id.topic());
     PartitionLog partition = log.partition(id);
     if (partition != null && topic != null) {
-      switch (admission.check(topic, batch)) {
-        case Admission.Refused refused ->
-            onAnswer.accept(new AppendAnswer.Invalid(refused.message()));
-        case Admission.Admitted admitted ->
-            partition.append(
-                batch, admitted.info(), result -> onAnswer.accept(new AppendAnswer.Of(result)));
+      Admission.Result checked = admission.check(topic, batch);
+      if (checked instanceof Admission.Refused refused) {
+        onAnswer.accept(new AppendAnswer.Invalid(refused.message()));
+      } else if (checked instanceof Admission.Admitted admitted) {
+        partition.append(
+            batch, admitted.info(), result -> onAnswer.accept(new AppendAnswer.Of(result)));
+      } else {
+        throw Exhaustive.unhandled(Admission.Result.class, checked);
       }
       return;
     }

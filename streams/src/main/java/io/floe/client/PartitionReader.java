@@ -4,6 +4,7 @@ import io.floe.actors.log.LogService;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.LogReadException;
 import io.floe.api.log.PartitionLog;
+import io.floe.model.Exhaustive;
 import io.floe.model.LogSlice;
 import io.floe.model.batch.BatchHeader;
 import java.io.IOException;
@@ -44,7 +45,8 @@ final class PartitionReader {
   record Data(List<Batch> batches, long nextOffset, @Nullable ConsumerException failure)
       implements Outcome {
     StartAt next() {
-      return StartAt.offset(nextOffset, BatchHeader.epoch(batches.getLast().bytes(), 0));
+      return StartAt.offset(
+          nextOffset, BatchHeader.epoch(batches.get(batches.size() - 1).bytes(), 0));
     }
   }
 
@@ -89,18 +91,21 @@ final class PartitionReader {
       }
       return new EpochEnded(offset, kept);
     }
-    return switch (read) {
-      case LogRead.Batches found -> take(assigned.name(), offset, found);
-      case LogRead.AtEnd atEnd -> new AtEnd(place);
-      case LogRead.OutOfRange outside ->
-          new OutOfRange(
-              offset, outside.logStartOffset(), partition.highWatermark(), outside.logEndOffset());
-      case LogRead.Damaged damaged ->
-          new Failed(
-              new ConsumerException.Damaged(
-                  assigned.name(), offset, damaged.nextOffset(), damaged.message()));
-      case LogRead.Failed failed -> new TryAgain(failed.message());
-    };
+    if (read instanceof LogRead.Batches found) {
+      return take(assigned.name(), offset, found);
+    } else if (read instanceof LogRead.AtEnd) {
+      return new AtEnd(place);
+    } else if (read instanceof LogRead.OutOfRange outside) {
+      return new OutOfRange(
+          offset, outside.logStartOffset(), partition.highWatermark(), outside.logEndOffset());
+    } else if (read instanceof LogRead.Damaged damaged) {
+      return new Failed(
+          new ConsumerException.Damaged(
+              assigned.name(), offset, damaged.nextOffset(), damaged.message()));
+    } else if (read instanceof LogRead.Failed failed) {
+      return new TryAgain(failed.message());
+    }
+    throw Exhaustive.unhandled(LogRead.class, read);
   }
 
   static StartAt.Offset latest(PartitionLog partition) {
@@ -109,19 +114,21 @@ final class PartitionReader {
   }
 
   private static StartAt.Offset place(PartitionLog partition, StartAt from) {
-    return switch (from) {
-      case StartAt.Offset at -> at;
-      case StartAt.Earliest earliest -> new StartAt.Offset(partition.logStartOffset(), -1);
-      case StartAt.Latest latest -> latest(partition);
-      case StartAt.Committed committed ->
-          throw new IllegalStateException("looked up before: " + committed);
-      case StartAt.Timestamp time -> {
-        // Taken before the search: a record that is committed during it must not be passed over.
-        StartAt.Offset end = latest(partition);
-        PartitionLog.RecordPosition found = partition.firstAtOrAfter(time.millis());
-        yield found == null ? end : new StartAt.Offset(found.offset(), found.epoch());
-      }
-    };
+    if (from instanceof StartAt.Offset at) {
+      return at;
+    } else if (from instanceof StartAt.Earliest) {
+      return new StartAt.Offset(partition.logStartOffset(), -1);
+    } else if (from instanceof StartAt.Latest) {
+      return latest(partition);
+    } else if (from instanceof StartAt.Committed committed) {
+      throw new IllegalStateException("looked up before: " + committed);
+    } else if (from instanceof StartAt.Timestamp time) {
+      // Taken before the search: a record that is committed during it must not be passed over.
+      StartAt.Offset end = latest(partition);
+      PartitionLog.RecordPosition found = partition.firstAtOrAfter(time.millis());
+      return found == null ? end : new StartAt.Offset(found.offset(), found.epoch());
+    }
+    throw Exhaustive.unhandled(StartAt.class, from);
   }
 
   private static Outcome take(TopicPartition name, long offset, LogRead.Batches found) {

@@ -1,5 +1,6 @@
 package io.floe.client;
 
+import io.floe.model.Exhaustive;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -156,20 +157,22 @@ final class PartitionedSourceStage<T>
     }
 
     private void onGroup(GroupSession.Event event) {
-      switch (event) {
-        case GroupSession.Assigned more -> {
-          if (run.handler() != null) {
-            run.handler().onAssign(SourceLogic.names(more.partitions()));
-          }
-          for (Partitions.Assigned partition : more.partitions()) {
-            Offer offer = new Offer(partition);
-            given.put(partition.name(), offer);
-            offers.add(offer);
-          }
-          offer();
+      if (event instanceof GroupSession.Assigned more) {
+        if (run.handler() != null) {
+          run.handler().onAssign(SourceLogic.names(more.partitions()));
         }
-        case GroupSession.Revoked taken -> revoke(taken);
-        case GroupSession.Failed failed -> failStage(failed.cause());
+        for (Partitions.Assigned partition : more.partitions()) {
+          Offer offer = new Offer(partition);
+          given.put(partition.name(), offer);
+          offers.add(offer);
+        }
+        offer();
+      } else if (event instanceof GroupSession.Revoked taken) {
+        revoke(taken);
+      } else if (event instanceof GroupSession.Failed failed) {
+        failStage(failed.cause());
+      } else {
+        throw Exhaustive.unhandled(GroupSession.Event.class, event);
       }
     }
 
@@ -191,7 +194,7 @@ final class PartitionedSourceStage<T>
       }
       GroupSession session = run.session();
       if (session != null && !taken.isLost()) {
-        var _ =
+        var unused =
             CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((nothing, failure) -> session.released(taken.partitions()));
       }

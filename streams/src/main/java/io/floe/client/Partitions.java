@@ -3,6 +3,7 @@ package io.floe.client;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.OffsetQuery;
+import io.floe.model.Exhaustive;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
 import java.util.ArrayList;
@@ -139,26 +140,25 @@ final class Partitions {
     Partitions partitions = new Partitions(log);
     TopicShapes metadata = log.topics();
     partitions.seen = metadata;
-    switch (subscription) {
-      case Subscription.Topics topics -> {
-        partitions.pattern = topics.pattern() == null ? null : topics;
-        for (String name : topics.names(metadata)) {
-          TopicShape record = find(metadata, new TopicPartition(name, 0));
-          partitions.atStart.addAll(partitions.begun(record, topics.start()));
-        }
+    if (subscription instanceof Subscription.Topics topics) {
+      partitions.pattern = topics.pattern() == null ? null : topics;
+      for (String name : topics.names(metadata)) {
+        TopicShape record = find(metadata, new TopicPartition(name, 0));
+        partitions.atStart.addAll(partitions.begun(record, topics.start()));
       }
-      case Subscription.Assignment assignment -> {
-        Map<TopicPartition, StartAt> inOrder =
-            new TreeMap<>(
-                Comparator.comparing(TopicPartition::topic)
-                    .thenComparingInt(TopicPartition::partition));
-        inOrder.putAll(assignment.partitions());
-        inOrder.forEach(
-            (name, start) -> {
-              PartitionId id = new PartitionId(find(metadata, name).id(), name.partition());
-              partitions.atStart.add(new Assigned(name, id, start));
-            });
-      }
+    } else if (subscription instanceof Subscription.Assignment assignment) {
+      Map<TopicPartition, StartAt> inOrder =
+          new TreeMap<>(
+              Comparator.comparing(TopicPartition::topic)
+                  .thenComparingInt(TopicPartition::partition));
+      inOrder.putAll(assignment.partitions());
+      inOrder.forEach(
+          (name, start) -> {
+            PartitionId id = new PartitionId(find(metadata, name).id(), name.partition());
+            partitions.atStart.add(new Assigned(name, id, start));
+          });
+    } else {
+      throw Exhaustive.unhandled(Subscription.class, subscription);
     }
     return partitions;
   }

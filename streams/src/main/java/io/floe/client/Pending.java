@@ -10,6 +10,7 @@ import io.floe.client.ProducerMessage.PassThroughResult;
 import io.floe.client.ProducerMessage.RecordMetadata;
 import io.floe.client.ProducerMessage.Result;
 import io.floe.client.ProducerMessage.Results;
+import io.floe.model.Exhaustive;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +33,14 @@ final class Pending<K, V, P extends @Nullable Object> {
   }
 
   List<ProducerRecord<K, V>> records() {
-    return switch (envelope) {
-      case Message<K, V, P> one -> List.of(one.record());
-      case MultiMessage<K, V, P> many -> many.records();
-      case PassThroughMessage<K, V, P> none -> List.of();
-    };
+    if (envelope instanceof Message<K, V, P> one) {
+      return List.of(one.record());
+    } else if (envelope instanceof MultiMessage<K, V, P> many) {
+      return many.records();
+    } else if (envelope instanceof PassThroughMessage) {
+      return List.of();
+    }
+    throw Exhaustive.unhandled(Envelope.class, envelope);
   }
 
   void acked(int part, RecordMetadata place) {
@@ -50,17 +54,18 @@ final class Pending<K, V, P extends @Nullable Object> {
   }
 
   Results<K, V, P> results() {
-    return switch (envelope) {
-      case Message<K, V, P> one -> new Result<>(place(0), one);
-      case MultiMessage<K, V, P> many -> {
-        List<MultiResultPart<K, V>> parts = new ArrayList<>(places.size());
-        for (int i = 0; i < places.size(); i++) {
-          parts.add(new MultiResultPart<>(place(i), many.records().get(i)));
-        }
-        yield new MultiResult<>(parts, many.passThrough());
+    if (envelope instanceof Message<K, V, P> one) {
+      return new Result<>(place(0), one);
+    } else if (envelope instanceof MultiMessage<K, V, P> many) {
+      List<MultiResultPart<K, V>> parts = new ArrayList<>(places.size());
+      for (int i = 0; i < places.size(); i++) {
+        parts.add(new MultiResultPart<>(place(i), many.records().get(i)));
       }
-      case PassThroughMessage<K, V, P> none -> new PassThroughResult<>(none.passThrough());
-    };
+      return new MultiResult<>(parts, many.passThrough());
+    } else if (envelope instanceof PassThroughMessage) {
+      return new PassThroughResult<>(envelope.passThrough());
+    }
+    throw Exhaustive.unhandled(Envelope.class, envelope);
   }
 
   private RecordMetadata place(int part) {

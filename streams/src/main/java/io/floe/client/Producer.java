@@ -38,13 +38,7 @@ public final class Producer {
     return Flow.<Message<K, V, P>>create()
         .<Envelope<K, V, P>>map(message -> message)
         .via(Producer.<K, V, P>flexiFlow(settings))
-        .map(
-            results ->
-                switch (results) {
-                  case Result<K, V, P> result -> result;
-                  default ->
-                      throw new IllegalStateException("a message was answered by " + results);
-                });
+        .map(results -> (Result<K, V, P>) results);
   }
 
   /// Writes none, one or many records for each envelope and passes something along with it.

@@ -5,6 +5,7 @@ import io.floe.client.ProducerException.Reason;
 import io.floe.client.ProducerMessage.Envelope;
 import io.floe.client.ProducerMessage.RecordMetadata;
 import io.floe.client.ProducerMessage.Results;
+import io.floe.model.Exhaustive;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
@@ -406,28 +407,32 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     lane.onTheWay--;
     batch.isOnTheWay = false;
     AppendResult result;
-    switch (answer.answer()) {
-      case AppendAnswer.Of of -> result = of.result();
-      case AppendAnswer.Invalid invalid -> {
+    AppendAnswer appended = answer.answer();
+    if (appended instanceof AppendAnswer.Of of) {
+      result = of.result();
+    } else if (appended instanceof AppendAnswer.Invalid invalid) {
+      failStage(
+          new ProducerException(
+              Reason.INVALID_BATCH, lane.name.topic(), lane.name.partition(), invalid.message()));
+      return;
+    } else {
+      throw Exhaustive.unhandled(AppendAnswer.class, appended);
+    }
+    if (result instanceof AppendResult.Acked acked) {
+      acked(lane, batch, acked.baseOffset());
+    } else if (result instanceof AppendResult.Unknown unknown) {
+      returned(lane, unknown.message());
+    } else if (result instanceof AppendResult.Refused refused) {
+      Reason fatal = fatalReason(lane, batch, refused.reason());
+      if (fatal != null) {
         failStage(
             new ProducerException(
-                Reason.INVALID_BATCH, lane.name.topic(), lane.name.partition(), invalid.message()));
+                fatal, lane.name.topic(), lane.name.partition(), refused.message()));
         return;
       }
-    }
-    switch (result) {
-      case AppendResult.Acked acked -> acked(lane, batch, acked.baseOffset());
-      case AppendResult.Unknown unknown -> returned(lane, unknown.message());
-      case AppendResult.Refused refused -> {
-        Reason fatal = fatalReason(lane, batch, refused.reason());
-        if (fatal != null) {
-          failStage(
-              new ProducerException(
-                  fatal, lane.name.topic(), lane.name.partition(), refused.message()));
-          return;
-        }
-        returned(lane, refused.reason() + ": " + refused.message());
-      }
+      returned(lane, refused.reason() + ": " + refused.message());
+    } else {
+      throw Exhaustive.unhandled(AppendResult.class, result);
     }
     if (lane.hasReturns && lane.onTheWay == 0 && !lane.isResting) {
       lane.isResting = true;

@@ -6,6 +6,7 @@ import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
 import io.floe.client.internal.connection.ConnectionLost;
 import io.floe.client.internal.connection.Connections;
+import io.floe.model.Exhaustive;
 import io.floe.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +58,7 @@ final class RemoteCalls {
               : refused(AppendResult.Reason.UNKNOWN_PARTITION, "there is no such partition"));
       return;
     }
-    var _ =
+    var unused =
         connections
             .ask(writer, new Request.Produce(id, batch))
             .whenComplete(
@@ -72,15 +73,16 @@ final class RemoteCalls {
   }
 
   private AppendAnswer answer(Reply reply) {
-    return switch (reply) {
-      case Reply.Appended appended ->
-          new AppendAnswer.Of(
-              new AppendResult.Acked(
-                  appended.baseOffset(), appended.logStartOffset(), appended.isDuplicate()));
-      case Reply.AppendUnknown unknown -> unknown(unknown.message());
-      case Reply.AppendRefused not -> refused(not);
-      default -> unknown("an append was answered by " + reply);
-    };
+    if (reply instanceof Reply.Appended appended) {
+      return new AppendAnswer.Of(
+          new AppendResult.Acked(
+              appended.baseOffset(), appended.logStartOffset(), appended.isDuplicate()));
+    } else if (reply instanceof Reply.AppendUnknown unknown) {
+      return unknown(unknown.message());
+    } else if (reply instanceof Reply.AppendRefused not) {
+      return refused(not);
+    }
+    return unknown("an append was answered by " + reply);
   }
 
   private AppendAnswer refused(Reply.AppendRefused not) {
@@ -156,16 +158,18 @@ final class RemoteCalls {
   }
 
   private CompletableFuture<Reply> locate(PartitionId id, StartAt start) {
-    return switch (start) {
-      case StartAt.Offset at ->
-          CompletableFuture.completedFuture(new Reply.Located(at.value(), at.epoch()));
-      case StartAt.Committed committed ->
-          throw new IllegalStateException("looked up before: " + committed);
-      case StartAt.Earliest _ -> ask(id, new Request.Locate(id, Request.Place.EARLIEST, 0));
-      case StartAt.Latest _ -> ask(id, new Request.Locate(id, Request.Place.LATEST, 0));
-      case StartAt.Timestamp time ->
-          ask(id, new Request.Locate(id, Request.Place.TIMESTAMP, time.millis()));
-    };
+    if (start instanceof StartAt.Offset at) {
+      return CompletableFuture.completedFuture(new Reply.Located(at.value(), at.epoch()));
+    } else if (start instanceof StartAt.Committed committed) {
+      throw new IllegalStateException("looked up before: " + committed);
+    } else if (start instanceof StartAt.Earliest) {
+      return ask(id, new Request.Locate(id, Request.Place.EARLIEST, 0));
+    } else if (start instanceof StartAt.Latest) {
+      return ask(id, new Request.Locate(id, Request.Place.LATEST, 0));
+    } else if (start instanceof StartAt.Timestamp time) {
+      return ask(id, new Request.Locate(id, Request.Place.TIMESTAMP, time.millis()));
+    }
+    throw Exhaustive.unhandled(StartAt.class, start);
   }
 
   private CompletableFuture<PartitionReader.Outcome> fetch(
@@ -173,53 +177,49 @@ final class RemoteCalls {
     long offset = from.value();
     return ask(assigned.id(), new Request.Fetch(assigned.id(), offset, from.epoch(), bytesMax))
         .thenCompose(
-            reply ->
-                switch (reply) {
-                  // Checksums are not for the thread that reads the socket.
-                  case Reply.Batches found ->
-                      CompletableFuture.supplyAsync(
-                          () ->
-                              PartitionReader.take(
-                                  assigned.name(),
-                                  offset,
-                                  found.bytes(),
-                                  found.nextOffset(),
-                                  false),
-                          computing);
-                  case Reply.AtEnd _ ->
-                      CompletableFuture.completedFuture(new PartitionReader.AtEnd(from));
-                  default -> CompletableFuture.completedFuture(notRead(assigned, offset, reply));
-                });
+            reply -> {
+              if (reply instanceof Reply.Batches found) {
+                // Verifying checksums would hold up the thread that reads the socket.
+                return CompletableFuture.supplyAsync(
+                    () ->
+                        PartitionReader.take(
+                            assigned.name(), offset, found.bytes(), found.nextOffset(), false),
+                    computing);
+              }
+              return CompletableFuture.completedFuture(
+                  reply instanceof Reply.AtEnd
+                      ? new PartitionReader.AtEnd(from)
+                      : notRead(assigned, offset, reply));
+            });
   }
 
   private PartitionReader.Outcome notRead(Partitions.Assigned assigned, long offset, Reply reply) {
-    return switch (reply) {
-      case Reply.NotRead not ->
-          switch (not.trouble()) {
-            case NOT_SERVED -> {
-              misrouted.run();
-              yield new PartitionReader.TryAgain(not.message());
-            }
-            case UNKNOWN_PARTITION -> {
-              misrouted.run();
-              // The node may not have heard of a topic that was just made.
-              yield exists.test(assigned.id())
-                  ? new PartitionReader.TryAgain(not.message())
-                  : new PartitionReader.Failed(
-                      new ConsumerException.TopicDeleted(assigned.name(), offset));
-            }
-            case OUT_OF_RANGE ->
-                new PartitionReader.OutOfRange(
-                    offset, not.logStartOffset(), not.highWatermark(), not.logEndOffset());
-            case DAMAGED ->
-                new PartitionReader.Failed(
-                    new ConsumerException.Damaged(
-                        assigned.name(), offset, not.logEndOffset(), not.message()));
-            case FAILED -> new PartitionReader.TryAgain(not.message());
-            case EPOCH_ENDED -> new PartitionReader.EpochEnded(offset, not.logEndOffset());
-          };
-      default -> new PartitionReader.TryAgain("a read was answered by " + reply);
-    };
+    if (reply instanceof Reply.NotRead not) {
+      return switch (not.trouble()) {
+        case NOT_SERVED -> {
+          misrouted.run();
+          yield new PartitionReader.TryAgain(not.message());
+        }
+        case UNKNOWN_PARTITION -> {
+          misrouted.run();
+          // The node may not have heard of a topic that was just made.
+          yield exists.test(assigned.id())
+              ? new PartitionReader.TryAgain(not.message())
+              : new PartitionReader.Failed(
+                  new ConsumerException.TopicDeleted(assigned.name(), offset));
+        }
+        case OUT_OF_RANGE ->
+            new PartitionReader.OutOfRange(
+                offset, not.logStartOffset(), not.highWatermark(), not.logEndOffset());
+        case DAMAGED ->
+            new PartitionReader.Failed(
+                new ConsumerException.Damaged(
+                    assigned.name(), offset, not.logEndOffset(), not.message()));
+        case FAILED -> new PartitionReader.TryAgain(not.message());
+        case EPOCH_ENDED -> new PartitionReader.EpochEnded(offset, not.logEndOffset());
+      };
+    }
+    return new PartitionReader.TryAgain("a read was answered by " + reply);
   }
 
   ClientLog.Await awaitBeyond(PartitionId id, long offset, Runnable wake) {

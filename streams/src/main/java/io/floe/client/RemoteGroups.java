@@ -175,11 +175,11 @@ final class RemoteGroups implements Groups {
   }
 
   private static GroupException refused(Reply reply) {
-    return switch (reply) {
-      case Reply.GroupRefused refused -> new GroupException(refused.error(), refused.message());
-      case Reply.Failed failed ->
-          new GroupException(GroupError.COORDINATOR_UNAVAILABLE, failed.message());
-      default -> new GroupException(GroupError.INTERNAL, "answered by " + reply);
-    };
+    if (reply instanceof Reply.GroupRefused refused) {
+      return new GroupException(refused.error(), refused.message());
+    } else if (reply instanceof Reply.Failed failed) {
+      return new GroupException(GroupError.COORDINATOR_UNAVAILABLE, failed.message());
+    }
+    return new GroupException(GroupError.INTERNAL, "answered by " + reply);
   }
 }

@@ -4,6 +4,7 @@ import io.floe.actors.node.HostPort;
 import io.floe.api.group.Groups;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
+import io.floe.client.internal.connection.ClientThreads;
 import io.floe.client.internal.connection.RemoteCluster;
 import io.floe.client.internal.connection.TopicsView;
 import io.floe.model.PartitionId;
@@ -108,7 +109,7 @@ final class RemoteLog extends ClientLog {
   private void refreshSoon() {
     if (isRefreshing.compareAndSet(false, true)) {
       cluster.wentAstray();
-      var _ =
+      var unused =
           cluster
               .refreshed()
               .orTimeout(1, TimeUnit.SECONDS)
@@ -129,13 +130,13 @@ final class RemoteLog extends ClientLog {
         node == null
             ? CompletableFuture.failedFuture(new IllegalStateException(cluster.lastProblem()))
             : cluster.connections().ask(node, new Request.ProducerId());
-    var _ =
+    var unused =
         asked.whenComplete(
             (reply, failure) -> {
               if (reply instanceof Reply.ProducerId id) {
                 given.complete(id.id());
               } else if (System.nanoTime() - deadlineNanos < 0) {
-                OwnThread.runAfter(RETRY_PAUSE, () -> nextProducerId(given, deadlineNanos));
+                ClientThreads.runAfter(RETRY_PAUSE, () -> nextProducerId(given, deadlineNanos));
               } else {
                 given.completeExceptionally(
                     new IllegalStateException(

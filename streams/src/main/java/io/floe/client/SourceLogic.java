@@ -1,5 +1,6 @@
 package io.floe.client;
 
+import io.floe.model.Exhaustive;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,36 +135,36 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
   }
 
   private void onGroup(GroupSession.Event event) {
-    switch (event) {
-      case GroupSession.Assigned given -> {
-        if (run.handler() != null) {
-          run.handler().onAssign(names(given.partitions()));
-        }
-        given.partitions().forEach(this::add);
-        startReads();
+    if (event instanceof GroupSession.Assigned given) {
+      if (run.handler() != null) {
+        run.handler().onAssign(names(given.partitions()));
       }
-      case GroupSession.Revoked taken -> {
-        cursors.removeIf(
-            cursor -> {
-              boolean isTaken = taken.partitions().contains(cursor.assigned.name());
-              if (isTaken) {
-                drop(cursor);
-              }
-              return isTaken;
-            });
-        if (run.handler() != null) {
-          if (taken.isLost()) {
-            run.handler().onLost(taken.partitions());
-          } else {
-            run.handler().onRevoke(taken.partitions());
-          }
+      given.partitions().forEach(this::add);
+      startReads();
+    } else if (event instanceof GroupSession.Revoked taken) {
+      cursors.removeIf(
+          cursor -> {
+            boolean isTaken = taken.partitions().contains(cursor.assigned.name());
+            if (isTaken) {
+              drop(cursor);
+            }
+            return isTaken;
+          });
+      if (run.handler() != null) {
+        if (taken.isLost()) {
+          run.handler().onLost(taken.partitions());
+        } else {
+          run.handler().onRevoke(taken.partitions());
         }
-        if (run.session() != null && !taken.isLost()) {
-          run.session().released(taken.partitions());
-        }
-        emit();
       }
-      case GroupSession.Failed failed -> failStage(failed.cause());
+      if (run.session() != null && !taken.isLost()) {
+        run.session().released(taken.partitions());
+      }
+      emit();
+    } else if (event instanceof GroupSession.Failed failed) {
+      failStage(failed.cause());
+    } else {
+      throw Exhaustive.unhandled(GroupSession.Event.class, event);
     }
   }
 
@@ -282,49 +283,49 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
       startReads();
       return;
     }
-    switch (result.outcome()) {
-      case PartitionReader.Data data -> {
-        settle(cursor);
-        cursor.hasRead = true;
-        cursor.readAt = data.next();
-        for (PartitionReader.Batch batch : data.batches()) {
-          cursor.batches.add(batch);
-          bufferedBytes += batch.sizeBytes();
-        }
-        enqueue(cursor);
-        if (data.failure() == null) {
-          wanting.add(cursor);
-        } else {
-          cursor.failure = data.failure();
-        }
+    PartitionReader.Outcome outcome = result.outcome();
+    if (outcome instanceof PartitionReader.Data data) {
+      settle(cursor);
+      cursor.hasRead = true;
+      cursor.readAt = data.next();
+      for (PartitionReader.Batch batch : data.batches()) {
+        cursor.batches.add(batch);
+        bufferedBytes += batch.sizeBytes();
       }
-      case PartitionReader.AtEnd atEnd -> {
-        cursor.failingSinceNanos = -1;
-        cursor.hasRead = true;
-        cursor.readAt = atEnd.place();
-        await(cursor, atEnd.place().value());
-      }
-      case PartitionReader.EpochEnded ended -> {
-        settle(cursor);
-        LOG.atWarn()
-            .addKeyValue("topic", cursor.assigned.name().topic())
-            .addKeyValue("partition", cursor.assigned.name().partition())
-            .addKeyValue("offset", ended.endOffset())
-            .log("the log has lost its records from here to {}; going on here", ended.offset());
-        cursor.readAt = StartAt.offset(ended.endOffset());
+      enqueue(cursor);
+      if (data.failure() == null) {
         wanting.add(cursor);
+      } else {
+        cursor.failure = data.failure();
       }
-      case PartitionReader.OutOfRange outside -> {
-        if (cursor.hasRead && outside.offset() > outside.logEndOffset()) {
-          // What was read was committed: a node says this that has not heard of it yet.
-          rest(cursor, "the node's log ends at " + outside.logEndOffset());
-        } else {
-          settle(cursor);
-          reset(cursor, outside);
-        }
+    } else if (outcome instanceof PartitionReader.AtEnd atEnd) {
+      cursor.failingSinceNanos = -1;
+      cursor.hasRead = true;
+      cursor.readAt = atEnd.place();
+      await(cursor, atEnd.place().value());
+    } else if (outcome instanceof PartitionReader.EpochEnded ended) {
+      settle(cursor);
+      LOG.atWarn()
+          .addKeyValue("topic", cursor.assigned.name().topic())
+          .addKeyValue("partition", cursor.assigned.name().partition())
+          .addKeyValue("offset", ended.endOffset())
+          .log("the log has lost its records from here to {}; going on here", ended.offset());
+      cursor.readAt = StartAt.offset(ended.endOffset());
+      wanting.add(cursor);
+    } else if (outcome instanceof PartitionReader.OutOfRange outside) {
+      if (cursor.hasRead && outside.offset() > outside.logEndOffset()) {
+        // What was read was committed: a node says this that has not heard of it yet.
+        rest(cursor, "the node's log ends at " + outside.logEndOffset());
+      } else {
+        settle(cursor);
+        reset(cursor, outside);
       }
-      case PartitionReader.TryAgain failed -> rest(cursor, failed.message());
-      case PartitionReader.Failed failed -> fail(cursor, failed.failure());
+    } else if (outcome instanceof PartitionReader.TryAgain failed) {
+      rest(cursor, failed.message());
+    } else if (outcome instanceof PartitionReader.Failed failed) {
+      fail(cursor, failed.failure());
+    } else {
+      throw Exhaustive.unhandled(PartitionReader.Outcome.class, outcome);
     }
     startReads();
     emit();

@@ -1,5 +1,6 @@
 package io.floe.client;
 
+import io.floe.model.Exhaustive;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,17 +39,17 @@ record SourceRun<T>(
       ConsumerSettings<?, ?> settings,
       Subscription subscription,
       Function<GroupSession, SourceStage.Decoder<T>> decoder) {
-    return switch (subscription) {
-      case Subscription.Topics topics -> member(settings, topics, null, decoder);
-      case Subscription.Assignment assignment -> {
-        GroupSession session = new GroupSession(settings.log(), group(settings), null, null);
-        yield new SourceRun<>(
-            () -> Partitions.lookUp(settings.log(), assignment),
-            session,
-            null,
-            decoder.apply(session));
-      }
-    };
+    if (subscription instanceof Subscription.Topics topics) {
+      return member(settings, topics, null, decoder);
+    } else if (subscription instanceof Subscription.Assignment assignment) {
+      GroupSession session = new GroupSession(settings.log(), group(settings), null, null);
+      return new SourceRun<>(
+          () -> Partitions.lookUp(settings.log(), assignment),
+          session,
+          null,
+          decoder.apply(session));
+    }
+    throw Exhaustive.unhandled(Subscription.class, subscription);
   }
 
   /// As a member of the group that the settings name.

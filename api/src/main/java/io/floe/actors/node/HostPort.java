@@ -1,6 +1,8 @@
 package io.floe.actors.node;
 
 import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -91,12 +93,35 @@ public record HostPort(String host, int port) {
     return literal(host);
   }
 
+  /// Parses as `InetAddress.ofLiteral` does, which JDK 17 lacks. Never looks up a name.
   private static @Nullable InetAddress literal(String host) {
     try {
-      return InetAddress.ofLiteral(host);
-    } catch (IllegalArgumentException e) {
+      if (host.indexOf(':') < 0) {
+        return ipv4Literal(host);
+      }
+      // The JDK accepts only an IPv6 literal between brackets.
+      return InetAddress.getByName(host.startsWith("[") ? host : "[" + host + "]");
+    } catch (UnknownHostException e) {
       return null;
     }
+  }
+
+  /// One to four decimal parts; the last part fills the remaining bytes.
+  private static @Nullable InetAddress ipv4Literal(String host) throws UnknownHostException {
+    if (host.length() > 15 || !host.matches("[0-9]+(\\.[0-9]+){0,3}")) {
+      return null;
+    }
+    String[] parts = host.split("\\.", -1);
+    long address = 0;
+    for (int i = 0; i < parts.length; i++) {
+      int bits = i == parts.length - 1 ? 32 - 8 * i : 8;
+      long part = Long.parseLong(parts[i]);
+      if (part >= 1L << bits) {
+        return null;
+      }
+      address = (address << bits) | part;
+    }
+    return InetAddress.getByAddress(ByteBuffer.allocate(4).putInt((int) address).array());
   }
 
   /// The host as it is written before a port or in a URI: an IPv6 address in brackets.

@@ -1,5 +1,6 @@
 package io.floe.api.log;
 
+import io.floe.model.Exhaustive;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.BatchValidation;
@@ -80,11 +81,14 @@ public final class Admission {
       return invalid("there must be exactly one batch, there is none");
     }
     int limit = Math.min(batchBytesMax, topic.batchBytesMax());
-    return switch (BatchValidation.check(
-        batch, batch.position(), limit, BatchValidation.Origin.CLIENT)) {
-      case BatchValidation.Refused refused -> new Invalid(refused.reason(), refused.message());
-      case BatchValidation.Valid valid -> check(topic, batch, valid.info());
-    };
+    BatchValidation.Result checked =
+        BatchValidation.check(batch, batch.position(), limit, BatchValidation.Origin.CLIENT);
+    if (checked instanceof BatchValidation.Refused refused) {
+      return new Invalid(refused.reason(), refused.message());
+    } else if (checked instanceof BatchValidation.Valid valid) {
+      return check(topic, batch, valid.info());
+    }
+    throw Exhaustive.unhandled(BatchValidation.Result.class, checked);
   }
 
   private Result check(TopicRecord topic, ByteBuffer batch, BatchInfo info) {
@@ -99,12 +103,16 @@ public final class Admission {
     }
     boolean isKeyRequired = topic.config(TopicConfigs.CLEANUP_POLICY).contains("compact");
     try {
-      return switch (RecordValidation.check(batch, batch.position(), isKeyRequired)) {
-        case RecordValidation.Invalid invalid -> invalid(invalid.message());
-        case RecordValidation.Keyless keyless ->
-            new Keyless(keyless.records(), "records of a compacted topic need keys");
-        case RecordValidation.Valid valid -> admitted(batch, info, valid.maxTimestamp());
-      };
+      RecordValidation.Result checked =
+          RecordValidation.check(batch, batch.position(), isKeyRequired);
+      if (checked instanceof RecordValidation.Invalid invalid) {
+        return invalid(invalid.message());
+      } else if (checked instanceof RecordValidation.Keyless keyless) {
+        return new Keyless(keyless.records(), "records of a compacted topic need keys");
+      } else if (checked instanceof RecordValidation.Valid valid) {
+        return admitted(batch, info, valid.maxTimestamp());
+      }
+      throw Exhaustive.unhandled(RecordValidation.Result.class, checked);
     } catch (CodecUnavailableException e) {
       if (isCodecFailureLogged.compareAndSet(false, true)) {
         LOG.atError()

@@ -1,5 +1,6 @@
 package io.floe.api.wire;
 
+import io.floe.model.Exhaustive;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
 import java.nio.ByteBuffer;
@@ -42,65 +43,70 @@ public final class ReplyCodec {
 
   public static Frame encode(int correlation, Reply reply) {
     Fields.Writer body = new Fields.Writer();
-    return switch (reply) {
-      case Reply.Welcome welcome ->
-          Frame.of(
-              WELCOME,
-              correlation,
-              body.int16(welcome.version())
-                  .text(welcome.clusterId())
-                  .int32(welcome.node().value())
-                  .int32(welcome.frameBytesMax()));
-      case Reply.Topics topics -> Frame.of(TOPICS, correlation, topics(body, topics));
-      case Reply.ProducerId given -> Frame.of(PRODUCER_ID, correlation, body.int64(given.id()));
-      case Reply.Appended appended ->
-          Frame.of(
-              APPENDED,
-              correlation,
-              body.int64(appended.baseOffset())
-                  .int64(appended.logStartOffset())
-                  .flag(appended.isDuplicate()));
-      case Reply.AppendRefused refused ->
-          Frame.of(
-              APPEND_REFUSED,
-              correlation,
-              body.choice(REFUSALS, refused.reason()).text(refused.message()));
-      case Reply.AppendUnknown unknown ->
-          Frame.of(APPEND_UNKNOWN, correlation, body.text(unknown.message()));
-      case Reply.Located located ->
-          Frame.of(LOCATED, correlation, body.int64(located.offset()).int32(located.epoch()));
-      case Reply.Batches batches ->
-          Frame.of(
-              BATCHES,
-              correlation,
-              body.int64(batches.highWatermark()).int64(batches.nextOffset()),
-              batches.bytes());
-      case Reply.AtEnd atEnd -> Frame.of(AT_END, correlation, body.int64(atEnd.highWatermark()));
-      case Reply.NotRead not ->
-          Frame.of(
-              NOT_READ,
-              correlation,
-              body.choice(TROUBLES, not.trouble())
-                  .int64(not.logStartOffset())
-                  .int64(not.highWatermark())
-                  .int64(not.logEndOffset())
-                  .text(not.message()));
-      case Reply.Woken _ -> Frame.of(WOKEN, correlation, body);
-      case Reply.Pong _ -> Frame.of(PONG, correlation, body);
-      case Reply.CommitDone done ->
-          Frame.of(COMMIT_DONE, correlation, GroupFields.result(body, done.result()));
-      case Reply.Committed found ->
-          Frame.of(COMMITTED, correlation, GroupFields.committed(body, found.offsets()));
-      case Reply.Member member ->
-          Frame.of(MEMBER, correlation, GroupFields.membership(body, member.membership()));
-      case Reply.GroupRefused refused ->
-          Frame.of(
-              GROUP_REFUSED,
-              correlation,
-              GroupFields.error(body, refused.error()).text(refused.message()));
-      case Reply.Failed failed ->
-          Frame.of(FAILED, correlation, body.flag(failed.isFatal()).text(failed.message()));
-    };
+    if (reply instanceof Reply.Welcome welcome) {
+      return Frame.of(
+          WELCOME,
+          correlation,
+          body.int16(welcome.version())
+              .text(welcome.clusterId())
+              .int32(welcome.node().value())
+              .int32(welcome.frameBytesMax()));
+    } else if (reply instanceof Reply.Topics topics) {
+      return Frame.of(TOPICS, correlation, topics(body, topics));
+    } else if (reply instanceof Reply.ProducerId given) {
+      return Frame.of(PRODUCER_ID, correlation, body.int64(given.id()));
+    } else if (reply instanceof Reply.Appended appended) {
+      return Frame.of(
+          APPENDED,
+          correlation,
+          body.int64(appended.baseOffset())
+              .int64(appended.logStartOffset())
+              .flag(appended.isDuplicate()));
+    } else if (reply instanceof Reply.AppendRefused refused) {
+      return Frame.of(
+          APPEND_REFUSED,
+          correlation,
+          body.choice(REFUSALS, refused.reason()).text(refused.message()));
+    } else if (reply instanceof Reply.AppendUnknown unknown) {
+      return Frame.of(APPEND_UNKNOWN, correlation, body.text(unknown.message()));
+    } else if (reply instanceof Reply.Located located) {
+      return Frame.of(LOCATED, correlation, body.int64(located.offset()).int32(located.epoch()));
+    } else if (reply instanceof Reply.Batches batches) {
+      return Frame.of(
+          BATCHES,
+          correlation,
+          body.int64(batches.highWatermark()).int64(batches.nextOffset()),
+          batches.bytes());
+    } else if (reply instanceof Reply.AtEnd atEnd) {
+      return Frame.of(AT_END, correlation, body.int64(atEnd.highWatermark()));
+    } else if (reply instanceof Reply.NotRead not) {
+      return Frame.of(
+          NOT_READ,
+          correlation,
+          body.choice(TROUBLES, not.trouble())
+              .int64(not.logStartOffset())
+              .int64(not.highWatermark())
+              .int64(not.logEndOffset())
+              .text(not.message()));
+    } else if (reply instanceof Reply.Woken) {
+      return Frame.of(WOKEN, correlation, body);
+    } else if (reply instanceof Reply.Pong) {
+      return Frame.of(PONG, correlation, body);
+    } else if (reply instanceof Reply.CommitDone done) {
+      return Frame.of(COMMIT_DONE, correlation, GroupFields.result(body, done.result()));
+    } else if (reply instanceof Reply.Committed found) {
+      return Frame.of(COMMITTED, correlation, GroupFields.committed(body, found.offsets()));
+    } else if (reply instanceof Reply.Member member) {
+      return Frame.of(MEMBER, correlation, GroupFields.membership(body, member.membership()));
+    } else if (reply instanceof Reply.GroupRefused refused) {
+      return Frame.of(
+          GROUP_REFUSED,
+          correlation,
+          GroupFields.error(body, refused.error()).text(refused.message()));
+    } else if (reply instanceof Reply.Failed failed) {
+      return Frame.of(FAILED, correlation, body.flag(failed.isFatal()).text(failed.message()));
+    }
+    throw Exhaustive.unhandled(Reply.class, reply);
   }
 
   /// Head of a [Reply.Batches] whose bytes are sent from where they lie.

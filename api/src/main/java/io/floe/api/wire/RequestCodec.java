@@ -1,5 +1,6 @@
 package io.floe.api.wire;
 
+import io.floe.model.Exhaustive;
 import java.nio.ByteBuffer;
 
 /// Requests as bytes. The layout of each is in its line of `encode`; `decode` mirrors it.
@@ -28,45 +29,49 @@ public final class RequestCodec {
 
   public static Frame encode(int correlation, Request request) {
     Fields.Writer body = new Fields.Writer();
-    return switch (request) {
-      case Request.Hello hello ->
-          Frame.of(
-              HELLO,
-              correlation,
-              body.int32(Wire.MAGIC)
-                  .int16(hello.versionMin())
-                  .int16(hello.versionMax())
-                  .text(hello.client()));
-      case Request.Topics topics -> Frame.of(TOPICS, correlation, body.flag(topics.mayWait()));
-      case Request.ProducerId _ -> Frame.of(PRODUCER_ID, correlation, body);
-      case Request.Produce produce ->
-          Frame.of(PRODUCE, correlation, body.partition(produce.partition()), produce.batch());
-      case Request.Locate locate ->
-          Frame.of(
-              LOCATE,
-              correlation,
-              body.partition(locate.partition())
-                  .choice(PLACES, locate.place())
-                  .int64(locate.timestamp()));
-      case Request.Fetch fetch ->
-          Frame.of(
-              FETCH,
-              correlation,
-              body.partition(fetch.partition())
-                  .int64(fetch.offset())
-                  .int32(fetch.epoch())
-                  .int32(fetch.bytesMax()));
-      case Request.Await await ->
-          Frame.of(AWAIT, correlation, body.partition(await.partition()).int64(await.offset()));
-      case Request.Cancel _ -> Frame.of(CANCEL, correlation, body);
-      case Request.Ping _ -> Frame.of(PING, correlation, body);
-      case Request.Commit commit ->
-          Frame.of(COMMIT, correlation, GroupFields.commit(body, commit.commit()));
-      case Request.Committed committed ->
-          Frame.of(COMMITTED, correlation, GroupFields.query(body, committed.query()));
-      case Request.Heartbeat beat ->
-          Frame.of(HEARTBEAT, correlation, GroupFields.heartbeat(body, beat.heartbeat()));
-    };
+    if (request instanceof Request.Hello hello) {
+      return Frame.of(
+          HELLO,
+          correlation,
+          body.int32(Wire.MAGIC)
+              .int16(hello.versionMin())
+              .int16(hello.versionMax())
+              .text(hello.client()));
+    } else if (request instanceof Request.Topics topics) {
+      return Frame.of(TOPICS, correlation, body.flag(topics.mayWait()));
+    } else if (request instanceof Request.ProducerId) {
+      return Frame.of(PRODUCER_ID, correlation, body);
+    } else if (request instanceof Request.Produce produce) {
+      return Frame.of(PRODUCE, correlation, body.partition(produce.partition()), produce.batch());
+    } else if (request instanceof Request.Locate locate) {
+      return Frame.of(
+          LOCATE,
+          correlation,
+          body.partition(locate.partition())
+              .choice(PLACES, locate.place())
+              .int64(locate.timestamp()));
+    } else if (request instanceof Request.Fetch fetch) {
+      return Frame.of(
+          FETCH,
+          correlation,
+          body.partition(fetch.partition())
+              .int64(fetch.offset())
+              .int32(fetch.epoch())
+              .int32(fetch.bytesMax()));
+    } else if (request instanceof Request.Await await) {
+      return Frame.of(AWAIT, correlation, body.partition(await.partition()).int64(await.offset()));
+    } else if (request instanceof Request.Cancel) {
+      return Frame.of(CANCEL, correlation, body);
+    } else if (request instanceof Request.Ping) {
+      return Frame.of(PING, correlation, body);
+    } else if (request instanceof Request.Commit commit) {
+      return Frame.of(COMMIT, correlation, GroupFields.commit(body, commit.commit()));
+    } else if (request instanceof Request.Committed committed) {
+      return Frame.of(COMMITTED, correlation, GroupFields.query(body, committed.query()));
+    } else if (request instanceof Request.Heartbeat beat) {
+      return Frame.of(HEARTBEAT, correlation, GroupFields.heartbeat(body, beat.heartbeat()));
+    }
+    throw Exhaustive.unhandled(Request.class, request);
   }
 
   /// A request from its frame.

@@ -14,7 +14,7 @@ import org.xerial.snappy.Snappy;
 /// Thread-safety: stateless.
 final class Compressor {
   static {
-    var _ = NativeCodecs.prepare();
+    var unused = NativeCodecs.prepare();
   }
 
   private Compressor() {}

@@ -41,7 +41,7 @@ final class Decompressor {
   private static final int STEP_BYTES = 64 * 1024;
 
   static {
-    var _ = NativeCodecs.prepare();
+    var unused = NativeCodecs.prepare();
   }
 
   private final int limitBytes;

@@ -91,8 +91,8 @@ public final class NativeCodecs {
   private static void delete(Path directory) {
     File[] files = directory.toFile().listFiles();
     for (File file : files == null ? new File[0] : files) {
-      var _ = file.delete();
+      var unused = file.delete();
     }
-    var _ = directory.toFile().delete();
+    var unused = directory.toFile().delete();
   }
 }

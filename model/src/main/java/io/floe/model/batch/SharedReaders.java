@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class SharedReaders {
   /// Batches that are decompressed at once. Decompression only needs a processor.
   public static final int CONCURRENCY =
-      Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 8);
+      Math.max(2, Math.min(Runtime.getRuntime().availableProcessors(), 8));
 
   /// Eight times the largest batch that Kafka's producers build by default.
   static final int POOLED_BYTES_MAX = 8 << 20;

@@ -267,7 +267,7 @@ public final class MetadataState {
     }
 
     private int[] load(NodeId node) {
-      return loadChanges.computeIfAbsent(node, _ -> new int[3]);
+      return loadChanges.computeIfAbsent(node, absent -> new int[3]);
     }
 
     private void put(TopicRecord topic) {

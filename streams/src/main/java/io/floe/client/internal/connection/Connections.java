@@ -56,7 +56,7 @@ public final class Connections implements AutoCloseable {
       return () -> {};
     }
     int[] correlation = new int[1];
-    var _ =
+    var unused =
         connection
             .ask(await, sent -> correlation[0] = sent)
             .whenComplete((reply, failure) -> over.run());
@@ -87,7 +87,7 @@ public final class Connections implements AutoCloseable {
       made.start();
       if (!isSweeping) {
         isSweeping = true;
-        Thread.ofVirtual().name("floe-client-sweep").start(this::sweep);
+        ClientThreads.start("floe-client-sweep", this::sweep);
       }
       return made;
     }

@@ -69,7 +69,7 @@ public final class NodeConnection {
   }
 
   void start() {
-    Thread.ofVirtual().name("floe-client-in-" + address).start(this::run);
+    ClientThreads.start("floe-client-in-" + address, this::run);
   }
 
   public HostPort address() {
@@ -138,7 +138,7 @@ public final class NodeConnection {
       out.flush();
       FrameReader in = new FrameReader(this::heard, settings.replyBytesMax(), bytes -> {});
       int frameBytesMax = welcome(in.next()).frameBytesMax();
-      Thread.ofVirtual().name("floe-client-out-" + address).start(() -> write(out, frameBytesMax));
+      ClientThreads.start("floe-client-out-" + address, () -> write(out, frameBytesMax));
       ByteBuffer frame;
       while ((frame = in.next()) != null) {
         received(ReplyCodec.decode(frame));
@@ -159,14 +159,14 @@ public final class NodeConnection {
     if (frame == null) {
       throw new WireException("closed by the node before a greeting");
     }
-    return switch (ReplyCodec.decode(frame).reply()) {
-      case Reply.Welcome welcome -> {
-        onWelcome.accept(welcome);
-        yield welcome;
-      }
-      case Reply.Failed failed -> throw new WireException(failed.message());
-      case Reply other -> throw new WireException("greeted by " + other);
-    };
+    Reply reply = ReplyCodec.decode(frame).reply();
+    if (reply instanceof Reply.Welcome welcome) {
+      onWelcome.accept(welcome);
+      return welcome;
+    } else if (reply instanceof Reply.Failed failed) {
+      throw new WireException(failed.message());
+    }
+    throw new WireException("greeted by " + reply);
   }
 
   private void received(ReplyCodec.Received received) {
@@ -252,7 +252,7 @@ public final class NodeConnection {
 
   private void ping() {
     long used = usedNanos;
-    var _ = ask(new Request.Ping());
+    var unused = ask(new Request.Ping());
     // A ping is no use.
     usedNanos = used;
   }

@@ -59,8 +59,7 @@ public final class RemoteCluster implements AutoCloseable {
     this.settings = settings;
     this.bootstrap = bootstrap;
     this.connections = new Connections(settings, null);
-    this.thread = Thread.ofVirtual().name("floe-client-follow").unstarted(this::follow);
-    thread.start();
+    this.thread = ClientThreads.start("floe-client-follow", this::follow);
   }
 
   /// The newest view.
@@ -155,7 +154,7 @@ public final class RemoteCluster implements AutoCloseable {
         }
       }
       try {
-        Thread.sleep(RETRY_PAUSE);
+        Thread.sleep(RETRY_PAUSE.toMillis());
       } catch (InterruptedException e) {
         return;
       }
@@ -221,7 +220,7 @@ public final class RemoteCluster implements AutoCloseable {
       synchronized (refreshes) {
         answered = mayWait ? List.of() : List.copyOf(refreshes);
       }
-      var _ =
+      var unused =
           connection
               .ask(new Request.Topics(mayWait))
               .whenComplete(
