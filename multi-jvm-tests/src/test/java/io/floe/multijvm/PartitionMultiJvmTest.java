@@ -227,7 +227,7 @@ final class PartitionMultiJvmTest {
     System.out.printf(
         "RESULT two Pekko clusters are one %d ms after the links were back%n",
         (System.nanoTime() - healedNanos) / 1_000_000);
-    assertThat(Files.readString(cluster.log(1))).contains("not in the Pekko cluster of this one");
+    assertThat(Files.readString(cluster.log(1))).contains("belong to another Pekko cluster");
     assertThat(cluster.deaths()).isNull();
   }
 

@@ -9,6 +9,7 @@ import java.util.Set;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.UniqueAddress;
+import org.jspecify.annotations.Nullable;
 import scala.jdk.javaapi.CollectionConverters;
 
 /// The members of the Pekko cluster, from its events alone. `Cluster.state()` will not do when an
@@ -51,11 +52,20 @@ final class ClusterMembers {
   Set<NodeId> reachableNodes() {
     Set<NodeId> nodes = new HashSet<>();
     for (Member member : members.values()) {
-      NodeId id = NodeGuardian.nodeOf(member);
+      NodeId id = nodeOf(member);
       if (id != null && isReachable(member)) {
         nodes.add(id);
       }
     }
     return nodes;
+  }
+
+  static @Nullable NodeId nodeOf(Member member) {
+    for (String role : member.getRoles()) {
+      if (role.startsWith(NodeGuardian.ROLE)) {
+        return new NodeId(Integer.parseInt(role.substring(NodeGuardian.ROLE.length())));
+      }
+    }
+    return null;
   }
 }

@@ -453,7 +453,7 @@ public final class FloeNode implements AutoCloseable {
     }
     CountDownLatch done = new CountDownLatch(1);
     Duration timeout = drainTimeout.dividedBy(2);
-    system.tell(new NodeGuardian.HandOverPartitions(timeout, done::countDown));
+    system.tell(new NodeShutdown.HandOverPartitions(System.nanoTime() + timeout.toNanos(), done));
     try {
       // The guardian keeps the time, unless it ends meanwhile.
       var _ = done.await(drainTimeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -475,7 +475,7 @@ public final class FloeNode implements AutoCloseable {
     }
     CountDownLatch drained = new CountDownLatch(1);
     if (!failed.isDone()) {
-      system.tell(new NodeGuardian.Drain(drained::countDown));
+      system.tell(new NodeShutdown.Drain(drained));
       // Where nothing hangs it takes milliseconds, which are there even if the listeners took all.
       long leftNanos = Math.max(deadlineNanos - System.nanoTime(), drainTimeout.toNanos() / 10);
       try {

@@ -7,32 +7,20 @@ import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.actors.metadata.MetadataSettings;
-import io.floe.actors.partition.Footers;
 import io.floe.actors.partition.PartitionDirectory;
-import io.floe.actors.partition.PartitionShared;
-import io.floe.actors.partition.Partitions;
-import io.floe.actors.partition.ReplicaPartitions;
-import io.floe.actors.partition.Retention;
-import io.floe.actors.partition.StatusExchange;
 import io.floe.actors.replication.DataPlane;
-import io.floe.actors.replication.ReadableEnds;
-import io.floe.actors.replication.Replication;
 import io.floe.actors.replication.ScrubSettings;
-import io.floe.api.admin.ClusterReply;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.Refusal;
-import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.model.NodeId;
-import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
-import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -50,12 +38,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
@@ -66,11 +52,6 @@ import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.ClusterEvent;
-import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Join;
-import org.apache.pekko.cluster.typed.Subscribe;
 import org.jspecify.annotations.Nullable;
 
 /// The root of a node: brings it up step by step, then passes every metadata entry on to the
@@ -84,11 +65,18 @@ import org.jspecify.annotations.Nullable;
 /// that could not sync, a partition's actor that threw, or itself.
 final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> {
   private static final Duration ENTRY_TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration TABLE_TIMEOUT = Duration.ofSeconds(5);
 
   /// What the node's root is told.
-  sealed interface Command {}
+  sealed interface Command
+      permits Noticed,
+          PlaneStarted,
+          Answered,
+          Fatal,
+          Stop,
+          ClusterWatcher.Changed,
+          ClusterWatcher.Check,
+          NodeComponents.Request,
+          NodeShutdown.Step {}
 
   private record Noticed(Notice notice) implements Command {}
 
@@ -96,27 +84,11 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   private record PlaneStarted(@Nullable DataPlane plane, @Nullable Throwable failure)
       implements Command {}
 
-  /// Something that belongs to this actor's thread.
-  private record Run(Runnable action) implements Command {}
-
   private record Answered(@Nullable Outcome outcome, @Nullable Throwable failure)
       implements Command {}
 
-  private record ClusterChanged(ClusterEvent.ClusterDomainEvent event) implements Command {}
-
   /// Something failed for good.
   record Fatal(Throwable cause) implements Command {}
-
-  /// Give what this node writes to others, for as long as `timeout`, and call back.
-  record HandOverPartitions(Duration timeout, Runnable onDone) implements Command {}
-
-  /// Stop taking appends and call back when nothing is in flight.
-  record Drain(Runnable onDrained) implements Command {}
-
-  /// Nothing is in flight any more: if this node leads the metadata group, another one may.
-  private record HandOver(Runnable onDone) implements Command {}
-
-  private record HandedOver(Runnable onDone) implements Command {}
 
   /// Stop the actor system.
   enum Stop implements Command {
@@ -160,25 +132,17 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   /// Before the node id in the role that says which node a member of the Pekko cluster is.
   static final String ROLE = "node-";
 
-  private static final Duration CLUSTER_LOOK = Duration.ofSeconds(1);
-  private static final Duration HAND_OVER_LOOK = Duration.ofMillis(50);
-
   private final Parts parts;
-  private final Cluster cluster;
-  private final ClusterMembers members;
+  private final ClusterWatcher cluster;
+  private final NodeShutdown shutdown;
   private final ActorRef<MetadataProtocol> metadataLog;
   private final Deque<List<SealAndOpenItem>> sealsLeft = new ArrayDeque<>();
 
   private @Nullable WriterId self;
   private MetadataCommand.@Nullable RegisterNode registration;
   private @Nullable StartupRecovery startupRecovery;
-  private @Nullable Footers footers;
-  private @Nullable Partitions partitions;
-  private @Nullable NodeLog log;
-  private @Nullable Replication replication;
+  private @Nullable NodeComponents components;
   private final AtomicReference<@Nullable LivenessView> livenessView = new AtomicReference<>();
-  private final AtomicReference<ClusterStatus> status =
-      new AtomicReference<>(ClusterStatus.UNKNOWN);
   private final AtomicBoolean isMetadataAnswering = new AtomicBoolean(true);
   private MetadataState metadata = MetadataState.EMPTY;
 
@@ -186,24 +150,18 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     super(context);
     context.setLoggerName(NodeGuardian.class);
     this.parts = parts;
-    this.cluster = Cluster.get(context.getSystem());
-    this.members = new ClusterMembers(cluster.selfMember().uniqueAddress());
-    cluster
-        .subscriptions()
-        .tell(
-            Subscribe.create(
-                context.messageAdapter(ClusterEvent.ClusterDomainEvent.class, ClusterChanged::new),
-                ClusterEvent.ClusterDomainEvent.class));
+    this.cluster = new ClusterWatcher(context, parts.identity().nodeId());
     this.metadataLog =
         context.spawn(
             MetadataNode.create(
-                parts.metadata().apply(addressOf(cluster.selfMember())),
+                parts.metadata().apply(cluster.address()),
                 parts.identity(),
                 context.messageAdapter(Notice.class, Noticed::new),
                 isMetadataAnswering::set,
                 livenessView::get),
             MetadataNode.actorName());
     context.watch(metadataLog);
+    this.shutdown = new NodeShutdown(context, metadataLog);
   }
 
   static Behavior<Command> create(Parts parts) {
@@ -230,25 +188,20 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
             case Notice.Failed failed -> onFatal(new NodeStartException(failed.message()));
           };
       case PlaneStarted started -> onPlaneStarted(started);
-      case Run run -> {
-        run.action().run();
-        yield this;
-      }
       case Answered answered -> onAnswered(answered);
-      case ClusterChanged changed -> onClusterChanged(changed.event());
+      case ClusterWatcher.Changed changed -> onClusterChanged(changed);
+      case ClusterWatcher.Check check -> onClusterCheck(check);
+      case NodeComponents.Request request -> onRequest(request);
       case Fatal fatal -> onFatal(fatal.cause());
-      case HandOverPartitions handOver -> onHandOverPartitions(handOver);
-      case Drain drain -> onDrain(drain);
-      case HandOver handOver -> onHandOver(handOver);
-      case HandedOver handedOver -> onHandedOver(handedOver);
+      case NodeShutdown.Step step -> onShutdownStep(step);
       case Stop stop -> Behaviors.stopped();
     };
   }
 
   @Override
   public Behavior<Command> onSignal(Signal signal) {
-    if (signal instanceof PostStop && footers != null) {
-      footers.stop();
+    if (signal instanceof PostStop && components != null) {
+      components.stop();
     } else if (signal instanceof Terminated terminated) {
       Throwable cause = terminated instanceof ChildFailed failed ? failed.getCause() : null;
       if (terminated.getRef().path().equals(metadataLog.path())) {
@@ -264,9 +217,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
 
   private Behavior<Command> onRecovered(Notice.Recovered recovered) {
     metadata = recovered.state();
-    HostPort address = addressOf(cluster.selfMember());
-    int place = parts.metadata().apply(address).seeds().indexOf(address);
-    mayFoundPekkoCluster(new FoundingTurn(place, System.nanoTime()));
+    cluster.startFounding(parts.metadata().apply(cluster.address()).seeds(), System.nanoTime());
     String clusterId = Objects.requireNonNull(parts.identity().clusterId());
     if (!metadata.isFounded()) {
       propose(new MetadataCommand.FoundCluster(clusterId));
@@ -283,97 +234,27 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     return this;
   }
 
-  /// Until this node is in one. By itself Pekko begins a cluster only when every other seed has
-  /// said that it is in none.
-  private void mayFoundPekkoCluster(FoundingTurn turn) {
-    if (!members.all().isEmpty()) {
-      return;
+  private Behavior<Command> onClusterChanged(ClusterWatcher.Changed changed) {
+    cluster.onChanged(changed, metadataLog);
+    if (components != null) {
+      components.reachable(cluster.reachableNodes());
     }
-    if (turn.hasCome(isMetadataAnswering.get(), System.nanoTime())) {
-      getContext().getLog().info("no seed knows a Pekko cluster: this node begins one");
-      cluster.manager().tell(Join.create(cluster.selfMember().address()));
-    } else {
-      getContext()
-          .scheduleOnce(
-              CLUSTER_LOOK, getContext().getSelf(), new Run(() -> mayFoundPekkoCluster(turn)));
-    }
-  }
-
-  private void mayLeavePekkoCluster(Island island, DataPlane plane) {
-    Set<NodeId> heard =
-        metadata.nodes().stream()
-            .map(NodeRecord::id)
-            .filter(plane::isConnected)
-            .collect(Collectors.toSet());
-    if (island.mustBeLeft(members.reachableNodes(), heard, System.nanoTime())) {
-      getContext()
-          .getSelf()
-          .tell(
-              new Fatal(
-                  new NodeRejoinException(
-                      "the nodes "
-                          + heard
-                          + " are there and not in the Pekko cluster of this one")));
-      return;
-    }
-    getContext()
-        .scheduleOnce(
-            CLUSTER_LOOK,
-            getContext().getSelf(),
-            new Run(() -> mayLeavePekkoCluster(island, plane)));
-  }
-
-  /// Pekko's cluster says where nodes are and whom clients can reach; it decides nothing.
-  private Behavior<Command> onClusterChanged(ClusterEvent.ClusterDomainEvent event) {
-    if (event instanceof ClusterEvent.MemberEvent changed) {
-      Member member = changed.member();
-      NodeId id = nodeOf(member);
-      if (id != null && !(changed instanceof ClusterEvent.MemberRemoved)) {
-        metadataLog.tell(new MetadataProtocol.AddressLearned(id, addressOf(member)));
-      }
-      if (changed instanceof ClusterEvent.MemberUp) {
-        logMember(id, member, "member of the Pekko cluster is up");
-      } else if (changed instanceof ClusterEvent.MemberRemoved) {
-        logMember(id, member, "member of the Pekko cluster is removed");
-      }
-    }
-    members.on(event);
-    publishLive();
     return this;
   }
 
-  private void logMember(@Nullable NodeId id, Member member, String what) {
-    getContext()
-        .getLog()
-        .atInfo()
-        .addKeyValue("member", id)
-        .addKeyValue("address", addressOf(member))
-        .log(what);
+  private Behavior<Command> onClusterCheck(ClusterWatcher.Check check) {
+    switch (check) {
+      case FOUNDING -> cluster.checkFounding(isMetadataAnswering.get(), System.nanoTime());
+      case ISLAND ->
+          cluster.checkIsland(
+              metadata, Objects.requireNonNull(components)::isConnected, System.nanoTime());
+    }
+    return this;
   }
 
-  private void publishLive() {
-    NodeLog served = log;
-    if (served == null) {
-      return;
-    }
-    Set<NodeId> live = members.reachableNodes();
-    served.live(live);
-    if (replication != null) {
-      replication.reachable(live);
-    }
-  }
-
-  static @Nullable NodeId nodeOf(Member member) {
-    for (String role : member.getRoles()) {
-      if (role.startsWith(ROLE)) {
-        return new NodeId(Integer.parseInt(role.substring(ROLE.length())));
-      }
-    }
-    return null;
-  }
-
-  private static HostPort addressOf(Member member) {
-    return new HostPort(member.address().getHost().get(), member.address().getPort().get());
+  private Behavior<Command> onRequest(NodeComponents.Request request) {
+    Objects.requireNonNull(components).handle(request);
+    return this;
   }
 
   private void register() {
@@ -455,12 +336,8 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
 
   private Behavior<Command> onApplied(List<AppliedEntry> entries) {
     metadata = entries.getLast().state();
-    if (partitions != null && log != null) {
-      entries.forEach(partitions::applied);
-      if (replication != null) {
-        replication.applied(entries);
-      }
-      log.publish(metadata);
+    if (components != null) {
+      components.applied(entries);
     }
     for (AppliedEntry entry : entries) {
       if (entry.replyTo() != null) {
@@ -468,7 +345,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
       }
     }
     NodeRecord own = metadata.node(parts.identity().nodeId());
-    if (partitions != null
+    if (components != null
         && own != null
         && !(own.writer().equals(self) && own.replica().equals(replica()))) {
       // Another node has this id, most likely: nobody would know this one.
@@ -480,7 +357,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
 
   /// What happened in between is not known: start over from what is.
   private Behavior<Command> onReplaced(Notice.Replaced replaced) {
-    if (partitions == null || log == null) {
+    if (components == null) {
       metadata = replaced.state();
       return this;
     }
@@ -588,201 +465,52 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
 
   private void serve(WriterId writer) {
     StartupRecovery plan = Objects.requireNonNull(startupRecovery);
-    ActorRef<Command> node = getContext().getSelf();
-    Consumer<Throwable> onFailed = cause -> node.tell(new Fatal(cause));
-    Executor mayBlock =
-        getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking());
-    DataPlane plane = Objects.requireNonNull(parts.plane().get());
-    Footers background =
-        new Footers(
-            parts.store(),
-            replica(),
-            (from, segment, onTable) -> plane.fetchTable(from, segment, TABLE_TIMEOUT, onTable),
-            mayBlock,
-            onFailed);
-    footers = background;
-    background.settle(plan);
-    parts.store().forgetRecovered();
-    PartitionShared shared =
-        new PartitionShared(
-            parts.store(),
-            background,
+    components =
+        new NodeComponents(
+            getContext(),
+            parts,
             writer,
-            replica(),
+            plan,
+            metadata,
             metadataLog,
-            parts.pendingBytesMax(),
-            parts.writerSettings(),
-            onFailed,
-            parts.diskStallMax(),
-            plane,
-            livenessView::get,
             isMetadataAnswering::get,
-            mayBlock,
-            (partition, segment) ->
-                node.tell(
-                    new Run(
-                        () -> {
-                          if (replication != null) {
-                            replication.writerFenced(partition, segment);
-                          }
-                        })),
-            segment ->
-                node.tell(
-                    new Run(
-                        () -> {
-                          if (replication != null) {
-                            replication.damageMet(segment);
-                          }
-                        })));
-    ReadableEnds readable = new ReadableEnds();
-    ReplicaPartitions copies = new ReplicaPartitions(shared, readable);
-    Partitions here =
-        new Partitions(shared, parts.directory(), copies, this::spawnWatched, metadata);
-    partitions = here;
-    replication =
-        new Replication(
-            new Replication.Parts(
-                parts.store(),
-                plane,
-                replica(),
-                writer,
-                metadataLog,
-                background,
-                readable,
-                mayBlock,
-                parts.goneAfter(),
-                parts.repairBytesPerSecond(),
-                parts.scrub(),
-                onFailed),
-            new WritersHere(here, node),
-            metadata,
-            members.reachableNodes(),
             livenessView,
-            this::spawnWatched);
-    WritersHere writers = new WritersHere(here, node);
-    plan.toComplete().forEach(copy -> replication.repairWanted(copy.segment()));
-    NodeLog served =
-        new NodeLog(
-            parts.identity().nodeId(),
-            metadata,
-            parts.directory(),
-            copies,
-            parts.store(),
-            metadataLog,
-            getContext().getSystem().scheduler(),
-            livenessView::get,
-            status::get,
-            plane.calls(),
-            replication.upkeep(getContext().getSystem().scheduler()),
-            id -> NativeRole.of(cluster, id));
-    log = served;
-    spawnWatched(
-        Retention.create(
-            shared,
-            parts.directory(),
-            served::metadata,
-            parts.retentionInterval(),
-            System::currentTimeMillis,
-            (partition, segment, reason) -> writers.roll(partition, segment, reason, null)),
-        "retention");
-    spawnWatched(
-        StatusExchange.create(
-            shared, parts.directory(), plane.calls(), served::metadata, status::set),
-        "standing");
-    publishLive();
-    mayLeavePekkoCluster(new Island(parts.identity().nodeId(), System.nanoTime()), plane);
+            cluster.reachableNodes());
+    cluster.startServing(System.nanoTime());
     getContext()
         .getLog()
         .atInfo()
         .addKeyValue("node", parts.identity().nodeId())
         .addKeyValue("process", writer.incarnation())
         .addKeyValue("topics", metadata.topicCount())
-        .addKeyValue("partitions", partitions.count())
+        .addKeyValue("partitions", components.partitions().count())
         .addKeyValue("sealed", plan.toSeal().size())
         .log("node serves");
-    parts.ready().complete(served);
-  }
-
-  /// The partitions belong to this actor: others ask by message.
-  private record WritersHere(Partitions partitions, ActorRef<Command> node)
-      implements Replication.Writers {
-    @Override
-    public void stop(PartitionId partition, SegmentId segment, Runnable whenStopped) {
-      node.tell(new Run(() -> partitions.stopWriter(partition, segment, whenStopped)));
-    }
-
-    @Override
-    public void roll(
-        PartitionId partition, SegmentId segment, String reason, @Nullable NodeId writer) {
-      node.tell(new Run(() -> partitions.roll(partition, segment, reason, writer)));
-    }
-
-    @Override
-    public void exchange(
-        PartitionId partition, SegmentId segment, String reason, NodeId from, NodeId to) {
-      node.tell(new Run(() -> partitions.exchange(partition, segment, reason, from, to)));
-    }
-  }
-
-  private <T> ActorRef<T> spawnWatched(Behavior<T> behavior, String name) {
-    ActorRef<T> child = getContext().spawn(behavior, name);
-    getContext().watch(child);
-    return child;
+    parts.ready().complete(components.log());
   }
 
   private ReplicaId replica() {
     return new ReplicaId(parts.identity().nodeId(), parts.store().incarnation());
   }
 
-  private Behavior<Command> onHandOverPartitions(HandOverPartitions handOver) {
-    if (partitions == null || self == null) {
-      handOver.onDone().run();
-    } else {
-      long deadlineNanos = System.nanoTime() + handOver.timeout().toNanos();
-      step(new PartitionHandOver(partitions, self, deadlineNanos, handOver.onDone()));
-    }
+  private Behavior<Command> onShutdownStep(NodeShutdown.Step step) {
+    shutdown.handle(
+        step,
+        components == null
+            ? null
+            : new NodeShutdown.Serving(
+                components.partitions(), Objects.requireNonNull(self), handOverTargets()));
     return this;
   }
 
-  private void step(PartitionHandOver handOver) {
-    // Without the metadata group nothing moves: then no other node is seen.
-    Set<NodeId> reachable = isMetadataAnswering.get() ? members.reachableNodes() : Set.of();
-    LivenessView seen = livenessView.get();
-    // A process that Pekko reaches may not be the registered one: a wiped node that waits, say.
-    LivenessView now =
-        seen == null ? LivenessView.of(metadata, reachable) : seen.with(metadata).among(reachable);
-    if (!handOver.step(now, System.nanoTime())) {
-      getContext()
-          .scheduleOnce(HAND_OVER_LOOK, getContext().getSelf(), new Run(() -> step(handOver)));
-    }
-  }
-
-  private Behavior<Command> onDrain(Drain drain) {
-    ActorRef<Command> node = getContext().getSelf();
-    Runnable next = () -> node.tell(new HandOver(drain.onDrained()));
-    if (partitions == null) {
-      next.run();
-    } else {
-      partitions.drain(next);
-    }
-    return this;
-  }
-
-  /// The others need not wait for this node's silence.
-  private Behavior<Command> onHandOver(HandOver handOver) {
-    getContext()
-        .ask(
-            ClusterReply.class,
-            metadataLog,
-            HAND_OVER_TIMEOUT,
-            MetadataProtocol.HandOver::new,
-            (reply, failure) -> new HandedOver(handOver.onDone()));
-    return this;
-  }
-
-  private Behavior<Command> onHandedOver(HandedOver handedOver) {
-    handedOver.onDone().run();
-    return this;
+  private LivenessView handOverTargets() {
+    // No partition can move without the metadata quorum, so no other node counts then.
+    Set<NodeId> reachable = isMetadataAnswering.get() ? cluster.reachableNodes() : Set.of();
+    LivenessView view = livenessView.get();
+    // A process that Pekko reaches may not be the registered one, such as a wiped node that waits.
+    return view == null
+        ? LivenessView.of(metadata, reachable)
+        : view.with(metadata).among(reachable);
   }
 
   private Behavior<Command> onFatal(Throwable cause) {

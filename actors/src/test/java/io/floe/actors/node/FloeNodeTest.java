@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -307,14 +308,16 @@ class FloeNodeTest {
     try (FloeNode node = start()) {
       createTopic(node, "t", 1, Map.of());
       BrokenInvariant broken = new BrokenInvariant("I0", "for the test");
-      // Runs in the actor of the partition.
       @SuppressWarnings("unchecked")
       ActorSystem<NodeGuardian.Command> guardian =
           (ActorSystem<NodeGuardian.Command>) node.system();
       guardian.tell(
-          new NodeGuardian.Drain(
-              () -> {
-                throw broken;
+          new NodeShutdown.Drain(
+              new CountDownLatch(1) {
+                @Override
+                public void countDown() {
+                  throw broken;
+                }
               }));
       assertThat(node.whenFailed().toCompletableFuture().get(60, TimeUnit.SECONDS))
           .isSameAs(broken);

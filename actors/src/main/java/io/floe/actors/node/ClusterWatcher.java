@@ -1,0 +1,140 @@
+package io.floe.actors.node;
+
+import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.cluster.typed.Subscribe;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A node's view of Pekko Cluster, which reports where nodes are and which of them are reachable,
+/// and decides nothing about data. The watcher also founds the Pekko cluster when no seed has one
+/// ([FoundingTurn]), and leaves the smaller of two Pekko clusters ([Island]).
+///
+/// Thread-safety: confined to the [NodeGuardian].
+final class ClusterWatcher {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterWatcher.class);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  record Changed(ClusterEvent.ClusterDomainEvent event) implements NodeGuardian.Command {}
+
+  /// The periodic checks.
+  enum Check implements NodeGuardian.Command {
+    FOUNDING,
+    ISLAND
+  }
+
+  private final ActorContext<NodeGuardian.Command> context;
+  private final NodeId self;
+  private final Cluster cluster;
+  private final ClusterMembers members;
+  private @Nullable FoundingTurn founding;
+  private @Nullable Island island;
+
+  ClusterWatcher(ActorContext<NodeGuardian.Command> context, NodeId self) {
+    this.context = context;
+    this.self = self;
+    cluster = Cluster.get(context.getSystem());
+    members = new ClusterMembers(cluster.selfMember().uniqueAddress());
+    cluster
+        .subscriptions()
+        .tell(
+            Subscribe.create(
+                context.messageAdapter(ClusterEvent.ClusterDomainEvent.class, Changed::new),
+                ClusterEvent.ClusterDomainEvent.class));
+  }
+
+  HostPort address() {
+    return addressOf(cluster.selfMember());
+  }
+
+  Set<NodeId> reachableNodes() {
+    return members.reachableNodes();
+  }
+
+  /// Applies a membership event, and tells the metadata log any address that it reveals.
+  void onChanged(Changed changed, ActorRef<MetadataProtocol> metadataLog) {
+    if (changed.event() instanceof ClusterEvent.MemberEvent event) {
+      Member member = event.member();
+      NodeId id = ClusterMembers.nodeOf(member);
+      if (event instanceof ClusterEvent.MemberRemoved) {
+        logMember(id, member, "member of the Pekko cluster is removed");
+      } else if (id != null) {
+        metadataLog.tell(new MetadataProtocol.AddressLearned(id, addressOf(member)));
+      }
+      if (event instanceof ClusterEvent.MemberUp) {
+        logMember(id, member, "member of the Pekko cluster is up");
+      }
+    }
+    members.on(changed.event());
+  }
+
+  /// Starts the founding check. Pekko itself founds a cluster only after every other seed has
+  /// answered that it belongs to none.
+  void startFounding(List<HostPort> seeds, long nowNanos) {
+    founding = new FoundingTurn(seeds.indexOf(address()), nowNanos);
+    schedule(Check.FOUNDING);
+  }
+
+  /// Repeats until this node is a member of a Pekko cluster.
+  void checkFounding(boolean isMetadataAnswering, long nowNanos) {
+    if (!members.all().isEmpty()) {
+      return;
+    }
+    if (Objects.requireNonNull(founding).hasCome(isMetadataAnswering, nowNanos)) {
+      LOG.info("no seed belongs to a Pekko cluster; this node is founding one");
+      cluster.manager().tell(Join.create(cluster.selfMember().address()));
+    } else {
+      schedule(Check.FOUNDING);
+    }
+  }
+
+  /// Starts the island check.
+  void startServing(long nowNanos) {
+    island = new Island(self, nowNanos);
+    schedule(Check.ISLAND);
+  }
+
+  /// Stops the node if it is in the smaller of two Pekko clusters, so that it joins the other.
+  ///
+  /// @param isConnected whether the data plane has a session with a node
+  void checkIsland(MetadataState metadata, Predicate<NodeId> isConnected, long nowNanos) {
+    Set<NodeId> connected =
+        metadata.nodes().stream()
+            .map(NodeRecord::id)
+            .filter(isConnected)
+            .collect(Collectors.toSet());
+    if (Objects.requireNonNull(island).mustBeLeft(reachableNodes(), connected, nowNanos)) {
+      String reason = "nodes " + connected + " are connected but belong to another Pekko cluster";
+      context.getSelf().tell(new NodeGuardian.Fatal(new NodeRejoinException(reason)));
+    } else {
+      schedule(Check.ISLAND);
+    }
+  }
+
+  private void schedule(Check check) {
+    context.scheduleOnce(CHECK_INTERVAL, context.getSelf(), check);
+  }
+
+  private static void logMember(@Nullable NodeId id, Member member, String message) {
+    LOG.atInfo().addKeyValue("member", id).addKeyValue("address", addressOf(member)).log(message);
+  }
+
+  private static HostPort addressOf(Member member) {
+    return new HostPort(member.address().getHost().get(), member.address().getPort().get());
+  }
+}

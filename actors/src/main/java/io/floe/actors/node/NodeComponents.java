@@ -1,0 +1,244 @@
+package io.floe.actors.node;
+
+import io.floe.actors.log.LogService;
+import io.floe.actors.metadata.AppliedEntry;
+import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.actors.partition.Footers;
+import io.floe.actors.partition.PartitionShared;
+import io.floe.actors.partition.Partitions;
+import io.floe.actors.partition.ReplicaPartitions;
+import io.floe.actors.partition.Retention;
+import io.floe.actors.partition.StatusExchange;
+import io.floe.actors.replication.DataPlane;
+import io.floe.actors.replication.ReadableEnds;
+import io.floe.actors.replication.Replication;
+import io.floe.consensus.placement.ClusterStatus;
+import io.floe.consensus.placement.LivenessView;
+import io.floe.consensus.replication.core.StartupRecovery;
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.WriterId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.jspecify.annotations.Nullable;
+
+/// The components of a serving node: partitions, replication, retention and the node API. This
+/// class constructs them, connects them, and passes metadata and membership changes on to them.
+///
+/// Thread-safety: confined to the [NodeGuardian], which is the parent of every actor started here.
+final class NodeComponents {
+  private static final Duration PRODUCER_STATE_TIMEOUT = Duration.ofSeconds(5);
+
+  /// A request from one component to another. It passes through the guardian's mailbox, because
+  /// [Partitions] and [Replication] are confined to the guardian.
+  sealed interface Request extends NodeGuardian.Command {}
+
+  private record WriterFenced(PartitionId partition, SegmentId segment) implements Request {}
+
+  private record DamageFound(SegmentId segment) implements Request {}
+
+  private record StopWriter(PartitionId partition, SegmentId segment, Runnable whenStopped)
+      implements Request {}
+
+  private record Roll(
+      PartitionId partition, SegmentId segment, String reason, @Nullable NodeId writer)
+      implements Request {}
+
+  private record MoveReplica(
+      PartitionId partition, SegmentId segment, String reason, NodeId from, NodeId to)
+      implements Request {}
+
+  private final ActorContext<NodeGuardian.Command> context;
+  private final DataPlane plane;
+  private final Footers footers;
+  private final Partitions partitions;
+  private final Replication replication;
+  private final NodeLog log;
+
+  /// Starts the components.
+  ///
+  /// @param writer this incarnation of the node, already registered
+  /// @param plan the startup recovery, whose seals are already in `metadata`
+  /// @param livenessView where replication publishes this node's view of the others
+  NodeComponents(
+      ActorContext<NodeGuardian.Command> context,
+      NodeGuardian.Parts parts,
+      WriterId writer,
+      StartupRecovery plan,
+      MetadataState metadata,
+      ActorRef<MetadataProtocol> metadataLog,
+      BooleanSupplier isMetadataAnswering,
+      AtomicReference<@Nullable LivenessView> livenessView,
+      Set<NodeId> reachable) {
+    this.context = context;
+    ActorRef<NodeGuardian.Command> guardian = context.getSelf();
+    Consumer<Throwable> onFailed = cause -> guardian.tell(new NodeGuardian.Fatal(cause));
+    Executor mayBlock = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+    ReplicaId replica = new ReplicaId(writer.node(), parts.store().incarnation());
+    plane = Objects.requireNonNull(parts.plane().get());
+    footers =
+        new Footers(
+            parts.store(),
+            replica,
+            (from, segment, onTable) ->
+                plane.fetchTable(from, segment, PRODUCER_STATE_TIMEOUT, onTable::accept),
+            mayBlock,
+            onFailed);
+    footers.settle(plan);
+    parts.store().forgetRecovered();
+    PartitionShared shared =
+        new PartitionShared(
+            parts.store(),
+            footers,
+            writer,
+            replica,
+            metadataLog,
+            parts.pendingBytesMax(),
+            parts.writerSettings(),
+            onFailed,
+            parts.diskStallMax(),
+            plane,
+            livenessView::get,
+            isMetadataAnswering,
+            mayBlock,
+            (partition, segment) -> guardian.tell(new WriterFenced(partition, segment)),
+            segment -> guardian.tell(new DamageFound(segment)));
+    ReadableEnds readable = new ReadableEnds();
+    ReplicaPartitions replicas = new ReplicaPartitions(shared, readable);
+    partitions = new Partitions(shared, parts.directory(), replicas, this::spawnWatched, metadata);
+    Replication.Writers writers = new LocalWriters(guardian);
+    replication =
+        new Replication(
+            new Replication.Parts(
+                parts.store(),
+                plane,
+                replica,
+                writer,
+                metadataLog,
+                footers,
+                readable,
+                mayBlock,
+                parts.goneAfter(),
+                parts.repairBytesPerSecond(),
+                parts.scrub(),
+                onFailed),
+            writers,
+            metadata,
+            reachable,
+            livenessView,
+            this::spawnWatched);
+    plan.toComplete().forEach(incomplete -> replication.repairWanted(incomplete.segment()));
+    AtomicReference<ClusterStatus> status = new AtomicReference<>(ClusterStatus.UNKNOWN);
+    Cluster cluster = Cluster.get(context.getSystem());
+    log =
+        new NodeLog(
+            writer.node(),
+            metadata,
+            parts.directory(),
+            replicas,
+            parts.store(),
+            metadataLog,
+            context.getSystem().scheduler(),
+            livenessView::get,
+            status::get,
+            plane.calls(),
+            replication.upkeep(context.getSystem().scheduler()),
+            id -> NativeRole.of(cluster, id));
+    spawnWatched(
+        Retention.create(
+            shared,
+            parts.directory(),
+            log::metadata,
+            parts.retentionInterval(),
+            System::currentTimeMillis,
+            (partition, segment, reason) -> writers.roll(partition, segment, reason, null)),
+        "retention");
+    spawnWatched(
+        StatusExchange.create(shared, parts.directory(), plane.calls(), log::metadata, status::set),
+        "status");
+    reachable(reachable);
+  }
+
+  LogService log() {
+    return log;
+  }
+
+  Partitions partitions() {
+    return partitions;
+  }
+
+  /// Whether the data plane has a session with the node.
+  boolean isConnected(NodeId node) {
+    return plane.isConnected(node);
+  }
+
+  void applied(List<AppliedEntry> entries) {
+    entries.forEach(partitions::applied);
+    replication.applied(entries);
+    log.publish(entries.getLast().state());
+  }
+
+  /// The set of nodes that Pekko Cluster reaches has changed.
+  void reachable(Set<NodeId> nodes) {
+    log.live(nodes);
+    replication.reachable(nodes);
+  }
+
+  void handle(Request request) {
+    switch (request) {
+      case WriterFenced fenced -> replication.writerFenced(fenced.partition(), fenced.segment());
+      case DamageFound found -> replication.damageMet(found.segment());
+      case StopWriter stop ->
+          partitions.stopWriter(stop.partition(), stop.segment(), stop.whenStopped());
+      case Roll roll ->
+          partitions.roll(roll.partition(), roll.segment(), roll.reason(), roll.writer());
+      case MoveReplica move ->
+          partitions.exchange(
+              move.partition(), move.segment(), move.reason(), move.from(), move.to());
+    }
+  }
+
+  void stop() {
+    footers.stop();
+  }
+
+  private <T> ActorRef<T> spawnWatched(Behavior<T> behavior, String name) {
+    ActorRef<T> child = context.spawn(behavior, name);
+    context.watch(child);
+    return child;
+  }
+
+  private record LocalWriters(ActorRef<NodeGuardian.Command> guardian)
+      implements Replication.Writers {
+    @Override
+    public void stop(PartitionId partition, SegmentId segment, Runnable whenStopped) {
+      guardian.tell(new StopWriter(partition, segment, whenStopped));
+    }
+
+    @Override
+    public void roll(
+        PartitionId partition, SegmentId segment, String reason, @Nullable NodeId writer) {
+      guardian.tell(new Roll(partition, segment, reason, writer));
+    }
+
+    @Override
+    public void exchange(
+        PartitionId partition, SegmentId segment, String reason, NodeId from, NodeId to) {
+      guardian.tell(new MoveReplica(partition, segment, reason, from, to));
+    }
+  }
+}
