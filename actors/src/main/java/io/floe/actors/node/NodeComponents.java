@@ -95,7 +95,7 @@ final class NodeComponents {
             parts.store(),
             replica,
             (from, segment, onTable) ->
-                plane.fetchTable(from, segment, PRODUCER_STATE_TIMEOUT, onTable::accept),
+                plane.fetchTable(from, segment, PRODUCER_STATE_TIMEOUT, onTable),
             mayBlock,
             onFailed);
     footers.settle(plan);

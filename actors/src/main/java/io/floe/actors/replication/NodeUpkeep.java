@@ -29,7 +29,7 @@ final class NodeUpkeep implements Upkeep {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final ActorRef<Scrubbing.Command> scrubs;
-  private final ActorRef<SealOffice.Command> seals;
+  private final ActorRef<SealActor.Command> seals;
   private final Replication.Writers writers;
   private final ActorRef<MetadataProtocol> metadataLog;
   private final AtomicReference<@Nullable LivenessView> livenessView;
@@ -37,7 +37,7 @@ final class NodeUpkeep implements Upkeep {
 
   NodeUpkeep(
       ActorRef<Scrubbing.Command> scrubs,
-      ActorRef<SealOffice.Command> seals,
+      ActorRef<SealActor.Command> seals,
       Replication.Writers writers,
       ActorRef<MetadataProtocol> metadataLog,
       AtomicReference<@Nullable LivenessView> livenessView,
@@ -109,6 +109,6 @@ final class NodeUpkeep implements Upkeep {
   @Override
   public CompletionStage<ClusterReply> forceSeal(PartitionId partition, String reason) {
     return AskPattern.ask(
-        seals, replyTo -> new SealOffice.Force(partition, reason, replyTo), TIMEOUT, scheduler);
+        seals, replyTo -> new SealActor.Force(partition, reason, replyTo), TIMEOUT, scheduler);
   }
 }

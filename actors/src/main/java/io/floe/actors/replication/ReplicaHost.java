@@ -2,6 +2,7 @@ package io.floe.actors.replication;
 
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.node.SegmentDirectory;
 import io.floe.consensus.replication.core.replica.ReplicaDisposition;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
 import io.floe.consensus.replication.message.ReplicationMessage;
@@ -92,7 +93,7 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
 
   private final ReplicaShared shared;
   private final Node node;
-  private final Directory directory;
+  private final SegmentDirectory directory;
   private final Map<SegmentId, ActorRef<ReplicaCommand>> actors = new HashMap<>();
 
   /// Somebody spoke to us about them before we had heard of them.
@@ -104,7 +105,7 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
     context.setLoggerName(ReplicaHost.class);
     this.shared = shared;
     this.node = node;
-    this.directory = new Directory(state);
+    this.directory = new SegmentDirectory(state);
   }
 
   static Behavior<Command> create(ReplicaShared shared, Node node, MetadataState state) {

@@ -83,7 +83,7 @@ public final class Replication {
   private final DataPlane plane;
   private final NodeId self;
   private final ActorRef<ReplicaHost.Command> host;
-  private final ActorRef<SealOffice.Command> seals;
+  private final ActorRef<SealActor.Command> seals;
   private final ActorRef<Repairer.Command> repairs;
   private final ActorRef<Scrubbing.Command> scrubs;
   private final Writers writers;
@@ -120,7 +120,7 @@ public final class Replication {
             parts.onFatal());
     seals =
         spawner.spawn(
-            SealOffice.create(
+            SealActor.create(
                 plane,
                 self,
                 parts.metadataLog(),
@@ -162,7 +162,7 @@ public final class Replication {
   }
 
   private record Owner(
-      ActorRef<ReplicaHost.Command> host, ActorRef<SealOffice.Command> seals, BulkServer bulk)
+      ActorRef<ReplicaHost.Command> host, ActorRef<SealActor.Command> seals, BulkServer bulk)
       implements DataPlane.Owner {
     @Override
     public void onReplicaMessage(
@@ -172,7 +172,7 @@ public final class Replication {
 
     @Override
     public void onSealerMessage(NodeId from, ReplicationMessage.OfSegment message) {
-      seals.tell(new SealOffice.FromPeer(from, message));
+      seals.tell(new SealActor.FromPeer(from, message));
     }
 
     @Override
@@ -182,12 +182,12 @@ public final class Replication {
 
     @Override
     public void onSession(NodeId peer) {
-      seals.tell(new SealOffice.Session(peer));
+      seals.tell(new SealActor.Session(peer));
     }
 
     @Override
     public void onSessionLost(NodeId peer) {
-      seals.tell(new SealOffice.Session(peer));
+      seals.tell(new SealActor.Session(peer));
     }
   }
 
@@ -225,7 +225,7 @@ public final class Replication {
   /// Entries were applied.
   public void applied(List<AppliedEntry> entries) {
     host.tell(new ReplicaHost.Applied(entries));
-    seals.tell(new SealOffice.Applied(entries));
+    seals.tell(new SealActor.Applied(entries));
     repairs.tell(new Repairer.Applied(entries));
     boolean areNodesNew = false;
     for (AppliedEntry entry : entries) {
@@ -260,12 +260,12 @@ public final class Replication {
 
   /// Whom Pekko reaches has changed.
   public void reachable(Set<NodeId> nodes) {
-    seals.tell(new SealOffice.Reachable(nodes));
+    seals.tell(new SealActor.Reachable(nodes));
   }
 
   /// A writer here ended without a footer, and perhaps nobody seals its segment.
   public void writerFenced(PartitionId partition, SegmentId segment) {
-    seals.tell(new SealOffice.WriterEnded(partition, segment));
+    seals.tell(new SealActor.WriterEnded(partition, segment));
     host.tell(new ReplicaHost.WriterEnded(partition, segment));
   }
 

@@ -84,7 +84,7 @@ final class ClusterNode implements ClusterStore.Listener {
   private final ClusterNetwork network;
   private final MetadataLog log;
   private final ClusterStore store;
-  private final NodeSight livenessView;
+  private final SimulatedDetectors livenessView;
   private final NodeSeals seals;
   private final NodeRepairs repairs;
 
@@ -166,7 +166,7 @@ final class ClusterNode implements ClusterStore.Listener {
     this.bug = bug;
     store = new ClusterStore(world, history, id, bug);
     store.listen(this);
-    livenessView = new NodeSight(this, nodes, network);
+    livenessView = new SimulatedDetectors(this, nodes, network);
     seals = new NodeSeals(this, livenessView);
     repairs = new NodeRepairs(this, livenessView);
   }
@@ -193,7 +193,7 @@ final class ClusterNode implements ClusterStore.Listener {
     return store;
   }
 
-  NodeSight livenessView() {
+  SimulatedDetectors livenessView() {
     return livenessView;
   }
 

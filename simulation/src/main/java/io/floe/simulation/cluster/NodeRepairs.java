@@ -32,14 +32,14 @@ import org.jspecify.annotations.Nullable;
 /// for its own copies: the simulator's `Repairer`.
 final class NodeRepairs {
   private final ClusterNode node;
-  private final NodeSight livenessView;
+  private final SimulatedDetectors livenessView;
   private final Map<SegmentId, RepairShell> repairs = new TreeMap<>();
   private int removalsUnderWay;
 
   /// Of which the planners wanted nothing here. They would say the same again.
   private @Nullable LivenessView settled;
 
-  NodeRepairs(ClusterNode node, NodeSight livenessView) {
+  NodeRepairs(ClusterNode node, SimulatedDetectors livenessView) {
     this.node = node;
     this.livenessView = livenessView;
   }

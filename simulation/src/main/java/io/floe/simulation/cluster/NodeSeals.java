@@ -29,11 +29,11 @@ final class NodeSeals {
   private static final SealTriggers.Settings NO_PATIENCE = new SealTriggers.Settings(1, 1);
 
   private final ClusterNode node;
-  private final NodeSight livenessView;
+  private final SimulatedDetectors livenessView;
   private final Map<SegmentId, SealerShell> sealers = new TreeMap<>();
   private ArmedSeals armed;
 
-  NodeSeals(ClusterNode node, NodeSight livenessView) {
+  NodeSeals(ClusterNode node, SimulatedDetectors livenessView) {
     this.node = node;
     this.livenessView = livenessView;
     armed = arm(node);

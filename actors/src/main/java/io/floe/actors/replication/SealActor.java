@@ -10,8 +10,9 @@ import io.floe.consensus.metadata.core.MetadataCommand.BeginSealItem;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.Refusal;
+import io.floe.consensus.node.LivenessTracker;
+import io.floe.consensus.node.SegmentDirectory;
 import io.floe.consensus.placement.ArmedSeals;
-import io.floe.consensus.placement.Liveness;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.NextPlacement;
 import io.floe.consensus.placement.SealTrigger;
@@ -59,7 +60,7 @@ import org.jspecify.annotations.Nullable;
 /// The seals on failure that this node works on: notices which segments need one, when it is this
 /// node's turn, and runs a [SealerCore] for each. What the cores propose at one moment goes into
 /// one entry: a node that dies takes a thousand segments with it.
-public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Command> {
+public final class SealActor extends AbstractMatchingBehavior<SealActor.Command> {
 
   /// What the office is told.
   public sealed interface Command {}
@@ -129,8 +130,8 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
   private final NodeId self;
   private final ActorRef<MetadataProtocol> metadataLog;
   private final TimerScheduler<Command> timers;
-  private final Directory directory;
-  private final Liveness liveness;
+  private final SegmentDirectory directory;
+  private final LivenessTracker liveness;
   private final AtomicReference<@Nullable LivenessView> published;
   private final SplittableRandom random = new SplittableRandom();
   private final Map<SegmentId, Seal> seals = new LinkedHashMap<>();
@@ -142,7 +143,7 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
   private boolean isPlanWanted = true;
   private long plannedNanos;
 
-  private SealOffice(
+  private SealActor(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       DataPlane plane,
@@ -153,15 +154,15 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
       Duration goneAfter,
       AtomicReference<@Nullable LivenessView> published) {
     super(context);
-    context.setLoggerName(SealOffice.class);
+    context.setLoggerName(SealActor.class);
     this.published = published;
     this.timers = timers;
     this.plane = plane;
     this.self = self;
     this.metadataLog = metadataLog;
-    this.directory = new Directory(state);
+    this.directory = new SegmentDirectory(state);
     armed = new ArmedSeals(self, TRIGGERS);
-    liveness = new Liveness(self, reachable, goneAfter.toNanos());
+    liveness = new LivenessTracker(self, reachable, goneAfter.toNanos());
     timers.startTimerWithFixedDelay(Tick.TICK, TICK);
     published.set(now());
   }
@@ -177,12 +178,12 @@ public final class SealOffice extends AbstractMatchingBehavior<SealOffice.Comman
       Duration goneAfter,
       AtomicReference<@Nullable LivenessView> published) {
     published.set(
-        new Liveness(self, reachable, goneAfter.toNanos()).with(state, System.nanoTime()));
+        new LivenessTracker(self, reachable, goneAfter.toNanos()).with(state, System.nanoTime()));
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new SealOffice(
+                    new SealActor(
                         context,
                         timers,
                         plane,

@@ -1,7 +1,7 @@
 package io.floe.simulation.cluster;
 
+import io.floe.consensus.node.LivenessTracker;
 import io.floe.consensus.placement.DeprioritizedNodes;
-import io.floe.consensus.placement.Liveness;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.NodeRecord;
@@ -16,9 +16,9 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// What a simulated node believes of the others: the real [Liveness], told what data plane and
-/// Pekko would tell it.
-final class NodeSight {
+/// What a simulated node believes of the others: the real [LivenessTracker], told what data plane
+/// and Pekko would tell it.
+final class SimulatedDetectors {
   /// So many looks without a word end a session.
   private static final int SILENT_LOOKS_MAX = 2;
 
@@ -34,7 +34,7 @@ final class NodeSight {
   private final ClusterNode node;
   private final List<ClusterNode> nodes;
   private final ClusterNetwork network;
-  private Liveness liveness;
+  private LivenessTracker liveness;
   private DeprioritizedNodes deprioritized = new DeprioritizedNodes();
 
   /// What was believed at the last look, with the metadata of then.
@@ -43,16 +43,16 @@ final class NodeSight {
   /// Looks since a node was heard last; of those that were ever heard in this life.
   private final Map<NodeId, Integer> silentLooks = new TreeMap<>();
 
-  NodeSight(ClusterNode node, List<ClusterNode> nodes, ClusterNetwork network) {
+  SimulatedDetectors(ClusterNode node, List<ClusterNode> nodes, ClusterNetwork network) {
     this.node = node;
     this.nodes = nodes;
     this.network = network;
-    liveness = new Liveness(node.nodeId(), Set.of(), GONE_AFTER_NANOS);
+    liveness = new LivenessTracker(node.nodeId(), Set.of(), GONE_AFTER_NANOS);
   }
 
   /// The process ends.
   void forget() {
-    liveness = new Liveness(node.nodeId(), Set.of(), GONE_AFTER_NANOS);
+    liveness = new LivenessTracker(node.nodeId(), Set.of(), GONE_AFTER_NANOS);
     deprioritized = new DeprioritizedNodes();
     silentLooks.clear();
     seen = null;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class SealOfficeTest {
+class SealActorTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
 
   @TempDir Path dir;
@@ -50,7 +50,7 @@ class SealOfficeTest {
     try (DataPlane plane = ReplicationRig.plane(dir)) {
       var office =
           KIT.spawn(
-              SealOffice.create(
+              SealActor.create(
                   plane,
                   SELF.id(),
                   log.ref(),

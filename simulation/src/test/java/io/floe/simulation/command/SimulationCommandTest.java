@@ -1,4 +1,4 @@
-package io.floe.simulation;
+package io.floe.simulation.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

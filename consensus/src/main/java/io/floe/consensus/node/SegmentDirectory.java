@@ -1,4 +1,4 @@
-package io.floe.actors.replication;
+package io.floe.consensus.node;
 
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.model.PartitionId;
@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// Which partition an unsealed segment belongs to: messages name the segment alone.
 ///
 /// Thread-safety: none.
-final class Directory {
+public final class SegmentDirectory {
   private final Map<SegmentId, PartitionId> partitions = new HashMap<>();
   private MetadataState state;
 
-  Directory(MetadataState state) {
+  public SegmentDirectory(MetadataState state) {
     this.state = state;
     for (TopicRecord topic : state.topics()) {
       for (PartitionRecord partition : topic.partitions()) {
@@ -29,12 +29,12 @@ final class Directory {
     }
   }
 
-  MetadataState state() {
+  public MetadataState state() {
     return state;
   }
 
   /// Follows entries that were just applied.
-  void applied(MetadataState applied, List<MetadataEvent> events) {
+  public void applied(MetadataState applied, List<MetadataEvent> events) {
     MetadataState before = state;
     state = applied;
     for (MetadataEvent event : events) {
@@ -66,12 +66,12 @@ final class Directory {
     partitions.put(item.next().id(), item.partition());
   }
 
-  @Nullable PartitionId partitionOf(SegmentId segment) {
+  public @Nullable PartitionId partitionOf(SegmentId segment) {
     return partitions.get(segment);
   }
 
   /// The record of an unsealed segment, or null.
-  @Nullable SegmentRecord unsealed(SegmentId segment) {
+  public @Nullable SegmentRecord unsealed(SegmentId segment) {
     PartitionId id = partitions.get(segment);
     PartitionRecord partition = id == null ? null : state.partition(id);
     return partition != null && partition.last().id().equals(segment) ? partition.last() : null;
@@ -79,7 +79,7 @@ final class Directory {
 
   /// Whether a segment that no chain has as its last one is known as sealed or deleted; otherwise
   /// its OPEN was not applied yet.
-  boolean isPast(SegmentId segment) {
+  public boolean isPast(SegmentId segment) {
     return segment.value() < state.nextSegmentId() && unsealed(segment) == null;
   }
 }

@@ -1,6 +1,9 @@
-package io.floe.simulation;
+package io.floe.simulation.command;
 
 import io.floe.consensus.BrokenInvariant;
+import io.floe.simulation.Fault;
+import io.floe.simulation.PlantedBug;
+import io.floe.simulation.Simulation;
 import io.floe.simulation.cluster.ClusterBug;
 import io.floe.simulation.cluster.ClusterFault;
 import io.floe.simulation.cluster.ClusterSimulation;

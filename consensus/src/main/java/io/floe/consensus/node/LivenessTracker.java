@@ -1,5 +1,6 @@
-package io.floe.consensus.placement;
+package io.floe.consensus.node;
 
+import io.floe.consensus.placement.LivenessView;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -18,7 +19,7 @@ import java.util.TreeSet;
 ///   and the metadata knows a node before either does.
 ///
 /// Thread-safety: none.
-public final class Liveness {
+public final class LivenessTracker {
   /// For a first session, and to join Pekko's cluster.
   private static final long FIRST_MEETING_NANOS = 15_000_000_000L;
 
@@ -47,7 +48,7 @@ public final class Liveness {
   ///
   /// @param reachable by Pekko
   /// @param goneAfterNanos copies of a node that is away so long are made anew elsewhere
-  public Liveness(NodeId self, Set<NodeId> reachable, long goneAfterNanos) {
+  public LivenessTracker(NodeId self, Set<NodeId> reachable, long goneAfterNanos) {
     this.self = self;
     this.goneAfterNanos = goneAfterNanos;
     reachable(reachable);

@@ -1,4 +1,4 @@
-package io.floe.consensus.placement;
+package io.floe.consensus.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,16 +13,16 @@ import io.floe.model.metadata.NodeRecord;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class LivenessTest {
+class LivenessTrackerTest {
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId PEER = new NodeId(2);
   private static final long GONE_AFTER = 600_000_000_000L;
   private static final long SECOND = 1_000_000_000L;
 
-  private final Liveness liveness = new Liveness(SELF, Set.of(PEER), GONE_AFTER);
+  private final LivenessTracker liveness = new LivenessTracker(SELF, Set.of(PEER), GONE_AFTER);
   private MetadataState state = MetadataState.EMPTY;
 
-  LivenessTest() {
+  LivenessTrackerTest() {
     apply(new MetadataCommand.FoundCluster("c"));
     for (NodeId node : new NodeId[] {SELF, PEER}) {
       apply(
@@ -47,7 +47,7 @@ class LivenessTest {
 
   @Test
   void aNodeThatIsNotMetYetIsGivenTime() {
-    Liveness early = new Liveness(SELF, Set.of(), GONE_AFTER);
+    LivenessTracker early = new LivenessTracker(SELF, Set.of(), GONE_AFTER);
     assertThat(early.isLive(PEER, 0)).isTrue();
     assertThat(early.isLive(PEER, 14 * SECOND)).isTrue();
     assertThat(early.isLive(PEER, 15 * SECOND)).isFalse();
@@ -57,7 +57,7 @@ class LivenessTest {
   /// Its data session may come before Pekko's cluster has taken it in.
   @Test
   void aNodeIsGivenTimeUntilBothHaveMetIt() {
-    Liveness early = new Liveness(SELF, Set.of(), GONE_AFTER);
+    LivenessTracker early = new LivenessTracker(SELF, Set.of(), GONE_AFTER);
     early.session(PEER, true, 0);
     assertThat(early.isLive(PEER, SECOND)).as("Pekko has not met it yet").isTrue();
     assertThat(early.isLive(PEER, 15 * SECOND)).as("Pekko never met it").isFalse();
