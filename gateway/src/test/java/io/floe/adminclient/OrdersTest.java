@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.api.admin.ClusterReply;
+import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.ReplicaCheck;
 import io.floe.api.admin.Upkeep;
 import io.floe.api.admin.VerificationReport;
@@ -103,7 +104,7 @@ final class OrdersTest {
 
   @Test
   void verifiesATopicOrAllAndSaysWhatIsBad() {
-    TopicId topic = fixture.log.create("t", 1, Map.of()).id();
+    fixture.log.create("t", 1, Map.of());
     assertThat(remote.verification(NODE, "a")).as("nobody asked").isNull();
     remote.verifyCopies(NODE, "a", "t");
     remote.verifyCopies(NODE, "b", null);
@@ -119,7 +120,7 @@ final class OrdersTest {
             0,
             List.of(
                 new ReplicaCheck(
-                    new PartitionId(topic, 0),
+                    new PartitionName("t", 0),
                     new SegmentId(12),
                     30,
                     40,

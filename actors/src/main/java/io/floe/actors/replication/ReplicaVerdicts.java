@@ -1,5 +1,6 @@
 package io.floe.actors.replication;
 
+import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.ReplicaCheck;
 import io.floe.api.admin.ReplicaCheck.Verdict;
 import io.floe.model.PartitionId;
@@ -15,7 +16,11 @@ final class ReplicaVerdicts {
 
   /// A sealed segment of which this node is to have a copy.
   record Listed(
-      PartitionId partition, SegmentId segment, long baseOffset, SegmentState.Sealed sealed) {}
+      PartitionId partition,
+      String topic,
+      SegmentId segment,
+      long baseOffset,
+      SegmentState.Sealed sealed) {}
 
   /// @param result null when the store could not look
   /// @param isHere whether the store holds anything of the segment
@@ -63,7 +68,7 @@ final class ReplicaVerdicts {
 
   private static ReplicaCheck check(Listed listed, Verdict verdict, String problem) {
     return new ReplicaCheck(
-        listed.partition(),
+        new PartitionName(listed.topic(), listed.partition().index()),
         listed.segment(),
         listed.baseOffset(),
         listed.sealed().endOffset(),

@@ -269,7 +269,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
       for (PartitionRecord partition : topic.partitions()) {
         PartitionId id = new PartitionId(topic.id(), partition.index());
         for (SegmentRecord segment : partition.chain()) {
-          ReplicaVerdicts.Listed copy = listedHere(id, segment);
+          ReplicaVerdicts.Listed copy = listedHere(id, topic.name(), segment);
           if (copy != null) {
             here.put(segment.id(), copy);
           }
@@ -279,9 +279,10 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
     return here;
   }
 
-  private ReplicaVerdicts.@Nullable Listed listedHere(PartitionId id, SegmentRecord segment) {
+  private ReplicaVerdicts.@Nullable Listed listedHere(
+      PartitionId id, String topic, SegmentRecord segment) {
     return segment.state() instanceof SegmentState.Sealed sealed && sealed.replicas().contains(self)
-        ? new ReplicaVerdicts.Listed(id, segment.id(), segment.baseOffset(), sealed)
+        ? new ReplicaVerdicts.Listed(id, topic, segment.id(), segment.baseOffset(), sealed)
         : null;
   }
 
@@ -296,7 +297,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
     if (partition != null) {
       for (SegmentRecord segment : partition.chain()) {
         if (segment.id().equals(id)) {
-          return listedHere(before.partition(), segment);
+          return listedHere(before.partition(), before.topic(), segment);
         }
       }
     }

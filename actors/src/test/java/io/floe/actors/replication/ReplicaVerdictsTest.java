@@ -19,6 +19,7 @@ class ReplicaVerdictsTest {
   private static final ReplicaVerdicts.Listed LISTED =
       new ReplicaVerdicts.Listed(
           new PartitionId(new TopicId(new UUID(1, 1)), 2),
+          "t",
           SEGMENT,
           10,
           new SegmentState.Sealed(20, 0xab, List.of(), false));

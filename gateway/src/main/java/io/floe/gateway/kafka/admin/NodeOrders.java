@@ -242,13 +242,12 @@ public final class NodeOrders {
               Integer.toString(report.openSegments()),
               Integer.toString(report.foundCount())));
       for (ReplicaCheck check : report.found()) {
-        TopicRecord topic = log.metadata().topic(check.partition().topic());
         lines.add(
             String.join(
                 "\t",
                 "copy",
                 report.token(),
-                topic == null ? check.partition().topic().toString() : topic.name(),
+                check.partition().topic(),
                 Integer.toString(check.partition().index()),
                 check.segment().toString(),
                 Long.toString(check.baseOffset()),

@@ -1,5 +1,6 @@
 package io.floe.gateway.kafka.protocol;
 
+import io.floe.api.Caller;
 import io.floe.gateway.network.Answer;
 import io.floe.gateway.network.Exchange;
 import java.util.List;
@@ -29,8 +30,14 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param exchange place of the answer on the connection, owner of the request's bytes
 /// @param context version, client and correlation id
-public record Call<R extends AbstractRequest>(Exchange exchange, RequestContext context, R request) {
+public record Call<R extends AbstractRequest>(
+    Exchange exchange, RequestContext context, R request) {
   private static final Logger LOG = LoggerFactory.getLogger(Call.class);
+
+  /// On whose behalf the request calls the node API.
+  public Caller caller() {
+    return Caller.ANONYMOUS;
+  }
 
   public short version() {
     return context.header.apiVersion();
@@ -76,7 +83,8 @@ public record Call<R extends AbstractRequest>(Exchange exchange, RequestContext 
   }
 
   /// Continues when the stage completes, on the thread that completes it.
-  public <T> void whenComplete(CompletionStage<T> stage, BiConsumer<T, @Nullable Throwable> action) {
+  public <T> void whenComplete(
+      CompletionStage<T> stage, BiConsumer<T, @Nullable Throwable> action) {
     var _ = stage.whenComplete((result, failure) -> run(() -> action.accept(result, failure)));
   }
 
