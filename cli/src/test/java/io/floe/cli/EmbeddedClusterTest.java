@@ -20,6 +20,7 @@ import io.floe.client.Subscriptions;
 import io.floe.client.embedded.EmbeddedFloe;
 import io.floe.client.embedded.EmbeddedFloeSettings;
 import io.floe.model.NodeId;
+import io.floe.server.ServerSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -47,16 +48,16 @@ final class EmbeddedClusterTest {
   private RunningNode floeStart(HostPort address) {
     HostPort anyPort = new HostPort(address.host(), 0);
     return RunningNode.start(
-        dir.resolve("started"),
-        1,
-        address,
-        List.of(address),
-        false,
-        anyPort,
-        anyPort,
-        null,
-        null,
-        ConfigOverrides.apply(Map.of()));
+        new ServerSettings(
+                dir.resolve("started"),
+                1,
+                address,
+                List.of(address),
+                false,
+                anyPort,
+                true,
+                ConfigOverrides.apply(Map.of()))
+            .withKafka(anyPort));
   }
 
   @Test

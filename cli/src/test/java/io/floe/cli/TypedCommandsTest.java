@@ -12,8 +12,8 @@ import io.floe.adminclient.RemoteLog;
 import io.floe.adminclient.RemoteProducer;
 import io.floe.cli.output.ExitCodes;
 import io.floe.cli.start.ConfigOverrides;
-import io.floe.cli.start.NativeEdge;
 import io.floe.cli.start.RunningNode;
+import io.floe.server.ServerSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,16 +44,17 @@ final class TypedCommandsTest {
     HostPort any = new HostPort("127.0.0.1", 0);
     node =
         RunningNode.start(
-            dir.resolve("data"),
-            null,
-            any,
-            List.of(),
-            false,
-            any,
-            any,
-            null,
-            NativeEdge.OFF,
-            ConfigOverrides.apply(Map.of()));
+            new ServerSettings(
+                    dir.resolve("data"),
+                    null,
+                    any,
+                    List.of(),
+                    false,
+                    any,
+                    true,
+                    ConfigOverrides.apply(Map.of()))
+                .withKafka(any)
+                .withNative(ServerSettings.OFF));
     log = RemoteLog.connect(node.ready().kafka());
   }
 

@@ -1,6 +1,5 @@
 package io.floe.cli.start;
 
-import com.typesafe.config.Config;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeRejoinException;
 import io.floe.actors.node.NodeStartException;
@@ -9,15 +8,15 @@ import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.ExitCodes;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.process.ReadyLine;
+import io.floe.server.ServerSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -145,43 +144,53 @@ public final class StartCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (nodeId != null && nodeId < 1) {
-      throw CommandFailure.usage("--node-id " + nodeId + ": must be at least 1");
-    }
-    List<HostPort> seeds = seeds();
-    if (rack != null) {
-      overrides.put("floe.node.rack", rack);
-    }
-    Config config = ConfigOverrides.apply(overrides);
+    ServerSettings settings = settings();
     ProcessEnd end = ProcessEnd.install(STOP_LIMIT);
     try {
-      RunningNode node =
-          startWhile(
-              // A node without its disk may wait for an operator, a first seed for the others.
-              failure -> failure.isTimeout() || failure.isRemoval(),
-              () ->
-                  RunningNode.start(
-                      dataDir.toAbsolutePath().normalize(),
-                      nodeId,
-                      cluster,
-                      seeds,
-                      foundCluster,
-                      data == null ? new HostPort(cluster.host(), 0) : data,
-                      kafka,
-                      walrus,
-                      nativeClients,
-                      config));
+      RunningNode node = start(settings);
       end.owns(node);
       node.awaitMembership(MEMBERSHIP_TIMEOUT);
       try (StandardOutput out = StandardOutput.open()) {
         out.line(node.ready().format());
       }
-      int code = awaitEnd(node, end, config);
+      int code = awaitEnd(node, end, settings);
       end.exitCode(code);
       return code;
     } catch (RuntimeException e) {
       end.exitCode(ExitCodes.FAILURE);
       throw e;
+    }
+  }
+
+  ServerSettings settings() {
+    if (nodeId != null && nodeId < 1) {
+      throw CommandFailure.usage("--node-id " + nodeId + ": must be at least 1");
+    }
+    if (rack != null) {
+      overrides.put("floe.node.rack", rack);
+    }
+    ServerSettings settings =
+        new ServerSettings(
+            dataDir.toAbsolutePath().normalize(),
+            nodeId,
+            cluster,
+            seeds(),
+            foundCluster,
+            data == null ? new HostPort(cluster.host(), 0) : data,
+            true,
+            ConfigOverrides.apply(overrides));
+    settings = kafka == null ? settings : settings.withKafka(kafka);
+    settings = walrus == null ? settings : settings.withWalrus(walrus.toString());
+    return nativeClients == null ? settings : settings.withNative(checkedNative(nativeClients));
+  }
+
+  private static String checkedNative(String listen) {
+    try {
+      return listen.isEmpty() || listen.equals(ServerSettings.OFF)
+          ? listen
+          : HostPort.parse(listen).toString();
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage("--native: " + e.getMessage() + ", nor " + ServerSettings.OFF);
     }
   }
 
@@ -195,7 +204,7 @@ public final class StartCommand implements Callable<Integer> {
 
   /// A node that the cluster removed, after a long pause say, comes back in the same process, on
   /// the same ports.
-  private int awaitEnd(RunningNode first, ProcessEnd end, Config config)
+  private int awaitEnd(RunningNode first, ProcessEnd end, ServerSettings settings)
       throws InterruptedException {
     RunningNode node = first;
     while (true) {
@@ -204,40 +213,37 @@ public final class StartCommand implements Callable<Integer> {
       } catch (NodeRejoinException removed) {
         LOG.warn("{}: it starts again", removed.getMessage());
         node.close();
-        node = startAgain(first.ready(), config);
+        node = start(onSamePorts(settings, first.ready()));
         end.owns(node);
         LOG.info("the node is back");
       }
     }
   }
 
-  /// Also when the cluster cannot be reached: whoever cut this node off may still be at it.
-  private RunningNode startAgain(ReadyLine before, Config config) throws InterruptedException {
-    return startWhile(
-        failure -> failure.isTimeout() || failure.isRemoval(),
-        () ->
-            RunningNode.start(
-                dataDir.toAbsolutePath().normalize(),
-                before.nodeId(),
-                HostPort.parse(before.cluster()),
-                seeds(),
-                false,
-                HostPort.parse(before.data()),
-                HostPort.parse(before.kafka()),
-                before.walrus() == null ? null : HostPort.parse(before.walrus()),
-                before.nativeClients() == null ? NativeEdge.OFF : before.nativeClients(),
-                config));
+  private static ServerSettings onSamePorts(ServerSettings settings, ReadyLine before) {
+    return new ServerSettings(
+            settings.dataDir(),
+            before.nodeId(),
+            HostPort.parse(before.cluster()),
+            settings.seeds(),
+            false,
+            HostPort.parse(before.data()),
+            true,
+            settings.config())
+        .withKafka(HostPort.parse(before.kafka()))
+        .withWalrus(Objects.requireNonNullElse(before.walrus(), ""))
+        .withNative(Objects.requireNonNullElse(before.nativeClients(), ServerSettings.OFF));
   }
 
-  /// Starts the node, as often as it fails for a reason that may pass.
-  private static RunningNode startWhile(
-      Predicate<NodeStartException> mayPass, Supplier<RunningNode> start)
-      throws InterruptedException {
+  /// Retries for as long as the cluster cannot be reached or has removed the node: a node with a
+  /// wiped disk may wait for an operator, and a first seed for the other seeds.
+  private static RunningNode start(ServerSettings settings) throws InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return start.get();
+        return RunningNode.start(settings);
       } catch (CommandFailure failure) {
-        if (!(failure.getCause() instanceof NodeStartException cause && mayPass.test(cause))) {
+        if (!(failure.getCause() instanceof NodeStartException cause
+            && (cause.isTimeout() || cause.isRemoval()))) {
           throw failure;
         }
         LOG.warn("{} (attempt {}): it starts again", failure.getMessage(), attempt);

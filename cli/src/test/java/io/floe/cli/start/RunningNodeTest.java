@@ -37,17 +37,9 @@ final class RunningNodeTest {
 
   private RunningNode start(String... arguments) {
     StartCommand start = parse(arguments);
-    return RunningNode.start(
-        dir,
-        start.nodeId,
-        ANY_PORT,
-        start.seeds(),
-        start.foundCluster,
-        start.data == null ? ANY_PORT : start.data,
-        start.kafka,
-        start.walrus,
-        start.nativeClients,
-        ConfigOverrides.apply(start.overrides));
+    start.dataDir = dir;
+    start.cluster = ANY_PORT;
+    return RunningNode.start(start.settings());
   }
 
   @Test
@@ -94,6 +86,12 @@ final class RunningNodeTest {
       assertThatThrownBy(() -> start("start", "--kafka", "127.0.0.1:0", "--data", takenUdp))
           .hasMessageContaining("--data");
     }
+  }
+
+  @Test
+  void namesTheOptionWhoseAddressIsMalformed() {
+    assertThatThrownBy(() -> start("start", "--native", "no"))
+        .hasMessage("--native: 'no' is not HOST:PORT, nor off");
   }
 
   @Test

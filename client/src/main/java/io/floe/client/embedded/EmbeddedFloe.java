@@ -2,25 +2,20 @@ package io.floe.client.embedded;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValueFactory;
 import io.floe.actors.node.FloeNode;
 import io.floe.actors.node.HostPort;
-import io.floe.actors.node.NativeRole;
 import io.floe.actors.node.NodeConfig;
-import io.floe.actors.node.NodeSettings;
 import io.floe.actors.node.NodeStartException;
-import io.floe.api.spi.GroupsProvider;
-import io.floe.api.spi.KafkaListenerProvider;
+import io.floe.api.spi.ListenException;
 import io.floe.client.ClientLog;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.TopicId;
-import io.floe.server.listener.NativeListener;
-import io.floe.server.listener.NativeServer;
-import io.floe.server.listener.NativeServerSettings;
-import java.io.IOException;
+import io.floe.server.Server;
+import io.floe.server.ServerSettings;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
@@ -48,27 +43,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread; [#start], [#createTopic] and [#close] block.
 public final class EmbeddedFloe implements AutoCloseable {
-  /// Of topics in a cluster: they outlive a node.
-  private static final int COPIES = 3;
+  private static final int CLUSTER_REPLICATION_FACTOR = 3;
 
+  private final Server server;
+  private final int replicationFactor;
   private final FloeNode node;
-  private final Runnable stopGroups;
-  private final NativeServer server;
-  private final KafkaListenerProvider.@Nullable Listener kafka;
-  private final int copies;
   private final ClientLog log;
 
-  private EmbeddedFloe(
-      FloeNode node,
-      Runnable stopGroups,
-      NativeServer server,
-      KafkaListenerProvider.@Nullable Listener kafka,
-      int copies) {
-    this.node = node;
-    this.stopGroups = stopGroups;
+  private EmbeddedFloe(Server server, int replicationFactor) {
     this.server = server;
-    this.kafka = kafka;
-    this.copies = copies;
+    this.replicationFactor = replicationFactor;
+    this.node = server.node();
     this.log = ClientLog.of(node.log());
   }
 
@@ -81,54 +66,26 @@ public final class EmbeddedFloe implements AutoCloseable {
   ///
   /// @throws NodeStartException with what is wrong and what to do
   public static EmbeddedFloe start(EmbeddedFloeSettings settings) throws NodeStartException {
-    Config config = NodeConfig.of(settings.config().withFallback(ofProgram()));
-    HostPort anyPort = new HostPort(settings.cluster().host(), 0);
-    FloeNode node = null;
-    NativeListener listener = null;
-    KafkaListenerProvider.Listener kafka = null;
-    Runnable stopGroups = () -> {};
-    boolean isStarted = false;
+    HostPort kafka = kafkaAddress(settings);
+    // Several embedded nodes may share the application's configuration, so it sets no addresses.
+    ServerSettings server =
+        new ServerSettings(
+                settings.dataDir(),
+                settings.nodeId(),
+                settings.cluster(),
+                settings.seeds(),
+                false,
+                new HostPort(settings.cluster().host(), 0),
+                kafka != null,
+                NodeConfig.of(settings.config().withFallback(ofProgram())))
+            .withNative("")
+            .withWalrus("");
     try {
-      NativeServerSettings serverSettings = NativeServerSettings.of(config);
-      listener = NativeListener.bind(anyPort);
-      HostPort kafkaAddress = kafkaAddress(settings);
-      if (kafkaAddress != null) {
-        kafka = KafkaListenerProvider.bindAny(kafkaAddress, config);
-      }
-      node =
-          FloeNode.start(
-              new NodeSettings(
-                  settings.dataDir(),
-                  settings.nodeId(),
-                  settings.cluster(),
-                  settings.seeds(),
-                  false,
-                  // Without a listener nobody is told of one.
-                  kafka == null ? anyPort : kafka.advertised(),
-                  config.withValue(
-                      NativeRole.CONFIG_PATH,
-                      ConfigValueFactory.fromAnyRef(
-                          listener.advertised(serverSettings).toString()))));
-      // Before anybody can ask for them.
-      if (kafka == null) {
-        stopGroups = GroupsProvider.startAny(node.log(), config);
-      } else {
-        kafka.serve(node.log());
-      }
-      NativeServer server = NativeServer.start(node.log(), serverSettings, listener);
-      isStarted = true;
       return new EmbeddedFloe(
-          node, stopGroups, server, kafka, settings.seeds().isEmpty() ? 1 : COPIES);
-    } catch (IOException | IllegalArgumentException e) {
+          Server.start(kafka == null ? server : server.withKafka(kafka)),
+          settings.seeds().isEmpty() ? 1 : CLUSTER_REPLICATION_FACTOR);
+    } catch (ListenException | IllegalArgumentException e) {
       throw new NodeStartException(String.valueOf(e.getMessage()), e);
-    } finally {
-      if (!isStarted) {
-        stopGroups.run();
-        if (kafka != null) {
-          kafka.close();
-        }
-        close(listener, node);
-      }
     }
   }
 
@@ -151,19 +108,6 @@ public final class EmbeddedFloe implements AutoCloseable {
         .withOnlyPath("floe");
   }
 
-  private static void close(@Nullable NativeListener listener, @Nullable FloeNode node) {
-    if (node != null) {
-      node.close();
-    }
-    if (listener != null) {
-      try {
-        listener.close();
-      } catch (IOException e) {
-        // The first failure is the one to tell.
-      }
-    }
-  }
-
   /// For settings of sources and sinks in this process.
   public ClientLog log() {
     return log;
@@ -181,12 +125,12 @@ public final class EmbeddedFloe implements AutoCloseable {
 
   /// `host:port` for [io.floe.client.ClientSettings#connect] in other processes.
   public String bootstrap() {
-    return server.address().toString();
+    return String.valueOf(server.listeners().nativeClients());
   }
 
   /// `host:port` for Kafka clients; null when a node that is alone has no listener for them.
   public @Nullable String kafka() {
-    return kafka == null ? null : kafka.address().toString();
+    return Objects.toString(server.listeners().kafka(), null);
   }
 
   /// Makes a topic with the default settings, if there is none of this name.
@@ -195,7 +139,7 @@ public final class EmbeddedFloe implements AutoCloseable {
   }
 
   /// Makes a topic, if there is none of this name; it can be used at once. In a cluster it has
-  /// three copies, or as many as there are nodes.
+  /// three replicas, or as many as there are nodes.
   ///
   /// Errors: `IllegalArgumentException` with the reason when it is refused.
   ///
@@ -214,7 +158,7 @@ public final class EmbeddedFloe implements AutoCloseable {
                       new TopicId(UUID.randomUUID()),
                       name,
                       partitions,
-                      copies,
+                      replicationFactor,
                       new TreeMap<>(configs)))
               .toCompletableFuture()
               .join();
@@ -230,14 +174,7 @@ public final class EmbeddedFloe implements AutoCloseable {
   /// Stops the node. What is acknowledged stays.
   @Override
   public void close() {
-    node.closeAfter(
-        () -> {
-          log.close();
-          server.close();
-          if (kafka != null) {
-            kafka.close();
-          }
-          stopGroups.run();
-        });
+    server.close();
+    log.close();
   }
 }
