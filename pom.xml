@@ -14,6 +14,8 @@
   <modules>
     <module>model</module>
     <module>api</module>
+    <module>storage-io</module>
+    <module>test-support</module>
     <module>storage</module>
     <module>transport</module>
     <module>consensus</module>
@@ -153,6 +155,8 @@
 
       <dependency><groupId>io.floe</groupId><artifactId>floe-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.floe</groupId><artifactId>floe-storage-io</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-transport</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-consensus</artifactId><version>${project.version}</version></dependency>

@@ -16,5 +16,6 @@
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-storage</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

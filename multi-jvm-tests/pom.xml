@@ -12,6 +12,7 @@
   <description>Real processes, real clients, real faults.</description>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-cli</artifactId></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

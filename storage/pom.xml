@@ -9,15 +9,17 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>floe-storage</artifactId>
-  <description>Bytes on disk: segment files, tail journal, recovery, io_uring and file channel I/O. No actors.</description>
+  <description>Bytes on disk: segment files, tail journal, recovery, framed log. No actors.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>
     <floe.test.forks>2</floe.test.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-model</artifactId></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-storage-io</artifactId></dependency>
     <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -16,6 +16,7 @@ import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.engine.SegmentStores;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -172,7 +173,7 @@ public final class EmbeddedLog implements AutoCloseable {
   public static EmbeddedLog open(Path directory, EmbeddedSettings settings) {
     requireJvmFlag();
     try {
-      return on(SegmentStore.open(StoreSettings.of(directory)), settings);
+      return on(SegmentStores.open(StoreSettings.of(directory)), settings);
     } catch (StoreException e) {
       throw of(e);
     }

@@ -10,12 +10,13 @@ import io.floe.model.SegmentId;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.channel.FileChannelIo;
-import io.floe.storage.io.faulty.Fault;
-import io.floe.storage.io.faulty.FaultyIo;
-import io.floe.storage.io.faulty.PowerLoss;
-import io.floe.storage.io.faulty.Transfer;
+import io.floe.testsupport.disk.Fault;
+import io.floe.testsupport.disk.FaultyIo;
+import io.floe.testsupport.disk.PowerLoss;
+import io.floe.testsupport.disk.Transfer;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -103,7 +104,7 @@ class EmbeddedLogTest {
     FaultyIo io = FaultyIo.around(FileChannelIo.create(32), dir.resolve("attic"), 1);
     EmbeddedSettings settings = EmbeddedSettings.DEFAULT.withSync(Sync.WRITTEN);
     EmbeddedLog log =
-        EmbeddedLog.on(SegmentStore.open(StoreSettings.of(dir.resolve("log")), io), settings);
+        EmbeddedLog.on(SegmentStores.open(StoreSettings.of(dir.resolve("log")), io), settings);
     EmbeddedTopic topic = log.topic("t");
     for (int i = 0; i < 19; i++) {
       topic.append(bytes("r" + i));
@@ -326,7 +327,7 @@ class EmbeddedLogTest {
 
   @Test
   void aReaderThatADeletionOvertakesHearsWhereToGoOn() throws Exception {
-    SegmentStore store = SegmentStore.open(StoreSettings.of(dir));
+    SegmentStore store = SegmentStores.open(StoreSettings.of(dir));
     AtomicReference<Runnable> beforeRead = new AtomicReference<>(() -> {});
     SegmentStore observed =
         (SegmentStore)
@@ -370,7 +371,7 @@ class EmbeddedLogTest {
             transfer -> transfer.kind() == Transfer.Kind.WRITE && isFull.test(transfer),
             Errno.ENOSPC));
     return EmbeddedLog.on(
-        SegmentStore.open(StoreSettings.of(dir.resolve("log")), io), EmbeddedSettings.DEFAULT);
+        SegmentStores.open(StoreSettings.of(dir.resolve("log")), io), EmbeddedSettings.DEFAULT);
   }
 
   /// No file grows on a full disk.

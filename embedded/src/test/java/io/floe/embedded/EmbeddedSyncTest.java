@@ -3,7 +3,7 @@ package io.floe.embedded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.storage.io.faulty.SimulatedDisk;
+import io.floe.testsupport.disk.SimulatedDisk;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

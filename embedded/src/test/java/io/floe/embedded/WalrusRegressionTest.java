@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.embedded.EmbeddedCursor.Saving;
-import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.channel.FileChannelIo;
-import io.floe.storage.io.faulty.Fault;
-import io.floe.storage.io.faulty.FaultyIo;
-import io.floe.storage.io.faulty.Transfer;
+import io.floe.testsupport.disk.Fault;
+import io.floe.testsupport.disk.FaultyIo;
+import io.floe.testsupport.disk.Transfer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -122,7 +122,8 @@ class WalrusRegressionTest {
     long acked = 0;
     try (EmbeddedLog log =
         EmbeddedLog.on(
-            SegmentStore.open(settings, io), EmbeddedSettings.DEFAULT.withSegmentBytes(16 << 10))) {
+            SegmentStores.open(settings, io),
+            EmbeddedSettings.DEFAULT.withSegmentBytes(16 << 10))) {
       EmbeddedTopic topic = log.topic("t");
       for (int i = 0; i < 20; i++) {
         acked = topic.append(new byte[2_000]) + 1;

@@ -3,9 +3,8 @@ package io.floe.journal;
 import com.typesafe.config.Config;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.engine.StorageIos;
 import io.floe.storage.io.StorageIo;
-import io.floe.storage.io.StorageIos;
-import io.floe.storage.io.faulty.Mounts;
 import java.nio.file.Path;
 
 /// Opens the [StorageIo] that the key `io` of a plugin asks for.
@@ -17,6 +16,6 @@ final class PluginIo {
 
   static StorageIo open(Config config, Path directory) throws StoreException {
     StoreSettings.Io choice = StoreSettings.Io.of("io", config.getString("io"));
-    return Mounts.around(directory, StorageIos.open(choice, DEPTH));
+    return StorageIos.openFor(directory, choice, DEPTH);
   }
 }

@@ -2,7 +2,7 @@ package io.floe.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.storage.io.faulty.SimulatedDisk;
+import io.floe.testsupport.disk.SimulatedDisk;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;

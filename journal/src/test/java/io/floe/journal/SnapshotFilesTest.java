@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.storage.StoreException;
 import io.floe.storage.io.channel.FileChannelIo;
-import io.floe.storage.io.faulty.Fault;
-import io.floe.storage.io.faulty.FaultyIo;
-import io.floe.storage.io.faulty.PowerLoss;
-import io.floe.storage.io.faulty.Transfer;
+import io.floe.testsupport.disk.Fault;
+import io.floe.testsupport.disk.FaultyIo;
+import io.floe.testsupport.disk.PowerLoss;
+import io.floe.testsupport.disk.Transfer;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;

@@ -2,12 +2,11 @@ package io.floe.storage;
 
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.storage.engine.StorageIos;
 import io.floe.storage.io.AlignedMemory;
 import io.floe.storage.io.FileNames;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
-import io.floe.storage.io.StorageIos;
-import io.floe.storage.io.faulty.Mounts;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -41,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /// Writers copy into chunks on their own threads, readers read on theirs.
 ///
 /// Thread-safety: any thread.
-final class FileSegmentStore implements SegmentStore {
+public final class FileSegmentStore implements SegmentStore {
   private static final Logger LOG = LoggerFactory.getLogger(FileSegmentStore.class);
 
   private final StoreLayout layout;
@@ -101,20 +100,20 @@ final class FileSegmentStore implements SegmentStore {
 
   /// How to get the door to the disk.
   @FunctionalInterface
-  interface IoFactory {
+  public interface IoFactory {
     StorageIo open() throws StoreException;
   }
 
-  static FileSegmentStore open(StoreSettings settings, StoreTuning tuning) throws StoreException {
+  public static FileSegmentStore open(StoreSettings settings, StoreTuning tuning)
+      throws StoreException {
     return open(
         settings,
         tuning,
-        () ->
-            Mounts.around(settings.directory(), StorageIos.open(settings.io(), tuning.ioDepth())));
+        () -> StorageIos.openFor(settings.directory(), settings.io(), tuning.ioDepth()));
   }
 
-  static FileSegmentStore open(StoreSettings settings, StoreTuning tuning, IoFactory ioFactory)
-      throws StoreException {
+  public static FileSegmentStore open(
+      StoreSettings settings, StoreTuning tuning, IoFactory ioFactory) throws StoreException {
     StoreLayout layout = new StoreLayout(settings.directory());
     StoreSettings fitted = OpenFileBudget.fit(settings);
     try {

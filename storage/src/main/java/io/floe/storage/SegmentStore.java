@@ -2,7 +2,6 @@ package io.floe.storage;
 
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
-import io.floe.storage.io.StorageIo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -18,20 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// every stage and every listener fails with [StoreException.Category#FAILED]; only a new opening
 /// helps.
 public interface SegmentStore extends AutoCloseable {
-
-  /// Opens a directory, or makes it. Blocks until the ends of all segments without a footer are
-  /// verified, from where the last checkpoint ends.
-  ///
-  /// @throws StoreException LOCKED, WRONG_IDENTITY, DAMAGED or IO, naming the path
-  static SegmentStore open(StoreSettings settings) throws StoreException {
-    return FileSegmentStore.open(settings, StoreTuning.of(settings));
-  }
-
-  /// As [#open(StoreSettings)], on an I/O of the caller's, which the store closes: for tests that
-  /// make it fail.
-  static SegmentStore open(StoreSettings settings, StorageIo io) throws StoreException {
-    return FileSegmentStore.open(settings, StoreTuning.of(settings), () -> io);
-  }
 
   StoreIncarnation incarnation();
 

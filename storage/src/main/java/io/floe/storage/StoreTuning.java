@@ -14,7 +14,7 @@ package io.floe.storage;
 /// @param checkpointSegmentBytes smaller segments are not in it
 /// @param writeLaterNanos how long the last block of a segment stays in the journal alone at most,
 ///   until its write begins; 0 writes it with each group (ADR 0014)
-record StoreTuning(
+public record StoreTuning(
     long journalBytes,
     long idleNanos,
     int ioDepth,
@@ -35,7 +35,7 @@ record StoreTuning(
 
   /// A store that keeps little in memory gets small journals: both are written when it is made, and
   /// those of a test wait for that.
-  static StoreTuning of(StoreSettings settings) {
+  public static StoreTuning of(StoreSettings settings) {
     long journalBytes =
         Math.clamp(settings.tailCacheBytes() / 8, SMALL_JOURNAL_BYTES, JOURNAL_BYTES);
     return new StoreTuning(journalBytes, 30_000_000_000L, 256);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.SegmentId;
 import io.floe.storage.io.channel.FileChannelIo;
-import io.floe.storage.io.faulty.FaultyIo;
-import io.floe.storage.io.faulty.Transfer;
+import io.floe.testsupport.disk.FaultyIo;
+import io.floe.testsupport.disk.Transfer;
 import java.io.File;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -3,6 +3,7 @@ package io.floe.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.SegmentId;
+import io.floe.storage.engine.SegmentStores;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,7 +24,7 @@ class HeldSegmentsTest {
     StoreSettings settings =
         new StoreSettings(
             directory, StoreSettings.Io.FILE_CHANNEL, 8 << 20, 16 << 20, 64, 4096, 64 << 10, 2);
-    try (SegmentStore store = SegmentStore.open(settings)) {
+    try (SegmentStore store = SegmentStores.open(settings)) {
       AtomicLong opening = new AtomicLong(1);
       AtomicBoolean isDone = new AtomicBoolean();
       CompletableFuture<Integer> seenWithoutTail =

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.model.LogSlice;
 import io.floe.storage.io.channel.FileChannelIo;
-import io.floe.storage.io.faulty.FaultyIo;
+import io.floe.testsupport.disk.FaultyIo;
+import io.floe.testsupport.disk.ForwardingIo;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.management.ManagementFactory;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
+import io.floe.storage.engine.SegmentStores;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,12 +56,12 @@ class RestrictedProcessTest {
 
     public static void main(String[] args) throws Exception {
       StoreSettings settings = StoreSettings.of(Path.of(args[0]));
-      try (SegmentStore store = SegmentStore.open(settings)) {
+      try (SegmentStore store = SegmentStores.open(settings)) {
         for (int id = 1; id <= SEGMENTS; id++) {
           TestLog.open(store, TestLog.spec(id, 0, false)).append(TestLog.batch(10, id, 1));
         }
       }
-      try (SegmentStore store = SegmentStore.open(settings)) {
+      try (SegmentStore store = SegmentStores.open(settings)) {
         List<LogSlice> slices = new ArrayList<>();
         for (int id = 1; id <= SEGMENTS; id++) {
           slices.add(store.reads().read(new SegmentId(id), 0, 1, 1 << 20));

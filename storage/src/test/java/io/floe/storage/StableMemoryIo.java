@@ -2,6 +2,7 @@ package io.floe.storage;
 
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
+import io.floe.testsupport.disk.ForwardingIo;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.HashMap;

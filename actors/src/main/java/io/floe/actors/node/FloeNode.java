@@ -16,6 +16,7 @@ import io.floe.model.batch.NativeCodecs;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.log.DirectoryLock;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,7 +101,7 @@ public final class FloeNode implements AutoCloseable {
   ///
   /// @throws NodeStartException with what is wrong and what to do
   public static FloeNode start(NodeSettings settings) throws NodeStartException {
-    return start(settings, SegmentStore::open);
+    return start(settings, SegmentStores::open);
   }
 
   /// How the store is opened.

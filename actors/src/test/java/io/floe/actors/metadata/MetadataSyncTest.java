@@ -3,7 +3,7 @@ package io.floe.actors.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.admin.ClusterView;
-import io.floe.storage.io.faulty.SimulatedDisk;
+import io.floe.testsupport.disk.SimulatedDisk;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.log.PartitionLog;
 import io.floe.model.PartitionId;
-import io.floe.storage.io.faulty.PowerLoss;
+import io.floe.testsupport.disk.PowerLoss;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -23,6 +23,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.storage.SegmentStore;
+import io.floe.storage.engine.SegmentStores;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -121,7 +122,7 @@ class FloeNodeTest {
     AtomicBoolean isDeleted = new AtomicBoolean();
     FloeNode.StoreOpener opener =
         settings -> {
-          SegmentStore store = SegmentStore.open(settings);
+          SegmentStore store = SegmentStores.open(settings);
           return (SegmentStore)
               Proxy.newProxyInstance(
                   SegmentStore.class.getClassLoader(),

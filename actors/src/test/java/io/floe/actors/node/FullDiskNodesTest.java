@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.SegmentRecord;
-import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreSettings;
-import io.floe.storage.io.StorageIos;
-import io.floe.storage.io.faulty.FaultyIo;
+import io.floe.storage.engine.SegmentStores;
+import io.floe.storage.engine.StorageIos;
+import io.floe.testsupport.disk.FaultyIo;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ class FullDiskNodesTest {
           FaultyIo.around(
               StorageIos.open(StoreSettings.Io.FILE_CHANNEL, 256), dir.resolve("attic" + node), 1);
       disks.put(node, disk);
-      return SegmentStore.open(settings, disk);
+      return SegmentStores.open(settings, disk);
     };
   }
 

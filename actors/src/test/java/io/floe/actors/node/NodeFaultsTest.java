@@ -9,15 +9,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
-import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.engine.SegmentStores;
+import io.floe.storage.engine.StorageIos;
 import io.floe.storage.io.Errno;
-import io.floe.storage.io.StorageIos;
-import io.floe.storage.io.faulty.Fault;
-import io.floe.storage.io.faulty.FaultyIo;
-import io.floe.storage.io.faulty.PowerLoss;
-import io.floe.storage.io.faulty.Transfer;
+import io.floe.testsupport.disk.Fault;
+import io.floe.testsupport.disk.FaultyIo;
+import io.floe.testsupport.disk.PowerLoss;
+import io.floe.testsupport.disk.Transfer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ class NodeFaultsTest {
               FaultyIo.around(
                   StorageIos.open(StoreSettings.Io.FILE_CHANNEL, 256), dir.resolve("attic"), seed);
           io = faulty;
-          return SegmentStore.open(settings, faulty);
+          return SegmentStores.open(settings, faulty);
         });
   }
 

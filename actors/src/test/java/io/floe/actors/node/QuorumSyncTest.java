@@ -13,6 +13,7 @@ import io.floe.model.TopicId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.storage.ReplicaStatus;
 import io.floe.storage.SegmentStore;
+import io.floe.storage.engine.SegmentStores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,7 +57,7 @@ class QuorumSyncTest {
             CONFIG,
             node ->
                 settings -> {
-                  SegmentStore store = SegmentStore.open(settings);
+                  SegmentStore store = SegmentStores.open(settings);
                   STORES.put(node, store);
                   return store;
                 });

@@ -16,6 +16,7 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.Compression;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.SegmentStore;
+import io.floe.storage.engine.SegmentStores;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -56,7 +57,7 @@ class RetentionByTimeTest {
     node =
         FloeNode.start(
             TestNode.settings(dir, "floe.retention.check-interval = 50 ms"),
-            settings -> withFailingLookups(SegmentStore.open(settings)));
+            settings -> withFailingLookups(SegmentStores.open(settings)));
   }
 
   @AfterAll

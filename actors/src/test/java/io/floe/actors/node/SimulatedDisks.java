@@ -1,6 +1,6 @@
 package io.floe.actors.node;
 
-import io.floe.storage.io.faulty.SimulatedDisk;
+import io.floe.testsupport.disk.SimulatedDisk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -17,7 +17,7 @@ import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.storage.SegmentInspection;
 import io.floe.storage.SegmentInspection.Report;
-import io.floe.storage.SegmentStore;
+import io.floe.storage.engine.SegmentStores;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -57,7 +57,7 @@ final class ThreeNodes implements AutoCloseable {
   private final IntFunction<FloeNode.StoreOpener> stores;
 
   ThreeNodes(Path dir) {
-    this(dir, id -> SegmentStore::open);
+    this(dir, id -> SegmentStores::open);
   }
 
   private ThreeNodes(Path dir, IntFunction<FloeNode.StoreOpener> stores) {

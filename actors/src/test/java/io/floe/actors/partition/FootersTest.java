@@ -21,6 +21,7 @@ import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.engine.SegmentStores;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -45,14 +46,14 @@ class FootersTest {
   /// has all records, and nobody can say here which producers wrote before them.
   @Test
   void aCopyWithoutAProducerTableIsMadeAnewAndNoReasonToStop() throws Exception {
-    try (SegmentStore store = SegmentStore.open(StoreSettings.of(dir))) {
+    try (SegmentStore store = SegmentStores.open(StoreSettings.of(dir))) {
       store
           .fence(List.of(new FenceRequest(SPEC, 1, new byte[0])))
           .toCompletableFuture()
           .get(10, TimeUnit.SECONDS);
       fill(store);
     }
-    try (SegmentStore store = SegmentStore.open(StoreSettings.of(dir))) {
+    try (SegmentStore store = SegmentStores.open(StoreSettings.of(dir))) {
       ReplicaStatus status = Objects.requireNonNull(store.status(SPEC.id()));
       assertThat(status.durableEnd()).isEqualTo(101);
       CompletableFuture<Throwable> fatal = new CompletableFuture<>();

@@ -21,6 +21,7 @@ import io.floe.storage.FenceRequest;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.engine.SegmentStores;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,7 +117,7 @@ class ProducerStatesTest {
                     opened.last().writer(),
                     replicas,
                     2))));
-    try (SegmentStore store = SegmentStore.open(StoreSettings.of(dir))) {
+    try (SegmentStore store = SegmentStores.open(StoreSettings.of(dir))) {
       if (isShortHere) {
         SegmentSpec spec = new SegmentSpec(opened.last().id(), id, 0, opened.last().epoch(), false);
         store

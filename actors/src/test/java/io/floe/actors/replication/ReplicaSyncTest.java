@@ -35,8 +35,9 @@ import io.floe.storage.OpenSegment;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreSettings;
-import io.floe.storage.io.faulty.SimulatedDisk;
-import io.floe.storage.io.faulty.SyncGate;
+import io.floe.storage.engine.SegmentStores;
+import io.floe.testsupport.disk.SimulatedDisk;
+import io.floe.testsupport.disk.SyncGate;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -108,7 +109,7 @@ class ReplicaSyncTest {
     peer = new ScriptedPeer(dir);
     disk = SimulatedDisk.mount(dir.resolve("store"));
     syncs = disk.syncs();
-    store = SegmentStore.open(StoreSettings.of(dir.resolve("store")));
+    store = SegmentStores.open(StoreSettings.of(dir.resolve("store")));
     footers =
         new Footers(
             store,

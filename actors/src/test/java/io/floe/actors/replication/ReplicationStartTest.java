@@ -10,6 +10,7 @@ import io.floe.api.admin.VerificationReport;
 import io.floe.model.TopicId;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.engine.SegmentStores;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
@@ -41,7 +42,7 @@ class ReplicationStartTest {
           }
         };
     try (DataPlane plane = ReplicationRig.plane(dir);
-        SegmentStore store = SegmentStore.open(StoreSettings.of(dir.resolve("store")))) {
+        SegmentStore store = SegmentStores.open(StoreSettings.of(dir.resolve("store")))) {
       Replication replication =
           new Replication(
               new Replication.Parts(

@@ -9,6 +9,7 @@ import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.engine.SegmentStores;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ final class StoreContender implements Contender {
             defaults.hotFileBytes(),
             Workload.WRITERS);
     try {
-      SegmentStore store = SegmentStore.open(settings);
+      SegmentStore store = SegmentStores.open(settings);
       StoreContender contender = new StoreContender("Floe store, " + store.ioName(), store);
       contender.fillPool(settings);
       return contender;

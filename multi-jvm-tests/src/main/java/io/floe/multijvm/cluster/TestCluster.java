@@ -5,8 +5,10 @@ import io.floe.cli.process.Launcher;
 import io.floe.cli.process.NodeProcess;
 import io.floe.multijvm.net.Network;
 import io.floe.multijvm.net.RunRegistry;
-import io.floe.storage.io.faulty.DiskFaults;
+import io.floe.testsupport.disk.DiskFaults;
 import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -137,6 +139,9 @@ public final class TestCluster implements AutoCloseable {
                 javaOptions.addAll(
                     List.of(
                         "-D" + DiskFaults.UNSAFE + "=true", "-D" + DiskFaults.FILE + "=" + file)));
+    if (options.hasFaultyDisks()) {
+      environment.put("FLOE_CLASSPATH", testSupport().toString());
+    }
     if (!javaOptions.isEmpty()) {
       // On top of those that nodes without options of their own inherit.
       javaOptions.addFirst(System.getenv().getOrDefault("FLOE_JAVA_OPTS", ""));
@@ -153,6 +158,12 @@ public final class TestCluster implements AutoCloseable {
       paused.remove(id);
     }
     return node;
+  }
+
+  /// The jar or directory with the fault injector, which a node's own class path lacks.
+  private static Path testSupport() {
+    URL location = DiskFaults.class.getProtectionDomain().getCodeSource().getLocation();
+    return Path.of(URI.create(location.toString()));
   }
 
   /// A script that is the launcher, where the node lives.

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.engine.StorageIos;
 import io.floe.storage.io.channel.FileChannelIo;
-import io.floe.storage.io.faulty.FaultyIo;
+import io.floe.testsupport.disk.Completions;
+import io.floe.testsupport.disk.FaultyIo;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

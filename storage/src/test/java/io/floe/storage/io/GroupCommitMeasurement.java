@@ -2,6 +2,8 @@ package io.floe.storage.io;
 
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.engine.StorageIos;
+import io.floe.testsupport.disk.Completions;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

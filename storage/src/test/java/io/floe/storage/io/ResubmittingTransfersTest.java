@@ -3,8 +3,9 @@ package io.floe.storage.io;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.storage.io.channel.FileChannelIo;
-import io.floe.storage.io.faulty.FaultyIo;
-import io.floe.storage.io.faulty.Transfer;
+import io.floe.testsupport.disk.Completions;
+import io.floe.testsupport.disk.FaultyIo;
+import io.floe.testsupport.disk.Transfer;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

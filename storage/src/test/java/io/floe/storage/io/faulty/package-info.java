@@ -1,4 +1,0 @@
-@NullMarked
-package io.floe.storage.io.faulty;
-
-import org.jspecify.annotations.NullMarked;
