@@ -9,9 +9,7 @@ import picocli.CommandLine.Unmatched;
 
 /// `floe bench …`: hands its arguments to the bench module, which is not on the class path of a
 /// node; the launcher adds it for this command.
-@Command(
-    name = "bench",
-    description = "Measure the engine, and compare whole nodes with the peers.")
+@Command(name = "bench", description = "Run benchmarks, alone or beside other systems.")
 final class BenchCommand implements Runnable {
   private static final String ENTRY = "io.floe.bench.BenchMain";
 

@@ -51,8 +51,8 @@ final class OperatorOutputTest {
     assertThat(findings.isSound()).isTrue();
     assertThat(SegmentVerifyCommand.lines(findings))
         .containsExactly(
-            "verified 5 copies on 1 node, 3 MiB: all are what was sealed",
-            "1 copies of open segments were not looked at");
+            "verified 5 replicas on 1 node, 3 MiB: all are healthy",
+            "1 replicas of open segments were skipped");
   }
 
   @Test
@@ -66,7 +66,7 @@ final class OperatorOutputTest {
             "DAMAGED  t-1 segment 12, offsets [30, 40) on node 2: offsets [31, 32)",
             "1000 more on node 2 not listed",
             "node 3 was not asked: not reachable",
-            "verified 5 copies on 1 node, 3 MiB: 1001 are not what was sealed");
+            "verified 5 replicas on 1 node, 3 MiB: 1001 failed verification");
     assertThat(written(out -> SegmentVerifyCommand.writeJson(out, findings)))
         .startsWith("{\"sound\":false,\"copies\":5,")
         .contains("\"node\":2,\"topic\":\"t\",\"partition\":1,\"segment\":12")
@@ -79,7 +79,7 @@ final class OperatorOutputTest {
         new SegmentVerifyCommand.Findings(Map.of(1, node(1, 0)), Map.of(3, "away"));
     assertThat(findings.isSound()).isFalse();
     assertThat(SegmentVerifyCommand.lines(findings))
-        .contains("verified 5 copies on 1 node, 3 MiB: nothing is wrong with these");
+        .contains("verified 5 replicas on 1 node, 3 MiB: these are healthy");
   }
 
   @Test
@@ -139,9 +139,9 @@ final class OperatorOutputTest {
         .contains("cleanup.policy=compact\n", "not compacted: ")
         .doesNotContain("fewer replicas");
     assertThat(described(3, List.of(1, 2, 3), List.of(1, 2)))
-        .contains("fewer replicas than wished: 2 of 3 (floe doctor says why)");
+        .contains("under-replicated: 2 of 3 (floe doctor says why)");
     assertThat(described(3, List.of(1), List.of(1)))
-        .contains("fewer replicas than wished: 1 of 3 (there are no more nodes)");
+        .contains("under-replicated: 1 of 3 (there are no more nodes)");
   }
 
   private static String described(int wished, List<Integer> replicas, List<Integer> live) {
@@ -161,7 +161,7 @@ final class OperatorOutputTest {
   @Test
   void rebalanceSaysWhatMoves() {
     assertThat(RebalanceCommand.text(new PlannedMove("t", 1, 5, 2, 3, "COPIES")))
-        .isEqualTo("t-1: a copy from node 2 to node 3");
+        .isEqualTo("t-1: a replica from node 2 to node 3");
     assertThat(RebalanceCommand.text(new PlannedMove("t", 1, 5, 2, 3, "DRAINING")))
         .isEqualTo("t-1: the leader from node 2, which drains, to node 3");
     PlannedMove move = new PlannedMove("t", 1, 5, 2, 3, "LEADERS");
@@ -195,15 +195,16 @@ final class OperatorOutputTest {
         .contains(
             "  begins at offset   100",
             "!! Everything below offset 100 is safe.",
-            "  copies that answer 1",
-            "  copies missing     2(down), 3(lost)",
-            "  to know what was acknowledged, 2 of 3 copies have to answer")
-        .anyMatch(line -> line.startsWith("!! ACKNOWLEDGED RECORDS THAT ONLY MISSING COPIES HOLD"));
+            "  replicas reachable 1",
+            "  replicas missing   2(down), 3(lost)",
+            "  to know what was acknowledged, 2 of 3 replicas have to answer")
+        .anyMatch(
+            line -> line.startsWith("!! ACKNOWLEDGED RECORDS THAT ONLY MISSING REPLICAS HOLD"));
     assertThat(explanation(open("1(lost)", "2(down)", "3(lost)")))
         .anyMatch(
-            line -> line.contains("NO COPY IS LEFT: EVERY RECORD FROM OFFSET 100 ON IS LOST"));
+            line -> line.contains("NO REPLICA IS LEFT: EVERY RECORD FROM OFFSET 100 ON IS LOST"));
     assertThat(explanation(open("1", "2", "3(down)")))
-        .anyMatch(line -> line.contains("ENOUGH COPIES ANSWER"));
+        .anyMatch(line -> line.contains("ENOUGH REPLICAS ANSWER"));
     SegmentLine before = new SegmentLine(0, 8, 3, 40, 100, "sealed", 2, List.of("2(down)"), 1);
     assertThat(before.isLostWith(Set.of(2))).isTrue();
     assertThat(before.isLostWith(Set.of(3))).as("it may come back").isFalse();

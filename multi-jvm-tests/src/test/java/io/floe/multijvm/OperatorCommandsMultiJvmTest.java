@@ -125,7 +125,7 @@ final class OperatorCommandsMultiJvmTest {
     produce(node);
     eventually(() -> Commands.floe("", "segment", "verify", "--all", "-b", node).exitCode() == 0);
     String sound = Commands.floe("", "segment", "verify", "t", "-b", node).ok().out();
-    assertThat(sound).contains("all are what was sealed", "copies of open segments");
+    assertThat(sound).contains("all are healthy", "replicas of open segments");
 
     List<BitFlips.Flipped> flipped =
         BitFlips.in(cluster.dataDir(2).resolve("store"), new Random(1), 1, 0, true);
@@ -169,7 +169,7 @@ final class OperatorCommandsMultiJvmTest {
 
     Commands.Result refused = Commands.floe("", "cluster", "force-seal", "t", "0", "-b", node);
     assertThat(refused.exitCode()).isEqualTo(1);
-    assertThat(refused.out()).contains("ENOUGH COPIES ANSWER");
+    assertThat(refused.out()).contains("ENOUGH REPLICAS ANSWER");
     assertThat(refused.err()).contains("nothing was changed; add --accept-loss");
     Commands.Result unneeded =
         Commands.floe(
@@ -196,7 +196,7 @@ final class OperatorCommandsMultiJvmTest {
         Commands.floe("", "cluster", "force-seal", "--lost-node", "3", "-b", node);
     assertThat(asked.exitCode()).isEqualTo(1);
     assertThat(asked.out())
-        .contains("partitions lose records with node 3", "solo-", "NO COPY IS LEFT")
+        .contains("partitions lose records with node 3", "solo-", "NO REPLICA IS LEFT")
         .doesNotContain("  t-");
     assertThat(asked.err()).contains("nothing was changed; add --accept-loss");
     Commands.Result given =
@@ -209,7 +209,7 @@ final class OperatorCommandsMultiJvmTest {
             "--reason=a test",
             "-b",
             node);
-    assertThat(given.ok().out()).contains("sealed by force at offset 0; the log goes on at");
+    assertThat(given.ok().out()).contains("sealed by force at offset 0; the log continues at");
     assertThat(Commands.floe("", "cluster", "force-seal", "--lost-node=3", "-b", node).ok().out())
         .contains("nothing is lost with node 3");
     Commands.floe("", "topic", "delete", "solo", "-b", node).ok();

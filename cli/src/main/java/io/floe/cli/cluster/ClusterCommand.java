@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 /// `floe cluster …`.
 @Command(
     name = "cluster",
-    description = "Show the nodes of a cluster, and change who keeps its metadata.",
+    description = "Show and change the nodes and the metadata quorum of a cluster.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ClusterCommand.Status.class,
@@ -43,7 +43,7 @@ public final class ClusterCommand implements Runnable {
     if (spec != null) {
       throw new ParameterException(
           spec.commandLine(),
-          "say what to do: status, add-voter, remove-node, transfer-leader, drain, rebalance or"
+          "expected a subcommand: status, add-voter, remove-node, transfer-leader, drain, rebalance or"
               + " force-seal");
     }
   }
@@ -51,12 +51,12 @@ public final class ClusterCommand implements Runnable {
   /// `floe cluster status`.
   @Command(
       name = "status",
-      description = "Show who is there, who votes and who leads.",
+      description = "Show the nodes, the voters and the leader of the metadata quorum.",
       footer = {
         "",
-        "Voters keep the metadata: more than half of them must be up for topics",
-        "to change. Observers follow. 'behind' counts entries that the leader has",
-        "committed and the node has not; '-' when no leader answers.",
+        "A majority of the voters must be up for metadata to change. Observers",
+        "replicate the metadata and do not vote. 'behind' counts committed entries",
+        "that a node lacks; it is '-' when no leader answers.",
         "",
         "Examples:",
         "  floe cluster status",
@@ -151,7 +151,7 @@ public final class ClusterCommand implements Runnable {
   /// `floe cluster add-voter`.
   @Command(
       name = "add-voter",
-      description = "Make an observer that has caught up a voter.",
+      description = "Promote an observer that has caught up to a voter.",
       footer = {"", "Examples:", "  floe cluster add-voter 4"})
   static final class AddVoter extends OfNode {
     @Override
@@ -164,8 +164,7 @@ public final class ClusterCommand implements Runnable {
   /// `floe cluster remove-node`.
   @Command(
       name = "remove-node",
-      description =
-          "Take a node out of the cluster for good. Refused while it holds a segment of a topic.",
+      description = "Remove a node from the cluster permanently. Refused while it holds a replica.",
       footer = {
         "",
         "Examples:",
@@ -183,7 +182,7 @@ public final class ClusterCommand implements Runnable {
   /// `floe cluster transfer-leader`.
   @Command(
       name = "transfer-leader",
-      description = "Make a voter the leader of the group that keeps the metadata.",
+      description = "Make a voter the leader of the metadata quorum.",
       footer = {"", "Examples:", "  floe cluster transfer-leader 3"})
   static final class TransferLeader extends OfNode {
     @Override
@@ -196,19 +195,19 @@ public final class ClusterCommand implements Runnable {
   /// `floe cluster drain`.
   @Command(
       name = "drain",
-      description = "Empty a node: its leaders and its copies move to the others.",
+      description = "Move a node's partition leaders and replicas to the other nodes.",
       footer = {
         "",
-        "It gets nothing new from now on, also after a restart. 'floe doctor' says",
-        "what is left on it, and when it is empty and can be removed. Replication",
-        "factors are lowered to the nodes that do not drain.",
+        "The node gets no new replicas, also after a restart. 'floe doctor' shows",
+        "what is left on it and when it can be removed. Replication factors are",
+        "capped at the number of nodes that are not draining.",
         "",
         "Examples:",
         "  floe cluster drain 2",
         "  floe cluster drain 2 --undo",
       })
   static final class Drain extends OfNode {
-    @Option(names = "--undo", description = "Let the node take leaders and copies again.")
+    @Option(names = "--undo", description = "Let the node take leaders and replicas again.")
     boolean isUndo;
 
     @Override

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     name = "force-seal",
     description =
         "Make a partition writable after its replicas were lost. ACKNOWLEDGED RECORDS MAY BE LOST"
-            + " FOR EVER.",
+            + " PERMANENTLY.",
     footer = {
       "",
       "Examples:",
@@ -36,17 +36,17 @@ import picocli.CommandLine.Parameters;
       "  floe cluster force-seal orders 3 --accept-loss --reason 'disks burnt'",
       "  floe cluster force-seal --lost-node 2",
       "",
-      "Only for a partition that 'floe doctor' shows as not writable and whose",
-      "missing data directories will never come back: a node that is merely down",
-      "is to be started instead. Without --accept-loss it changes nothing and",
-      "says what would be given up.",
+      "Use it only when 'floe doctor' shows a partition as not writable and the",
+      "missing data directories will never return. If a node is only down, start",
+      "it instead. Without --accept-loss the command changes nothing and prints",
+      "what would be lost.",
       "",
-      "Sealed segments of which only missing nodes have copies are given up, too.",
-      "The open segment ends where the longest copy that can be read ends.",
-      "Records behind it that were acknowledged are lost. The partition goes on",
-      "far beyond every offset that a lost copy may have held; the gap stays",
-      "visible for ever, in 'floe doctor' and 'floe segment list', with the",
-      "reason. A copy that comes back later is not taken in any more.",
+      "Sealed segments whose replicas are all missing are dropped. The open",
+      "segment is sealed at the end of its longest readable replica, and",
+      "acknowledged records after that are lost. The partition continues beyond",
+      "every offset that a lost replica may have held. 'floe doctor' and",
+      "'floe segment list' show the gap and the reason permanently. A replica",
+      "that returns later is ignored.",
     })
 public final class ForceSealCommand implements Runnable {
   private static final long POLL_MILLIS = 300;
@@ -72,16 +72,16 @@ public final class ForceSealCommand implements Runnable {
       split = ",",
       description =
           "Instead of a topic and a partition: give up everything that only this node had, because"
-              + " its disk is gone for good. Separate several nodes with commas.")
+              + " its disk is permanently lost. Separate several nodes with commas.")
   Set<Integer> lostNodes = new TreeSet<>();
 
-  @Option(names = "--accept-loss", description = "Do it.")
+  @Option(names = "--accept-loss", description = "Seal, and accept the loss.")
   boolean isLossAccepted;
 
   @Option(
       names = "--reason",
       paramLabel = "TEXT",
-      description = "Why, kept for ever; needed with --accept-loss.")
+      description = "The reason, which is stored permanently; required with --accept-loss.")
   String reason = "";
 
   /// What is given up of one partition.
@@ -120,7 +120,7 @@ public final class ForceSealCommand implements Runnable {
   @Override
   public void run() {
     if (isLossAccepted && reason.isBlank()) {
-      throw CommandFailure.usage("--accept-loss needs a --reason, which is kept for ever");
+      throw CommandFailure.usage("--accept-loss needs a --reason, which is stored permanently");
     }
     if (lostNodes.isEmpty() == (topic == null) || (topic == null) != (partition == null)) {
       throw CommandFailure.usage("say either TOPIC and PARTITION or --lost-node ID");
@@ -195,7 +195,7 @@ public final class ForceSealCommand implements Runnable {
     Terminal terminal = Terminal.standardError();
     List<Loss> losses = new ArrayList<>();
     for (String topic : log.listAllTopics()) {
-      terminal.progress("looking at " + topic);
+      terminal.progress("checking " + topic);
       TopicSegments all = log.segments(topic);
       sayWhatIsNotListed(all);
       Set<Integer> partitions = new TreeSet<>();
@@ -270,26 +270,27 @@ public final class ForceSealCommand implements Runnable {
     lines.add("partition " + loss.name() + ", segment " + open.id());
     lines.add("  begins at offset   " + open.baseOffset());
     lines.add("  state              " + open.state());
-    lines.add("  copies that answer " + (good.isEmpty() ? "none" : String.join(", ", good)));
-    lines.add("  copies missing     " + (missing.isEmpty() ? "none" : String.join(", ", missing)));
+    lines.add("  replicas reachable " + (good.isEmpty() ? "none" : String.join(", ", good)));
+    lines.add("  replicas missing   " + (missing.isEmpty() ? "none" : String.join(", ", missing)));
     lines.add(
         "  to know what was acknowledged, "
             + needed
             + " of "
             + open.replicas().size()
-            + " copies have to answer");
+            + " replicas have to answer");
     lines.add("");
     if (good.isEmpty()) {
       lines.add(
-          "!! NO COPY IS LEFT: EVERY RECORD FROM OFFSET " + open.baseOffset() + " ON IS LOST,");
+          "!! NO REPLICA IS LEFT: EVERY RECORD FROM OFFSET " + open.baseOffset() + " ON IS LOST,");
       lines.add("!! acknowledged or not.");
     } else if (good.size() >= needed) {
-      lines.add("!! ENOUGH COPIES ANSWER. The seal most likely needs no force: wait, look at the");
-      lines.add("!! logs. Where copies are damaged, records that only those hold ARE LOST; with");
-      lines.add("!! floe.durability=written also those that only missing copies hold.");
+      lines.add(
+          "!! ENOUGH REPLICAS ANSWER. The seal most likely needs no force: wait, and read the");
+      lines.add("!! logs. Where replicas are damaged, records that only those hold ARE LOST; with");
+      lines.add("!! floe.durability=written also those that only missing replicas hold.");
     } else {
-      lines.add("!! ACKNOWLEDGED RECORDS THAT ONLY MISSING COPIES HOLD ARE LOST FOR EVER,");
-      lines.add("!! from where the longest of the copies that answer ends.");
+      lines.add("!! ACKNOWLEDGED RECORDS THAT ONLY MISSING REPLICAS HOLD ARE LOST PERMANENTLY,");
+      lines.add("!! from where the longest of the replicas that answer ends.");
     }
     if (loss.sealed().isEmpty()) {
       lines.add("!! Everything below offset " + open.baseOffset() + " is safe.");
@@ -297,7 +298,7 @@ public final class ForceSealCommand implements Runnable {
       lines.add("!! ALSO LOST: " + offsetsOf(loss.sealed()) + ",");
       lines.add("!! which no other node has.");
     }
-    lines.add("!! If a missing copy's disk still exists, start its node instead.");
+    lines.add("!! If a missing replica's disk still exists, start its node instead.");
     return lines;
   }
 
@@ -319,7 +320,7 @@ public final class ForceSealCommand implements Runnable {
       if (open != null) {
         parts.add(
             open.answering().isEmpty()
-                ? "NO COPY IS LEFT of what begins at offset " + open.baseOffset()
+                ? "NO REPLICA IS LEFT of what begins at offset " + open.baseOffset()
                 : "what only " + String.join(", ", open.missing()) + " had");
       }
       lines.add("  " + loss.name() + ": " + String.join("; ", parts));
@@ -345,13 +346,13 @@ public final class ForceSealCommand implements Runnable {
         terminal.progress(String.valueOf(e.getMessage()));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new CommandFailure("interrupted; the seal goes on", e);
+        throw new CommandFailure("interrupted; the seal continues", e);
       }
     } while (System.nanoTime() - deadline < 0);
     throw new CommandFailure(
         loss.name()
             + " is not sealed yet: the next segment needs as many live nodes as the topic's ack"
-            + " quorum; look at 'floe doctor'");
+            + " quorum; see 'floe doctor'");
   }
 
   private static String result(SegmentLine open, TopicSegments now) {
@@ -360,11 +361,11 @@ public final class ForceSealCommand implements Runnable {
       if (gap.partition() == open.partition() && gap.segment() == open.id()) {
         return "sealed by force at offset "
             + gap.fromOffset()
-            + "; the log goes on at "
+            + "; the log continues at "
             + gap.toOffset()
             + (next == null ? "" : ", written by node " + next.writer());
       }
     }
-    return "sealed without loss, enough copies answered in the end";
+    return "sealed without loss, enough replicas answered in the end";
   }
 }

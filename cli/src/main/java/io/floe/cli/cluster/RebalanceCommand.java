@@ -26,20 +26,19 @@ import picocli.CommandLine.Option;
 /// `floe cluster rebalance`.
 @Command(
     name = "rebalance",
-    description = "Spread leaders and copies of open segments evenly.",
+    description = "Spread leaders and replicas of open segments evenly.",
     footer = {
       "",
       "Examples:",
       "  floe cluster rebalance --dry-run",
       "  floe cluster rebalance",
       "",
-      "Nodes even out large differences by themselves; this makes it as even as",
-      "can be. Each leader that moves costs the clients of its partition a",
-      "refresh of what they know; no record is refused. Copies of sealed segments",
-      "stay where they are. A stop of this command leaves the moves that have not",
-      "begun.",
+      "The cluster corrects large imbalances by itself; this command corrects",
+      "the rest. Moving a leader makes its clients refresh their metadata; no",
+      "record is refused. Replicas of sealed segments do not move. Interrupting",
+      "the command skips the moves that have not started.",
       "",
-      "Exit codes: 0 all moves were made, 1 one was not.",
+      "Exit codes: 0 all moves were made, 1 at least one was not.",
     })
 public final class RebalanceCommand implements Runnable {
   private static final long POLL_MILLIS = 200;
@@ -60,13 +59,13 @@ public final class RebalanceCommand implements Runnable {
   @Option(
       names = "--parallel",
       paramLabel = "N",
-      description = "Moves under way at one time (default: ${DEFAULT-VALUE}).")
+      description = "Concurrent moves (default: ${DEFAULT-VALUE}).")
   int parallel = 5;
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "Give a move up after so long, such as 90 or 2m (default: ${DEFAULT-VALUE}).")
+      description = "Timeout of a move, such as 90 or 2m (default: ${DEFAULT-VALUE}).")
   String timeout = "30";
 
   private int timeoutSeconds;
@@ -95,13 +94,13 @@ public final class RebalanceCommand implements Runnable {
         failed = make(log, out, moves);
       }
       if (!isJson && moves.isEmpty()) {
-        out.line("leaders and copies are even");
+        out.line("leaders and replicas are even");
       } else if (!isJson && !isDryRun) {
         out.line((moves.size() - failed) + " of " + moves.size() + " moves are made");
       }
     }
     if (failed > 0) {
-      throw new CommandFailure(failed + " moves were not made; look at 'floe doctor'");
+      throw new CommandFailure(failed + " moves were not made; see 'floe doctor'");
     }
   }
 
@@ -168,7 +167,7 @@ public final class RebalanceCommand implements Runnable {
       return "the partition cannot be looked up";
     }
     if (now.id() != move.segment()) {
-      return "the partition went on to another segment meanwhile";
+      return "the partition has rolled to another segment";
     }
     try {
       log.move(now.writer(), move);
@@ -186,9 +185,9 @@ public final class RebalanceCommand implements Runnable {
           move.reason().equals("COPIES")
               ? now.replicas().contains(Integer.toString(move.to()))
               : now.writer() == move.to();
-      return isMade ? "" : "the partition went on elsewhere";
+      return isMade ? "" : "the partition moved to another node";
     }
-    return System.nanoTime() - asked.deadlineNanos() > 0 ? "nothing happened in time" : null;
+    return System.nanoTime() - asked.deadlineNanos() > 0 ? "timed out" : null;
   }
 
   private static void pause() {
@@ -213,7 +212,7 @@ public final class RebalanceCommand implements Runnable {
     return move.topic()
         + "-"
         + move.partition()
-        + (move.reason().equals("COPIES") ? ": a copy from node " : ": the leader from node ")
+        + (move.reason().equals("COPIES") ? ": a replica from node " : ": the leader from node ")
         + move.from()
         + (move.reason().equals("DRAINING") ? ", which drains," : "")
         + " to node "

@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
 /// afterwards.
 @Command(
     name = "demo",
-    description = "Start three nodes, kill one under load and count what is left of the records.",
+    description = "Start three nodes, kill one under load and check that no record is lost.",
     footer = {
       "",
       "Examples:",
@@ -86,7 +86,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Option(
       names = "--keep",
-      description = "Leave the data directories and the nodes' logs there, and say where.")
+      description = "Keep the data directories and the nodes' logs, and print their location.")
   boolean isKept;
 
   @Option(names = "--json", description = "Print the outcome as one JSON object at the end.")

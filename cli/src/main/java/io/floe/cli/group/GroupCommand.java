@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 /// `floe group …`.
 @Command(
     name = "group",
-    description = "Look at consumer groups, move or forget their offsets.",
+    description = "List and describe consumer groups; reset or delete their offsets.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       GroupCommand.ListGroups.class,
@@ -46,7 +46,7 @@ public final class GroupCommand implements Runnable {
   public void run() {
     if (spec != null) {
       throw new ParameterException(
-          spec.commandLine(), "say what to do: list, describe, reset or delete");
+          spec.commandLine(), "expected a subcommand: list, describe, reset or delete");
     }
   }
 
@@ -92,7 +92,7 @@ public final class GroupCommand implements Runnable {
   /// `floe group describe`.
   @Command(
       name = "describe",
-      description = "Show the members of a group and how far it is behind.",
+      description = "Show the members and the lag of a group.",
       footer = {
         "",
         "lag is in records; behind is the age of the oldest record that is not",
@@ -111,7 +111,7 @@ public final class GroupCommand implements Runnable {
 
     @Mixin BootstrapOption node = new BootstrapOption();
 
-    @Parameters(paramLabel = "GROUP", description = "Which group.")
+    @Parameters(paramLabel = "GROUP", description = "The group.")
     String group = "";
 
     @Option(names = "--members", description = "Show the members instead of the lag.")
@@ -249,17 +249,17 @@ public final class GroupCommand implements Runnable {
         "  floe group reset billing --topic orders --to 2h      # two hours ago",
         "  floe group reset billing --topic orders --partition 2 --to 1500",
         "",
-        "A group that does not exist is made by it.",
+        "A group that does not exist is created.",
       })
   static final class Reset implements Runnable {
     @Mixin HelpOption help = new HelpOption();
 
     @Mixin BootstrapOption node = new BootstrapOption();
 
-    @Parameters(paramLabel = "GROUP", description = "Which group.")
+    @Parameters(paramLabel = "GROUP", description = "The group.")
     String group = "";
 
-    @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "Where.")
+    @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "The topic.")
     String topic = "";
 
     @Option(
@@ -276,7 +276,7 @@ public final class GroupCommand implements Runnable {
         description = ConsumeFrom.HELP + ".")
     ConsumeFrom to = ConsumeFrom.parse("latest");
 
-    @Option(names = "--dry-run", description = "Only say what would be done.")
+    @Option(names = "--dry-run", description = "Only show what would change.")
     boolean isDryRun;
 
     @Option(names = "--json", description = "Print one JSON object per partition.")
@@ -328,7 +328,7 @@ public final class GroupCommand implements Runnable {
   /// `floe group delete`.
   @Command(
       name = "delete",
-      description = "Forget a group without members, or its offsets for one topic.",
+      description = "Delete a group without members, or its offsets for one topic.",
       footer = {
         "",
         "Examples:",
@@ -340,13 +340,13 @@ public final class GroupCommand implements Runnable {
 
     @Mixin BootstrapOption node = new BootstrapOption();
 
-    @Parameters(paramLabel = "GROUP", description = "Which group.")
+    @Parameters(paramLabel = "GROUP", description = "The group.")
     String group = "";
 
     @Option(
         names = "--topic",
         paramLabel = "TOPIC",
-        description = "Only what was committed for this topic; no member may read it.")
+        description = "Delete only the offsets of this topic; no member may subscribe to it.")
     @Nullable String topic;
 
     @Override

@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 /// `floe inspect …`: looks at files without a node.
 @Command(
     name = "inspect",
-    description = "Look into the files of a stopped node.",
+    description = "Inspect the files of a stopped node.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = InspectSegmentCommand.class,
     footer = {"", "Examples:", "  floe inspect segment data/store"})

@@ -64,7 +64,7 @@ final class InspectSegmentCommand implements Callable<Integer> {
   @Option(names = "--records", description = "List the records of each file.")
   boolean isRecords;
 
-  @Option(names = "--json", description = "Print one JSON object a line.")
+  @Option(names = "--json", description = "Print one JSON object per line.")
   boolean isJson;
 
   @Override
@@ -75,7 +75,7 @@ final class InspectSegmentCommand implements Callable<Integer> {
     } catch (NoSuchFileException e) {
       throw new CommandFailure("there is no file " + path, e);
     } catch (IOException e) {
-      throw new CommandFailure("cannot look into " + path + ": " + e.getMessage(), e);
+      throw new CommandFailure("cannot read " + path + ": " + e.getMessage(), e);
     }
     if (files.isEmpty()) {
       throw new CommandFailure("there is no segment file in " + path);

@@ -9,7 +9,7 @@ public final class BootstrapOption {
       paramLabel = "HOST:PORT",
       defaultValue = "127.0.0.1:9092",
       description =
-          "Nodes to talk to, with commas between them; one that answers is enough (default:"
+          "Comma-separated Kafka listeners; one reachable node is enough (default:"
               + " ${DEFAULT-VALUE}).")
   String bootstrap = "127.0.0.1:9092";
 

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 /// `floe consume`.
 @Command(
     name = "consume",
-    description = "Print the records of a topic, one a line, until interrupted.",
+    description = "Print the records of a topic, one per line, until interrupted.",
     footer = {
       "",
       "Examples:",
@@ -41,7 +41,7 @@ public final class ConsumeCommand implements Runnable {
 
   @Mixin BootstrapOption node = new BootstrapOption();
 
-  @Parameters(paramLabel = "TOPIC", description = "Which topic.")
+  @Parameters(paramLabel = "TOPIC", description = "The topic.")
   String topic = "";
 
   @Option(
@@ -59,21 +59,20 @@ public final class ConsumeCommand implements Runnable {
   @Option(
       names = {"-g", "--group"},
       paramLabel = "NAME",
-      description =
-          "Read as a member of this group: from where it is, and commit what was printed.")
+      description = "Join this group, start at its committed offsets, and commit what was printed.")
   @Nullable String group;
 
   @Option(
       names = {"-n", "--count"},
       paramLabel = "N",
       defaultValue = "-1",
-      description = "Stop after so many records.",
+      description = "Stop after N records.",
       showDefaultValue = picocli.CommandLine.Help.Visibility.NEVER)
   long count;
 
   @Option(
       names = {"-e", "--until-end"},
-      description = "Stop at what is the end when consuming begins.")
+      description = "Stop at the end offsets as of the start.")
   boolean isUntilEnd;
 
   @Option(
@@ -88,10 +87,10 @@ public final class ConsumeCommand implements Runnable {
       paramLabel = "FIELD",
       split = ",",
       description =
-          "Fields before the value, tabs between: key, offset, timestamp, headers, partition.")
+          "Tab-separated fields before the value: key, offset, timestamp, headers, partition.")
   List<RecordPrinter.Field> fields = List.of();
 
-  @Option(names = "--json", description = "Print one JSON object a line, with all fields.")
+  @Option(names = "--json", description = "Print one JSON object per line, with all fields.")
   boolean isJson;
 
   @Override

@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Without --text, each line is stored byte for byte, without its line feed.",
       "",
-      "With --acks all (the default) the command ends with 0 only when every record",
+      "With --acks all (the default) the command exits with 0 only when every record",
       "is synced on a quorum of disks (only written, for topics with",
       "floe.durability=written). Records of one key keep their order. Interrupted, it",
       "sends the lines that it has read and says how many were acknowledged.",
@@ -57,7 +57,7 @@ public final class ProduceCommand implements Runnable {
 
   @Mixin BootstrapOption node = new BootstrapOption();
 
-  @Parameters(paramLabel = "TOPIC", description = "Which topic.")
+  @Parameters(paramLabel = "TOPIC", description = "The topic.")
   String topic = "";
 
   @Option(
@@ -78,14 +78,15 @@ public final class ProduceCommand implements Runnable {
       names = "--acks",
       paramLabel = "0|1|all",
       defaultValue = "all",
-      description = "0: wait for nobody; 1 and all: for the quorum (default: ${DEFAULT-VALUE}).")
+      description =
+          "0: do not wait; 1 and all: wait for the ack quorum (default: ${DEFAULT-VALUE}).")
   String acks = "all";
 
   @Option(
       names = {"-p", "--partition"},
       paramLabel = "N",
       defaultValue = "-1",
-      description = "Put all records there (default: by the key's hash, or spread).",
+      description = "Write all records to this partition (default: by the key's hash, or spread).",
       showDefaultValue = picocli.CommandLine.Help.Visibility.NEVER)
   int partition;
 
@@ -106,7 +107,7 @@ public final class ProduceCommand implements Runnable {
       names = "--timeout",
       paramLabel = "SECONDS",
       defaultValue = "30",
-      description = "Give a record up after so long, such as 90 or 2m (default: ${DEFAULT-VALUE}).")
+      description = "Delivery timeout of a record, such as 90 or 2m (default: ${DEFAULT-VALUE}).")
   String timeout = "30";
 
   @Option(names = "--json", description = "Print one JSON object at the end: counts.")

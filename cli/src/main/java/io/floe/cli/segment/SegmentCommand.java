@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 /// `floe segment …`.
 @Command(
     name = "segment",
-    description = "Look at the segments that partitions are made of.",
+    description = "List and verify the segments of partitions.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {SegmentCommand.ListSegments.class, SegmentVerifyCommand.class},
     footer = {"", "Examples:", "  floe segment list --topic orders", "  floe segment verify --all"})
@@ -33,20 +33,20 @@ public final class SegmentCommand implements Runnable {
   @Override
   public void run() {
     if (spec != null) {
-      throw new ParameterException(spec.commandLine(), "say what to do: list or verify");
+      throw new ParameterException(spec.commandLine(), "expected a subcommand: list or verify");
     }
   }
 
   /// `floe segment list`.
   @Command(
       name = "list",
-      description = "List segments: offsets, epoch, writer, and who has a copy.",
+      description = "List segments: offsets, epoch, writer and replicas.",
       footer = {
         "",
-        "Behind a copy stands (down) when its node is not reachable, and (lost)",
-        "when its store was wiped or its node has left. The newest 1,000 segments",
-        "of each partition are listed; with --json an object with olderSegments says",
-        "how many of a topic are not.",
+        "A replica is marked (down) when its node is unreachable, and (lost) when",
+        "its disk was wiped or its node was removed. The newest 1,000 segments of",
+        "each partition are listed; with --json, an object with olderSegments",
+        "counts the rest.",
         "",
         "Examples:",
         "  floe segment list --topic orders",
@@ -56,7 +56,7 @@ public final class SegmentCommand implements Runnable {
 
     @Mixin BootstrapOption node = new BootstrapOption();
 
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "Of this topic only.")
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this topic.")
     @Nullable String topic;
 
     @Option(names = "--json", description = "Print one JSON object per segment.")
@@ -81,7 +81,15 @@ public final class SegmentCommand implements Runnable {
       out.line("topic " + topic.topic());
       TextTable table =
           new TextTable(
-              "partition", "segment", "epoch", "base", "end", "writer", "copies", "acks", "state");
+              "partition",
+              "segment",
+              "epoch",
+              "base",
+              "end",
+              "writer",
+              "replicas",
+              "acks",
+              "state");
       for (SegmentLine segment : topic.segments()) {
         table.row(
             Integer.toString(segment.partition()),
@@ -106,7 +114,7 @@ public final class SegmentCommand implements Runnable {
                 + gap.segment()
                 + " was sealed by force at "
                 + gap.fromOffset()
-                + ", records may be lost; the log goes on at "
+                + ", records may be lost; the log continues at "
                 + gap.toOffset()
                 + " ("
                 + gap.reason()
@@ -130,6 +138,8 @@ public final class SegmentCommand implements Runnable {
                 json.writeNumberField("endOffset", segment.endOffset());
               }
               json.writeNumberField("writer", segment.writer());
+              Json.strings(json, "replicas", segment.replicas());
+              // An earlier name of the same field.
               Json.strings(json, "copies", segment.replicas());
               json.writeNumberField("ackQuorum", segment.ackQuorum());
               json.writeStringField("state", segment.state());

@@ -28,22 +28,21 @@ import picocli.CommandLine.Parameters;
 /// `floe segment verify`.
 @Command(
     name = "verify",
-    description = "Have every node read its copies, and say which are not what was sealed.",
+    description = "Verify the replicas of sealed segments on every node.",
     footer = {
       "",
       "Examples:",
       "  floe segment verify orders",
       "  floe segment verify --all",
       "",
-      "Every batch, the footer and the digest of each sealed copy are compared",
-      "with what the cluster sealed. A copy that is damaged, differs or is",
-      "missing is made anew from another node by itself: verify again after a",
-      "while. Open segments change and are not looked at; a stop of this command",
-      "does not stop the nodes. Each reads one copy after the other, at most",
-      "floe.replication.repair-rate bytes a second. Nodes do the same by",
-      "themselves, slowly (floe.replication.scrub-interval).",
+      "Each node checks the batches, footer and digest of its sealed replicas",
+      "against the metadata, one at a time and at up to",
+      "floe.replication.repair-rate bytes a second. Damaged, differing and",
+      "missing replicas are repaired from other nodes automatically. Open",
+      "segments are skipped. Interrupting the command does not stop the nodes.",
+      "They also scrub in the background (floe.replication.scrub-interval).",
       "",
-      "Exit codes: 0 all copies are sound, 1 one is not, or a node could not be",
+      "Exit codes: 0 all replicas are healthy, 1 one is not, or a node could not be",
       "asked.",
     })
 public final class SegmentVerifyCommand implements Runnable {
@@ -57,10 +56,10 @@ public final class SegmentVerifyCommand implements Runnable {
 
   @Mixin BootstrapOption bootstrap = new BootstrapOption();
 
-  @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "The copies of this topic.")
+  @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "Verify this topic.")
   @Nullable String topic;
 
-  @Option(names = "--all", description = "The copies of all topics.")
+  @Option(names = "--all", description = "Verify all topics.")
   boolean isAll;
 
   @Option(names = "--json", description = "Print one JSON object.")
@@ -118,7 +117,7 @@ public final class SegmentVerifyCommand implements Runnable {
     if (!findings.isSound()) {
       throw new CommandFailure(
           findings.badCount() > 0
-              ? findings.badCount() + " copies are not what was sealed"
+              ? findings.badCount() + " replicas failed verification"
               : "not every node could be asked");
     }
   }
@@ -147,7 +146,7 @@ public final class SegmentVerifyCommand implements Runnable {
         try {
           ReplicaVerification now = log.verification(node, token);
           if (now == null) {
-            problems.put(node, "it has forgotten the request: restarted, most likely");
+            problems.put(node, "it no longer knows the request; it has probably restarted");
             waiting.remove(node);
           } else {
             found.put(node, now);
@@ -169,7 +168,7 @@ public final class SegmentVerifyCommand implements Runnable {
               + far.checked()
               + " of "
               + far.total()
-              + " copies, "
+              + " replicas, "
               + mebibytes(far.checkedBytes())
               + " MiB; waiting for "
               + (waiting.size() == 1 ? "node " : "nodes ")
@@ -184,7 +183,7 @@ public final class SegmentVerifyCommand implements Runnable {
       Thread.sleep(POLL_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CommandFailure("interrupted; the nodes go on verifying", e);
+      throw new CommandFailure("interrupted; the nodes continue to verify", e);
     }
   }
 
@@ -224,28 +223,26 @@ public final class SegmentVerifyCommand implements Runnable {
     lines.add(
         "verified "
             + findings.checked()
-            + " copies on "
+            + " replicas on "
             + findings.nodes().size()
             + (findings.nodes().size() == 1 ? " node, " : " nodes, ")
             + mebibytes(findings.checkedBytes())
             + " MiB: "
             + result(findings));
     if (findings.badCount() > 0) {
-      lines.add("they are made anew from other nodes by themselves: verify again after a while");
+      lines.add("they are repaired from other nodes automatically; verify again later");
     }
     if (findings.openSegments() > 0) {
-      lines.add(findings.openSegments() + " copies of open segments were not looked at");
+      lines.add(findings.openSegments() + " replicas of open segments were skipped");
     }
     return lines;
   }
 
   private static String result(Findings findings) {
     if (findings.badCount() > 0) {
-      return findings.badCount() + " are not what was sealed";
+      return findings.badCount() + " failed verification";
     }
-    return findings.problems().isEmpty()
-        ? "all are what was sealed"
-        : "nothing is wrong with these";
+    return findings.problems().isEmpty() ? "all are healthy" : "these are healthy";
   }
 
   public static void writeJson(StandardOutput out, Findings findings) {
@@ -253,9 +250,12 @@ public final class SegmentVerifyCommand implements Runnable {
         out,
         json -> {
           json.writeBooleanField("sound", findings.isSound());
-          json.writeNumberField("copies", findings.checked());
+          json.writeNumberField("replicas", findings.checked());
           json.writeNumberField("bytes", findings.checkedBytes());
           json.writeNumberField("openSegments", findings.openSegments());
+          json.writeNumberField("badReplicas", findings.badCount());
+          // Earlier names of the last two fields.
+          json.writeNumberField("copies", findings.checked());
           json.writeNumberField("badCopies", findings.badCount());
           json.writeArrayFieldStart("bad");
           for (ReplicaVerification node : findings.nodes().values()) {

@@ -117,7 +117,7 @@ public final class StartCommand implements Callable<Integer> {
       names = "--rack",
       paramLabel = "NAME",
       description =
-          "Failure domain of the node: copies are spread over them (default: floe.node.rack).")
+          "Failure domain of the node; replicas are spread over racks (default: floe.node.rack).")
   @Nullable String rack;
 
   @Option(

@@ -48,14 +48,14 @@ public final class TopicCommand implements Runnable {
   public void run() {
     if (spec != null) {
       throw new ParameterException(
-          spec.commandLine(), "say what to do: create, list, describe, alter or delete");
+          spec.commandLine(), "expected a subcommand: create, list, describe, alter or delete");
     }
   }
 
   /// `floe topic create`.
   @Command(
       name = "create",
-      description = "Create a topic; done when it can be used.",
+      description = "Create a topic and wait until it can be used.",
       footer = {
         "",
         "Examples:",
@@ -177,7 +177,7 @@ public final class TopicCommand implements Runnable {
   /// `floe topic list`.
   @Command(
       name = "list",
-      description = "Print the names of all topics, one a line.",
+      description = "Print the names of all topics, one per line.",
       footer = {
         "",
         "Examples:",
@@ -189,7 +189,7 @@ public final class TopicCommand implements Runnable {
 
     @Mixin BootstrapOption node = new BootstrapOption();
 
-    @Option(names = "--json", description = "Print one JSON object a line.")
+    @Option(names = "--json", description = "Print one JSON object per line.")
     boolean isJson;
 
     @Override
@@ -220,7 +220,7 @@ public final class TopicCommand implements Runnable {
     @Parameters(paramLabel = "NAME", arity = "0..*", description = "Which topics; none for all.")
     List<String> names = List.of();
 
-    @Option(names = "--json", description = "Print one JSON object a line, one for each topic.")
+    @Option(names = "--json", description = "Print one JSON object per line, one for each topic.")
     boolean isJson;
 
     @Override
@@ -256,7 +256,7 @@ public final class TopicCommand implements Runnable {
             topic.partitions().stream()
                 .anyMatch(each -> each.replicas().size() < topic.replicasWished());
         out.line(
-            "  fewer replicas than wished: "
+            "  under-replicated: "
                 + fewest
                 + " of "
                 + topic.replicasWished()
@@ -302,6 +302,8 @@ public final class TopicCommand implements Runnable {
             json.writeStringField("id", topic.id().toString());
             Json.strings(json, "configs", topic.configs());
             Json.strings(json, "retentionDefaults", topic.retentionDefaults());
+            Json.known(json, "replicationFactor", topic.replicasWished());
+            // An earlier name of the same field.
             Json.known(json, "replicasWished", topic.replicasWished());
             Json.strings(json, "damagedSegments", topic.damagedSegments());
             json.writeFieldName("quorumBelowMinInsync");
@@ -333,7 +335,7 @@ public final class TopicCommand implements Runnable {
   /// `floe topic alter`.
   @Command(
       name = "alter",
-      description = "Change settings of a topic, while it is used; all of them or none.",
+      description = "Change a topic's settings atomically.",
       footer = {
         "",
         "Examples:",
@@ -343,8 +345,8 @@ public final class TopicCommand implements Runnable {
         "  floe topic alter orders --replicas 3",
         "  floe topic alter orders --partitions 12",
         "",
-        "Partitions are never taken away. With another number of them new records of a",
-        "key may go to another partition than the older ones.",
+        "After partitions are added, new records of a key may go to a different",
+        "partition than its older records.",
         "",
         "All settings: docs/kafka-compatibility.md, \"Settings of a topic\".",
       })
@@ -353,13 +355,14 @@ public final class TopicCommand implements Runnable {
 
     @Mixin BootstrapOption node = new BootstrapOption();
 
-    @Parameters(paramLabel = "NAME", description = "Which topic.")
+    @Parameters(paramLabel = "NAME", description = "The topic.")
     String name = "";
 
     @Option(
         names = {"-p", "--partitions"},
         paramLabel = "N",
-        description = "How many partitions there are to be: only more. Not with other changes.")
+        description =
+            "The new number of partitions, which can only grow. Cannot be combined with other changes.")
     @Nullable Integer partitions;
 
     @Option(
@@ -377,7 +380,7 @@ public final class TopicCommand implements Runnable {
     @Option(
         names = "--delete-config",
         paramLabel = "KEY",
-        description = "A setting that is to have its default again; may be repeated.")
+        description = "A setting to reset to its default; may be repeated.")
     List<String> deleted = List.of();
 
     @Override
@@ -415,7 +418,7 @@ public final class TopicCommand implements Runnable {
                 + name
                 + (replicas == null
                     ? ""
-                    : "; copies are made or removed in the background, 'floe topic describe "
+                    : "; replicas are added or removed in the background, 'floe topic describe "
                         + name
                         + "' shows how many there are"));
       }
