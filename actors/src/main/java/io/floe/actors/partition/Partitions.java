@@ -2,7 +2,6 @@ package io.floe.actors.partition;
 
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.replication.DataPlane;
-import io.floe.actors.replication.RemoteReads;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -126,7 +125,7 @@ public final class Partitions {
             id,
             record,
             shared.store().reads(),
-            plane == null ? null : new RemoteReads(plane, shared.replica()),
+            plane == null ? null : new PeerSegmentSource(plane, shared.replica()),
             shared.onDamaged(),
             shared.pendingBytesMax());
     ActorRef<PartitionCommand> router =

@@ -1,7 +1,6 @@
 package io.floe.actors.partition;
 
 import io.floe.actors.replication.ReadableEnds;
-import io.floe.actors.replication.RemoteReads;
 import io.floe.api.log.PartitionReplica;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -98,7 +97,9 @@ public final class ReplicaPartitions {
               id,
               record,
               shared.store().reads(),
-              shared.plane() == null ? null : new RemoteReads(shared.plane(), shared.replica()),
+              shared.plane() == null
+                  ? null
+                  : new PeerSegmentSource(shared.plane(), shared.replica()),
               shared.onDamaged(),
               0);
       last = record.last().id();

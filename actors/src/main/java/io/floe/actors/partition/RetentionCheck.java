@@ -1,7 +1,6 @@
 package io.floe.actors.partition;
 
 import io.floe.actors.replication.DataPlane;
-import io.floe.actors.replication.RemoteReads;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.OpenFact;
@@ -65,7 +64,8 @@ final class RetentionCheck {
     this.shared = shared;
     this.directory = directory;
     DataPlane plane = shared.plane();
-    RemoteReads remote = plane == null ? null : new RemoteReads(plane, shared.replica());
+    PeerSegmentSource remote =
+        plane == null ? null : new PeerSegmentSource(plane, shared.replica());
     this.ages = new SegmentAges(shared.store().reads(), remote, clockMillis, System::nanoTime);
   }
 

@@ -1,6 +1,5 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.replication.OtherReplicas;
 import io.floe.consensus.retention.SegmentStatus;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;

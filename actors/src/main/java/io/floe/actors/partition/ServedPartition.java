@@ -1,6 +1,5 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.replication.RemoteReads;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.LogReadException;
@@ -60,7 +59,7 @@ final class ServedPartition implements PartitionLog {
 
   private final PartitionId id;
   private final SegmentReads reads;
-  private final @Nullable RemoteReads remote;
+  private final @Nullable PeerSegmentSource remote;
   private final Consumer<SegmentId> onDamaged;
   private final long pendingBytesMax;
   private final AtomicLong pendingBytes = new AtomicLong();
@@ -95,7 +94,7 @@ final class ServedPartition implements PartitionLog {
       PartitionId id,
       PartitionRecord record,
       SegmentReads reads,
-      @Nullable RemoteReads remote,
+      @Nullable PeerSegmentSource remote,
       Consumer<SegmentId> onDamaged,
       long pendingBytesMax) {
     this.onDamaged = onDamaged;
@@ -426,7 +425,7 @@ final class ServedPartition implements PartitionLog {
   /// From this store, or from another one where this one has no whole copy.
   private LogSlice slice(SegmentRecord segment, long offset, long end, int maxBytes)
       throws StoreException {
-    RemoteReads others = remote;
+    PeerSegmentSource others = remote;
     boolean isElsewhere = others != null && others.isElsewhere(segment);
     StoreException damage;
     try {
@@ -596,12 +595,12 @@ final class ServedPartition implements PartitionLog {
   }
 
   private interface RemoteLookUp {
-    SegmentReads.@Nullable Found find(RemoteReads others) throws StoreException;
+    SegmentReads.@Nullable Found find(PeerSegmentSource others) throws StoreException;
   }
 
   private SegmentReads.@Nullable Found lookUp(
       SegmentRecord segment, long end, LookUp here, RemoteLookUp elsewhere) {
-    RemoteReads others = remote;
+    PeerSegmentSource others = remote;
     try {
       if (others == null || !others.isElsewhere(segment)) {
         return here.find();

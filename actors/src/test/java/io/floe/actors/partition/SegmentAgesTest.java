@@ -2,7 +2,6 @@ package io.floe.actors.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.replication.OtherReplicas;
 import io.floe.consensus.retention.SegmentStatus;
 import io.floe.model.LogSlice;
 import io.floe.model.NodeId;

@@ -1,5 +1,6 @@
-package io.floe.actors.replication;
+package io.floe.actors.partition;
 
+import io.floe.actors.replication.DataPlane;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
@@ -25,14 +26,14 @@ import org.jspecify.annotations.Nullable;
 /// leader moved to a node that joined later, or before a lost copy is made again.
 ///
 /// Thread-safety: any thread; every method waits for the network, so callers may block.
-public final class RemoteReads implements OtherReplicas {
+public final class PeerSegmentSource implements OtherReplicas {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int READ_BYTES = 1 << 20;
 
   private final DataPlane plane;
   private final ReplicaId self;
 
-  public RemoteReads(DataPlane plane, ReplicaId self) {
+  public PeerSegmentSource(DataPlane plane, ReplicaId self) {
     this.plane = plane;
     this.self = self;
   }

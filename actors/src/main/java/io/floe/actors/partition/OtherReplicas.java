@@ -1,4 +1,4 @@
-package io.floe.actors.replication;
+package io.floe.actors.partition;
 
 import io.floe.model.LogSlice;
 import io.floe.model.metadata.SegmentRecord;
