@@ -22,7 +22,7 @@ final class Gone extends AbstractMatchingBehavior<PartitionCommand> {
   private static final Duration SILENCE = Duration.ofMinutes(1);
 
   private final PartitionShared shared;
-  private final ServedPartition served;
+  private final PartitionState served;
   private final @Nullable ActorRef<SegmentWriterCommand> writer;
   private final Why why;
 
@@ -36,7 +36,7 @@ final class Gone extends AbstractMatchingBehavior<PartitionCommand> {
   private Gone(
       ActorContext<PartitionCommand> context,
       PartitionShared shared,
-      ServedPartition served,
+      PartitionState served,
       @Nullable ActorRef<SegmentWriterCommand> writer,
       Why why) {
     super(context);
@@ -50,7 +50,7 @@ final class Gone extends AbstractMatchingBehavior<PartitionCommand> {
   /// @param writer the router's child that still writes, watched by it and told to end; or null
   static Behavior<PartitionCommand> create(
       PartitionShared shared,
-      ServedPartition served,
+      PartitionState served,
       @Nullable ActorRef<SegmentWriterCommand> writer,
       Why why) {
     return Behaviors.setup(

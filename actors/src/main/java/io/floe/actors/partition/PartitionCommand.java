@@ -36,7 +36,7 @@ sealed interface PartitionCommand {
     /// What is left to wait for the result once nobody here needs the bytes.
     Append taken() {
       onResult.taken();
-      return new Append(ServedPartition.EMPTY, info, connection, isOverload, onResult);
+      return new Append(AppendLimiter.EMPTY, info, connection, isOverload, onResult);
     }
 
     /// The same with a batch of its own, while there is memory for that. Whoever waits for long

@@ -25,7 +25,7 @@ public final class PartitionDirectory {
   /// Copies that lack some of what is written here now.
   List<LaggingReplicas.Behind> behind() {
     List<LaggingReplicas.Behind> behind = new ArrayList<>();
-    served.values().forEach(partition -> partition.addBehind(behind));
+    served.values().forEach(partition -> partition.state().addBehind(behind));
     return behind;
   }
 

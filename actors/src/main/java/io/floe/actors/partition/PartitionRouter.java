@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// old writer's mailbox), and the old writer then hands over what it had queued, which goes first.
 final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
   private final PartitionShared shared;
-  private final ServedPartition served;
+  private final PartitionState served;
   private final Deque<PartitionCommand.Append> held = new ArrayDeque<>();
   private final List<PartitionCommand.Confirm> questions = new ArrayList<>();
 
@@ -68,7 +68,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
   private PartitionRouter(
       ActorContext<PartitionCommand> context,
       PartitionShared shared,
-      ServedPartition served,
+      PartitionState served,
       PartitionSettings settings) {
     super(context);
     context.setLoggerName(PartitionRouter.class);
@@ -78,7 +78,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
   }
 
   static Behavior<PartitionCommand> create(
-      PartitionShared shared, ServedPartition served, PartitionSettings settings) {
+      PartitionShared shared, PartitionState served, PartitionSettings settings) {
     return Behaviors.setup(context -> new PartitionRouter(context, shared, served, settings));
   }
 

@@ -1,7 +1,6 @@
 package io.floe.actors.partition;
 
 import io.floe.actors.metadata.AppliedEntry;
-import io.floe.actors.replication.DataPlane;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -119,22 +118,13 @@ public final class Partitions {
   }
 
   private void start(PartitionId id, TopicRecord topic, PartitionRecord record) {
-    DataPlane plane = shared.plane();
-    ServedPartition served =
-        new ServedPartition(
-            id,
-            record,
-            shared.store().reads(),
-            plane == null ? null : new PeerSegmentSource(plane, shared.replica()),
-            shared.onDamaged(),
-            shared.pendingBytesMax());
+    PartitionState state = new PartitionState(id, record);
     ActorRef<PartitionCommand> router =
         spawner.spawn(
-            PartitionRouter.create(shared, served, PartitionSettings.of(topic)),
+            PartitionRouter.create(shared, state, PartitionSettings.of(topic)),
             "partition-" + id + "-" + leaderships++);
-    served.routeTo(router);
     routers.put(id, router);
-    directory.put(served);
+    directory.put(ServedPartition.of(shared, state, router));
   }
 
   /// Makes the writer of a segment end, if it runs here, and lets none begin; then runs the task.
@@ -169,7 +159,7 @@ public final class Partitions {
       ServedPartition served = directory.remove(id);
       ActorRef<PartitionCommand> router = routers.remove(id);
       if (served != null) {
-        served.gone();
+        served.state().deleted();
       }
       if (router != null) {
         router.tell(PartitionCommand.Delete.DELETE);
@@ -193,7 +183,7 @@ public final class Partitions {
     ServedPartition served = directory.served(item.partition());
     if (served != null) {
       // At once, not by the partition's actor: the files go as soon as the replicas hear of it.
-      served.trimmed(item.logStartOffset());
+      served.state().trimmed(item.logStartOffset());
     }
     chainChanged(item.partition());
   }
@@ -220,7 +210,7 @@ public final class Partitions {
     ServedPartition served = directory.remove(id);
     ActorRef<PartitionCommand> router = routers.remove(id);
     if (served != null) {
-      served.moved();
+      served.state().moved();
     }
     if (router != null) {
       router.tell(PartitionCommand.Leave.LEAVE);

@@ -4,6 +4,7 @@ import io.floe.actors.replication.DataPlane;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
+import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.CodecUnavailableException;
 import io.floe.model.batch.TimestampSearch;
@@ -17,217 +18,244 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Reads of sealed segments that this node holds no whole copy of, from nodes that do: after a
-/// leader moved to a node that joined later, or before a lost copy is made again.
-///
-/// Thread-safety: any thread; every method waits for the network, so callers may block.
-public final class PeerSegmentSource implements OtherReplicas {
+/// Reads segments from their replicas on other nodes, one node at a time. No thread waits for a
+/// reply: each step continues on the executor when the reply or its timeout arrives.
+final class PeerSegmentSource implements SegmentSource {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int READ_BYTES = 1 << 20;
 
-  private final DataPlane plane;
+  /// Sends a request as [DataPlane#fetch] does.
+  interface Requests {
+    void send(
+        NodeId to, DataPlane.BulkRequest request, Duration timeout, DataPlane.BulkAnswer onReply);
+  }
+
   private final ReplicaId self;
+  private final Predicate<NodeId> isConnected;
+  private final Requests requests;
+  private final Executor executor;
 
-  public PeerSegmentSource(DataPlane plane, ReplicaId self) {
-    this.plane = plane;
+  PeerSegmentSource(
+      ReplicaId self, Predicate<NodeId> isConnected, Requests requests, Executor executor) {
     this.self = self;
+    this.isConnected = isConnected;
+    this.requests = requests;
+    this.executor = executor;
   }
 
-  /// Whether somebody else is to be asked for a segment.
-  public boolean isElsewhere(SegmentRecord segment) {
-    return segment.state() instanceof SegmentState.Sealed sealed
-        && sealed.replicas().stream().anyMatch(replica -> !replica.equals(self));
+  /// @param plane null on a node that never has peers
+  static PeerSegmentSource of(ReplicaId self, @Nullable DataPlane plane, Executor executor) {
+    return plane == null
+        ? new PeerSegmentSource(
+            self, _ -> false, (_, _, _, onReply) -> onReply.onAnswer(null, null), executor)
+        : new PeerSegmentSource(self, plane::isConnected, plane::fetch, executor);
   }
 
-  /// Whole batches of a segment from the one that holds `offset`; of one that is not sealed as far
-  /// as its other copies know that they are committed.
-  ///
-  /// @throws StoreException when no copy could be read: DAMAGED if there are others and each of
-  ///   them said so, else IO with the last refusal
+  /// The nodes of a segment's replicas, except `self`.
+  static List<NodeId> holders(SegmentRecord segment, ReplicaId self) {
+    List<ReplicaId> replicas =
+        segment.state() instanceof SegmentState.Sealed sealed
+            ? sealed.replicas()
+            : segment.replicas();
+    return replicas.stream().filter(replica -> !replica.equals(self)).map(ReplicaId::node).toList();
+  }
+
+  /// Reads an open segment only as far as the peer knows it to be committed. Fails with DAMAGED if
+  /// every other replica reports damage, and otherwise with IO.
   @Override
-  public LogSlice read(SegmentRecord segment, long offset, long endOffset, int maxBytes)
-      throws StoreException {
-    String problem = "no node has a copy";
-    boolean areAllDamaged = hasOthers(segment);
-    long readableFrom = endOffset;
-    for (ReplicaId replica : replicas(segment)) {
-      if (replica.equals(self)) {
-        continue;
-      }
-      if (!plane.isConnected(replica.node())) {
-        areAllDamaged = false;
-        continue;
-      }
-      Fetched fetched = fetch(replica.node(), segment, offset, endOffset, maxBytes);
-      if (fetched.slice() != null) {
-        return fetched.slice();
-      }
-      problem = "node " + replica.node() + ": " + fetched.problem();
-      areAllDamaged &= fetched.damagedTo() >= 0;
-      if (fetched.damagedTo() > offset) {
-        readableFrom = Math.min(readableFrom, fetched.damagedTo());
-      }
+  public CompletableFuture<LogSlice> read(
+      SegmentRecord segment, long offset, long endOffset, int maxBytes) {
+    return new Read(segment, offset, endOffset, Math.min(maxBytes, READ_BYTES)).askNext();
+  }
+
+  /// One read, and what the peers that refused it have reported.
+  private final class Read {
+    private final SegmentRecord segment;
+    private final long offset;
+    private final DataPlane.BulkRequest request;
+    private final Iterator<NodeId> nodes;
+    private String problem = "no replica is reachable";
+    private boolean areAllDamaged;
+    private long readableFrom;
+
+    Read(SegmentRecord segment, long offset, long endOffset, int maxBytes) {
+      this.segment = segment;
+      this.offset = offset;
+      // A sealed segment is committed, although a peer without its footer may not know that yet.
+      request =
+          id ->
+              new ReplicationMessage.Fetch(
+                  id, segment.id(), offset, endOffset, maxBytes, segment.isSealed());
+      nodes = holders(segment, self).iterator();
+      areAllDamaged = nodes.hasNext();
+      readableFrom = endOffset;
     }
-    StoreException failure =
-        new StoreException(
-            areAllDamaged ? StoreException.Category.DAMAGED : StoreException.Category.IO,
-            "segment " + segment.id() + " cannot be read from another node: " + problem);
-    throw areAllDamaged ? failure.readableFrom(readableFrom) : failure;
-  }
 
-  /// Whether other nodes have, or had, a copy.
-  public boolean hasOthers(SegmentRecord segment) {
-    return replicas(segment).stream().anyMatch(replica -> !replica.equals(self));
-  }
-
-  private static List<ReplicaId> replicas(SegmentRecord segment) {
-    return segment.state() instanceof SegmentState.Sealed sealed
-        ? sealed.replicas()
-        : segment.replicas();
-  }
-
-  /// What a node answered.
-  ///
-  /// @param damagedTo where its copy can be read again, 0 when it does not know; -1 when it did not
-  ///   say that its copy is damaged
-  private record Fetched(@Nullable Slice slice, String problem, long damagedTo) {}
-
-  private Fetched fetch(
-      NodeId from, SegmentRecord segment, long offset, long endOffset, int maxBytes) {
-    CompletableFuture<Fetched> answer = new CompletableFuture<>();
-    plane.fetch(
-        from,
-        id ->
-            new ReplicationMessage.Fetch(
-                id,
-                segment.id(),
-                offset,
-                endOffset,
-                Math.min(maxBytes, READ_BYTES),
-                // All of it is committed, though a node that has no footer yet may not know.
-                segment.isSealed()),
-        TIMEOUT,
-        (message, bytes) -> {
-          if (message instanceof ReplicationMessage.Fetched fetched && bytes != null) {
-            ByteBuffer copy = ByteBuffer.allocate(bytes.bytes().remaining());
-            copy.put(bytes.bytes()).flip();
-            bytes.release();
-            answer.complete(new Fetched(new Slice(copy, fetched.nextOffset()), "", -1));
-          } else if (message instanceof ReplicationMessage.FetchRefused refused) {
-            boolean isDamaged = refused.reason() == ReplicationMessage.FetchRefused.Reason.DAMAGED;
-            answer.complete(
-                new Fetched(
-                    null, refused.reason().toString(), isDamaged ? refused.nextOffset() : -1));
-          } else {
-            answer.complete(new Fetched(null, "no answer", -1));
-          }
-        });
-    try {
-      return answer.join();
-    } catch (CompletionException e) {
-      return new Fetched(null, String.valueOf(e.getMessage()), -1);
-    }
-  }
-
-  /// First record with a timestamp ≥ `timestamp` and an offset in [`fromOffset`, `endOffset`), or
-  /// null. Reads the segment only if it has one.
-  public @Nullable Found firstAtOrAfter(
-      SegmentRecord segment, long timestamp, long fromOffset, long endOffset)
-      throws StoreException {
-    return mayHave(segment, timestamp)
-        ? scan(
-            segment,
-            fromOffset,
-            endOffset,
-            TimestampSearch.firstAtOrAfter(timestamp, fromOffset, endOffset))
-        : null;
-  }
-
-  /// Record with the largest timestamp in [`fromOffset`, `endOffset`), the first of equals, or
-  /// null. Null, too, and without reading the segment, when that is below `least`.
-  public @Nullable Found maxTimestamp(
-      SegmentRecord segment, long fromOffset, long endOffset, long least) throws StoreException {
-    return mayHave(segment, least)
-        ? scan(segment, fromOffset, endOffset, TimestampSearch.largest(fromOffset, endOffset))
-        : null;
-  }
-
-  /// Whether a segment may hold a record at or after a time. There may be thousands of segments,
-  /// and reading one over the network takes as long as a copy of it.
-  private boolean mayHave(SegmentRecord segment, long timestamp) {
-    SegmentReads.Summary summary = summary(segment);
-    return summary == null || summary.maxTimestamp() >= timestamp;
-  }
-
-  /// What a sealed segment is, as a whole, as one of its copies says; null when none answers.
-  @Override
-  public SegmentReads.@Nullable Summary summary(SegmentRecord segment) {
-    if (segment.state() instanceof SegmentState.Sealed sealed) {
-      for (ReplicaId replica : sealed.replicas()) {
-        if (!replica.equals(self) && plane.isConnected(replica.node())) {
-          SegmentReads.Summary summary = summary(replica.node(), segment);
-          if (summary != null) {
-            return summary;
-          }
+    CompletableFuture<LogSlice> askNext() {
+      while (nodes.hasNext()) {
+        NodeId node = nodes.next();
+        if (isConnected.test(node)) {
+          return ask(node, request).thenComposeAsync(reply -> onReply(node, reply), executor);
         }
+        areAllDamaged = false;
       }
+      String message = "segment " + segment.id() + " cannot be read from another node: " + problem;
+      return CompletableFuture.failedFuture(
+          areAllDamaged
+              ? new StoreException(StoreException.Category.DAMAGED, message)
+                  .readableFrom(readableFrom)
+              : new StoreException(StoreException.Category.IO, message));
     }
-    return null;
+
+    private CompletableFuture<LogSlice> onReply(NodeId node, Reply reply) {
+      ByteBuffer bytes = reply.bytes();
+      if (reply.message() instanceof ReplicationMessage.Fetched fetched && bytes != null) {
+        return CompletableFuture.completedFuture(new HeapSlice(bytes, fetched.nextOffset()));
+      }
+      if (reply.message() instanceof ReplicationMessage.FetchRefused refused) {
+        problem = "node " + node + ": " + refused.reason();
+        boolean isDamaged = refused.reason() == ReplicationMessage.FetchRefused.Reason.DAMAGED;
+        areAllDamaged &= isDamaged && refused.nextOffset() >= 0;
+        if (isDamaged && refused.nextOffset() > offset) {
+          readableFrom = Math.min(readableFrom, refused.nextOffset());
+        }
+      } else {
+        problem = "node " + node + ": no response";
+        areAllDamaged = false;
+      }
+      return askNext();
+    }
   }
 
-  private SegmentReads.@Nullable Summary summary(NodeId from, SegmentRecord segment) {
-    CompletableFuture<SegmentReads.@Nullable Summary> answer = new CompletableFuture<>();
-    plane.fetch(
-        from,
-        id -> new ReplicationMessage.AskSummary(id, segment.id()),
-        TIMEOUT,
-        (message, bytes) -> {
-          if (bytes != null) {
-            bytes.release();
-          }
-          answer.complete(
-              message instanceof ReplicationMessage.Summary told
-                  ? new SegmentReads.Summary(told.sizeBytes(), told.maxTimestamp(), Long.MAX_VALUE)
-                  : null);
-        });
-    try {
-      return answer.join();
-    } catch (CompletionException e) {
-      return null;
-    }
+  @Override
+  public CompletableFuture<Optional<Found>> firstAtOrAfter(
+      SegmentRecord segment, long timestamp, long fromOffset, long endOffset) {
+    return search(
+        segment,
+        timestamp,
+        fromOffset,
+        endOffset,
+        TimestampSearch.firstAtOrAfter(timestamp, fromOffset, endOffset));
+  }
+
+  @Override
+  public CompletableFuture<Optional<Found>> maxTimestamp(
+      SegmentRecord segment, long timestampMin, long fromOffset, long endOffset) {
+    return search(
+        segment,
+        timestampMin,
+        fromOffset,
+        endOffset,
+        TimestampSearch.largest(fromOffset, endOffset));
+  }
+
+  /// Asks for the summary first: a partition can have thousands of segments, and a scan transfers
+  /// the whole segment.
+  private CompletableFuture<Optional<Found>> search(
+      SegmentRecord segment,
+      long timestampMin,
+      long fromOffset,
+      long endOffset,
+      TimestampSearch search) {
+    return summary(segment)
+        .thenCompose(
+            summary ->
+                summary.isPresent() && summary.get().maxTimestamp() < timestampMin
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : scan(segment, Math.max(segment.baseOffset(), fromOffset), endOffset, search));
   }
 
   /// Decodes every batch, because earlier versions stored headers with wrong timestamps.
-  private @Nullable Found scan(
-      SegmentRecord segment, long fromOffset, long endOffset, TimestampSearch search)
-      throws StoreException {
-    long offset = Math.max(segment.baseOffset(), fromOffset);
-    while (offset < endOffset && !search.isOver()) {
-      try (LogSlice slice = read(segment, offset, endOffset, READ_BYTES)) {
-        ByteBuffer batches = slice.asBuffer();
-        for (int at = batches.position();
-            at < batches.limit();
-            at += BatchHeader.sizeBytes(batches, at)) {
-          search.search(batches, at);
-        }
-        offset = slice.nextOffset();
-      } catch (IOException | CodecUnavailableException e) {
-        throw new StoreException(
-            StoreException.Category.IO,
-            "segment " + segment.id() + " from another node: " + e.getMessage(),
-            e);
-      }
+  private CompletableFuture<Optional<Found>> scan(
+      SegmentRecord segment, long offset, long endOffset, TimestampSearch search) {
+    if (offset >= endOffset || search.isOver()) {
+      return CompletableFuture.completedFuture(
+          search.isFound()
+              ? Optional.of(new Found(search.offset(), search.timestamp()))
+              : Optional.empty());
     }
-    return search.isFound() ? new Found(search.offset(), search.timestamp()) : null;
+    // Async even if the reply is already there, so that the stack does not grow with the segment.
+    return read(segment, offset, endOffset, READ_BYTES)
+        .thenComposeAsync(
+            slice -> {
+              try (slice) {
+                ByteBuffer batches = slice.asBuffer();
+                for (int at = batches.position();
+                    at < batches.limit();
+                    at += BatchHeader.sizeBytes(batches, at)) {
+                  search.search(batches, at);
+                }
+                return scan(segment, slice.nextOffset(), endOffset, search);
+              } catch (IOException | CodecUnavailableException e) {
+                return CompletableFuture.failedFuture(
+                    new StoreException(
+                        StoreException.Category.IO,
+                        "segment " + segment.id() + " from another node: " + e.getMessage(),
+                        e));
+              }
+            },
+            executor);
   }
 
-  /// Batches that came from another node, in memory of their own.
-  private record Slice(ByteBuffer bytes, long nextOffset) implements LogSlice {
+  /// The summary of a sealed segment; empty if no replica responds.
+  CompletableFuture<Optional<SegmentReads.Summary>> summary(SegmentRecord segment) {
+    return summary(
+        segment.id(),
+        segment.isSealed() ? holders(segment, self).iterator() : Collections.emptyIterator());
+  }
+
+  private CompletableFuture<Optional<SegmentReads.Summary>> summary(
+      SegmentId segment, Iterator<NodeId> nodes) {
+    while (nodes.hasNext()) {
+      NodeId node = nodes.next();
+      if (isConnected.test(node)) {
+        return ask(node, id -> new ReplicationMessage.AskSummary(id, segment))
+            .thenComposeAsync(
+                reply ->
+                    reply.message() instanceof ReplicationMessage.Summary summary
+                        ? CompletableFuture.completedFuture(
+                            Optional.of(
+                                new SegmentReads.Summary(
+                                    summary.sizeBytes(), summary.maxTimestamp(), Long.MAX_VALUE)))
+                        : summary(segment, nodes),
+                executor);
+      }
+    }
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  /// @param message null after a timeout
+  private record Reply(@Nullable ReplicationMessage message, @Nullable ByteBuffer bytes) {}
+
+  /// Completes on a thread of the data plane.
+  private CompletableFuture<Reply> ask(NodeId node, DataPlane.BulkRequest request) {
+    CompletableFuture<Reply> reply = new CompletableFuture<>();
+    requests.send(
+        node,
+        request,
+        TIMEOUT,
+        (message, received) -> {
+          ByteBuffer copy = null;
+          if (received != null) {
+            copy = ByteBuffer.allocate(received.bytes().remaining()).put(received.bytes()).flip();
+            received.release();
+          }
+          reply.complete(new Reply(message, copy));
+        });
+    return reply;
+  }
+
+  /// Batches received from a peer.
+  private record HeapSlice(ByteBuffer bytes, long nextOffset) implements LogSlice {
     @Override
     public int sizeBytes() {
       return bytes.remaining();

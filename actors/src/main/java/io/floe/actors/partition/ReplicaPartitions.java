@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaPartitions {
   private final PartitionShared shared;
   private final ReadableEnds ends;
-  private final Map<PartitionId, Copy> copies = new ConcurrentHashMap<>();
+  private final Map<PartitionId, Replica> replicas = new ConcurrentHashMap<>();
 
   /// By last segment: that of which the end moves.
-  private final Map<SegmentId, Copy> bySegment = new ConcurrentHashMap<>();
+  private final Map<SegmentId, Replica> bySegment = new ConcurrentHashMap<>();
 
   public ReplicaPartitions(PartitionShared shared, ReadableEnds ends) {
     this.shared = shared;
@@ -33,39 +33,39 @@ public final class ReplicaPartitions {
   }
 
   public @Nullable PartitionReplica get(PartitionId id) {
-    Copy copy = copies.get(id);
-    return copy == null
+    Replica replica = replicas.get(id);
+    return replica == null
         ? null
-        : new PartitionReplica(copy.served, System.nanoTime() - copy.movedNanos);
+        : new PartitionReplica(replica.served, System.nanoTime() - replica.movedNanos);
   }
 
   private void exposed(SegmentId segment) {
-    Copy copy = bySegment.get(segment);
-    if (copy != null) {
-      copy.follow();
+    Replica replica = bySegment.get(segment);
+    if (replica != null) {
+      replica.follow();
     }
   }
 
   /// The metadata says this of a partition.
   void changed(PartitionId id, PartitionRecord record) {
     SegmentRecord last = record.last();
-    boolean isCopy =
+    boolean isFollower =
         last.replicas().contains(shared.replica())
             && !last.writer().node().equals(shared.self().node());
-    if (!isCopy) {
+    if (!isFollower) {
       remove(id, false);
       return;
     }
-    Copy copy = copies.get(id);
-    if (copy == null) {
-      copy = new Copy(id, record);
-      bySegment.put(last.id(), copy);
-      copies.put(id, copy);
-      copy.follow();
+    Replica replica = replicas.get(id);
+    if (replica == null) {
+      replica = new Replica(id, record);
+      bySegment.put(last.id(), replica);
+      replicas.put(id, replica);
+      replica.follow();
     } else {
-      SegmentId before = copy.last;
-      bySegment.put(last.id(), copy);
-      copy.changed(record);
+      SegmentId before = replica.last;
+      bySegment.put(last.id(), replica);
+      replica.changed(record);
       if (!before.equals(last.id())) {
         bySegment.remove(before);
       }
@@ -74,49 +74,42 @@ public final class ReplicaPartitions {
 
   /// @param isDeleted the topic is gone, not only this node's part in it
   void remove(PartitionId id, boolean isDeleted) {
-    Copy copy = copies.remove(id);
-    if (copy == null) {
+    Replica replica = replicas.remove(id);
+    if (replica == null) {
       return;
     }
-    bySegment.remove(copy.last);
+    bySegment.remove(replica.last);
     if (isDeleted) {
-      copy.served.gone();
+      replica.state.deleted();
     } else {
-      copy.served.moved();
+      replica.state.moved();
     }
   }
 
-  private final class Copy {
+  private final class Replica {
+    private final PartitionState state;
     private final ServedPartition served;
     private volatile SegmentId last;
     private volatile long movedNanos = System.nanoTime();
 
-    Copy(PartitionId id, PartitionRecord record) {
-      served =
-          new ServedPartition(
-              id,
-              record,
-              shared.store().reads(),
-              shared.plane() == null
-                  ? null
-                  : new PeerSegmentSource(shared.plane(), shared.replica()),
-              shared.onDamaged(),
-              0);
+    Replica(PartitionId id, PartitionRecord record) {
+      state = new PartitionState(id, record);
+      served = ServedPartition.of(shared, state, null);
       last = record.last().id();
     }
 
     /// A chain is known before an end that lies in its last segment: readers look up in it.
     synchronized void changed(PartitionRecord record) {
-      served.chainChanged(record);
+      state.chainChanged(record);
       last = record.last().id();
       follow();
     }
 
     synchronized void follow() {
       long end = ends.of(last, -1);
-      if (end > served.highWatermark()) {
-        served.durableHere(end);
-        served.highWatermarkAdvanced(end);
+      if (end > state.highWatermark()) {
+        state.durableHere(end);
+        state.highWatermarkAdvanced(end);
         movedNanos = System.nanoTime();
       }
     }

@@ -1,6 +1,7 @@
 package io.floe.actors.partition;
 
 import io.floe.actors.replication.DataPlane;
+import io.floe.api.log.PartitionLog;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.OpenFact;
@@ -64,8 +65,7 @@ final class RetentionCheck {
     this.shared = shared;
     this.directory = directory;
     DataPlane plane = shared.plane();
-    PeerSegmentSource remote =
-        plane == null ? null : new PeerSegmentSource(plane, shared.replica());
+    OtherReplicas remote = plane == null ? null : OtherReplicas.of(shared.replica(), plane);
     this.ages = new SegmentAges(shared.store().reads(), remote, clockMillis, System::nanoTime);
   }
 
@@ -112,7 +112,7 @@ final class RetentionCheck {
   private @Nullable Step checkPartition(
       MetadataState state, TopicRecord topic, PartitionRecord partition, long nowMillis) {
     PartitionId id = new PartitionId(topic.id(), partition.index());
-    ServedPartition served =
+    PartitionLog served =
         partition.last().writer().equals(shared.self()) ? directory.served(id) : null;
     if (served == null) {
       return null;

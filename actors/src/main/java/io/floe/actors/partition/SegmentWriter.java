@@ -83,7 +83,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   private static final Duration AGE_MAX = Duration.ofDays(100);
 
   private final PartitionShared shared;
-  private final ServedPartition served;
+  private final PartitionState served;
   private final ActorRef<PartitionCommand> router;
   private final TimerScheduler<SegmentWriterCommand> timers;
   private final OpenSegment segment;
@@ -144,7 +144,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       ActorContext<SegmentWriterCommand> context,
       TimerScheduler<SegmentWriterCommand> timers,
       PartitionShared shared,
-      ServedPartition served,
+      PartitionState served,
       WriterCore core,
       boolean isHot,
       PartitionSettings settings,
@@ -211,7 +211,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   /// @param isHot whether the segment before it was filled
   static Behavior<SegmentWriterCommand> create(
       PartitionShared shared,
-      ServedPartition served,
+      PartitionState served,
       WriterCore core,
       boolean isHot,
       PartitionSettings settings,

@@ -52,7 +52,7 @@ final class PartitionRig {
   final TestProbe<MetadataProtocol> metadataLog;
   final PartitionId id;
   final PartitionShared shared;
-  final ServedPartition served;
+  ServedPartition served;
   final ActorRef<PartitionCommand> router;
   final WriterId self = new WriterId(new NodeId(1), new ProcessIncarnation(1));
   private MetadataState state;
@@ -99,10 +99,10 @@ final class PartitionRig {
             mayBlock,
             (partition, segment) -> {},
             segment -> {});
-    served = new ServedPartition(id, record(), store.reads(), shared.pendingBytesMax());
+    PartitionState state = new PartitionState(id, record());
     router =
-        kit.spawn(PartitionRouter.create(shared, served, new PartitionSettings(segmentBytes, AGE)));
-    served.routeTo(router);
+        kit.spawn(PartitionRouter.create(shared, state, new PartitionSettings(segmentBytes, AGE)));
+    served = ServedPartition.of(shared, state, router);
   }
 
   PartitionRecord record() {
@@ -173,7 +173,7 @@ final class PartitionRig {
   }
 
   void delete() {
-    served.gone();
+    served.state().deleted();
     router.tell(PartitionCommand.Delete.DELETE);
   }
 

@@ -202,12 +202,15 @@ class PartitionRouterTest {
             mine.mayBlock(),
             mine.onWriterFenced(),
             mine.onDamaged());
-    rig.served.routeTo(
-        kit.spawn(
-            PartitionRouter.create(
-                others,
-                rig.served,
-                new PartitionSettings(PartitionRig.SEGMENT_BYTES, PartitionRig.AGE))));
+    rig.served =
+        ServedPartition.of(
+            others,
+            rig.served.state(),
+            kit.spawn(
+                PartitionRouter.create(
+                    others,
+                    rig.served.state(),
+                    new PartitionSettings(PartitionRig.SEGMENT_BYTES, PartitionRig.AGE))));
     refused(rig.append("a"), AppendResult.Reason.NOT_WRITER);
     assertThat(rig.store.calls()).isEmpty();
   }
@@ -444,7 +447,7 @@ class PartitionRouterTest {
     rig.store.automatic();
     acked(rig.append("second"), 1);
     assertThat(isSure(rig)).as("after the roll").isTrue();
-    rig.served.moved();
+    rig.served.state().moved();
     assertThat(isSure(rig)).as("another node writes").isFalse();
   }
 

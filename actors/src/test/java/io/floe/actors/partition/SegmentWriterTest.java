@@ -42,7 +42,7 @@ class SegmentWriterTest {
     return KIT.spawn(
         SegmentWriter.create(
             rig.shared,
-            rig.served,
+            rig.served.state(),
             new WriterCore(rig.record().last(), new ProducerState(), settings, WriterTrace.NONE),
             false,
             new PartitionSettings(segmentBytes, PartitionRig.AGE),
@@ -103,7 +103,7 @@ class SegmentWriterTest {
         KIT.spawn(
             SegmentWriter.create(
                 rig.shared,
-                rig.served,
+                rig.served.state(),
                 new WriterCore(
                     rig.record().last(),
                     new ProducerState(),
@@ -151,7 +151,7 @@ class SegmentWriterTest {
         KIT.spawn(
             SegmentWriter.create(
                 rig.shared,
-                rig.served,
+                rig.served.state(),
                 new WriterCore(
                     rig.record().last(),
                     new ProducerState(),

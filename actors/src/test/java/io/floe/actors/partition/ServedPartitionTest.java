@@ -72,16 +72,17 @@ class ServedPartitionTest {
   }
 
   private ServedPartition served(Consumer<SegmentId> onDamaged) {
-    ServedPartition served =
-        new ServedPartition(
-            new PartitionId(new TopicId(UUID.randomUUID()), 0),
-            chain(segment(1, 1, 0, 10), segment(2, 1, 10, 20), segment(3, 4, 20, -1)),
-            reads,
-            null,
-            onDamaged,
-            1_000);
-    served.routeTo(actor.getRef());
-    return served;
+    return served(
+        chain(segment(1, 1, 0, 10), segment(2, 1, 10, 20), segment(3, 4, 20, -1)), onDamaged);
+  }
+
+  private ServedPartition served(PartitionRecord record, Consumer<SegmentId> onDamaged) {
+    SegmentSource peers = PeerSegmentSource.of(REPLICA, null, Runnable::run);
+    return new ServedPartition(
+        new PartitionState(new PartitionId(new TopicId(UUID.randomUUID()), 0), record),
+        new LocalSegmentSource(reads, REPLICA, peers, onDamaged),
+        actor.getRef(),
+        1_000);
   }
 
   private static CompletableFuture<AppendResult> append(ServedPartition served, int padding) {
@@ -151,7 +152,7 @@ class ServedPartitionTest {
   @Test
   void refusesAppendsToADeletedPartition() throws Exception {
     ServedPartition served = served();
-    served.gone();
+    served.state().deleted();
     refused(append(served, 10), AppendResult.Reason.UNKNOWN_PARTITION);
     actor.expectNoMessage(java.time.Duration.ZERO);
   }
@@ -159,8 +160,8 @@ class ServedPartitionTest {
   @Test
   void readsTheSegmentThatHoldsTheOffsetUpToItsEnd() {
     ServedPartition served = served();
-    served.durableHere(25);
-    served.highWatermarkAdvanced(25);
+    served.state().durableHere(25);
+    served.state().highWatermarkAdvanced(25);
     assertThat(served.read(0, 100)).isInstanceOf(LogRead.Batches.class);
     assertThat(served.read(9, 100)).isInstanceOf(LogRead.Batches.class);
     assertThat(served.read(10, 100)).isInstanceOf(LogRead.Batches.class);
@@ -173,16 +174,16 @@ class ServedPartitionTest {
     ServedPartition served = served();
     AtomicInteger wakes = new AtomicInteger();
     var _ = served.awaitBeyond(22, wakes::incrementAndGet);
-    served.highWatermarkAdvanced(25);
+    served.state().highWatermarkAdvanced(25);
     assertThat(served.highWatermark()).isEqualTo(25);
     assertThat(served.read(22, 100)).isEqualTo(new LogRead.AtEnd(20));
     assertThat(served.readableBytes(22, 100)).isZero();
     assertThat(wakes).hasValue(0);
-    served.durableHere(24);
+    served.state().durableHere(24);
     assertThat(wakes).hasValue(1);
     assertThat(served.read(22, 100)).isInstanceOf(LogRead.Batches.class);
     assertThat(reads.calls).containsExactly("3 [22, 24)");
-    served.durableHere(23);
+    served.state().durableHere(23);
     assertThat(served.read(24, 100)).as("never goes back").isEqualTo(new LogRead.AtEnd(24));
   }
 
@@ -190,11 +191,7 @@ class ServedPartitionTest {
   @Test
   void readersStepOverTheGapOfAForcedSeal() {
     ServedPartition served =
-        new ServedPartition(
-            new PartitionId(new TopicId(UUID.randomUUID()), 0),
-            chain(segment(1, 1, 0, 10), segment(2, 2, 1_000, -1)),
-            reads,
-            1_000);
+        served(chain(segment(1, 1, 0, 10), segment(2, 2, 1_000, -1)), segment -> {});
     assertThat(served.read(9, 100)).isInstanceOf(LogRead.Batches.class);
     assertThat(served.read(10, 100)).as("nothing yet").isEqualTo(new LogRead.AtEnd(1_000));
     assertThat(served.readableBytes(10, 100)).isZero();
@@ -202,8 +199,8 @@ class ServedPartitionTest {
     var _ = served.awaitBeyond(10, wakes::incrementAndGet);
     assertThat(wakes).as("nobody asks again and again").hasValue(0);
 
-    served.durableHere(1_003);
-    served.highWatermarkAdvanced(1_003);
+    served.state().durableHere(1_003);
+    served.state().highWatermarkAdvanced(1_003);
     assertThat(wakes).hasValue(1);
     assertThat(served.readableBytes(10, 100)).isEqualTo(3);
     assertThat(served.read(10, 100)).isInstanceOf(LogRead.Batches.class);
@@ -215,8 +212,8 @@ class ServedPartitionTest {
   @Test
   void measuresNoSegmentWithOthersBehindIt() {
     ServedPartition served = served();
-    served.durableHere(25);
-    served.highWatermarkAdvanced(25);
+    served.state().durableHere(25);
+    served.state().highWatermarkAdvanced(25);
     assertThat(served.readableBytes(3, 100)).as("no reason to wait").isEqualTo(100);
     assertThat(served.readableBytes(19, 100)).isEqualTo(100);
     assertThat(reads.measured).isEmpty();
@@ -228,7 +225,7 @@ class ServedPartitionTest {
   @Test
   void tellsTheEndFromWhatIsOutOfRange() throws Exception {
     ServedPartition served = served();
-    served.logEndAdvanced(23);
+    served.state().logEndAdvanced(23);
     assertThat(served.read(20, 100)).isEqualTo(new LogRead.AtEnd(20));
     assertThat(served.read(23, 100)).isEqualTo(new LogRead.AtEnd(20));
     CompletableFuture<LogRead> beyond = CompletableFuture.supplyAsync(() -> served.read(24, 100));
@@ -262,9 +259,9 @@ class ServedPartitionTest {
   }
 
   @Test
-  void knowsWhereTenuresEnd() {
+  void knowsWhereEpochsEnd() {
     ServedPartition served = served();
-    served.highWatermarkAdvanced(25);
+    served.state().highWatermarkAdvanced(25);
     assertThat(served.endOf(0)).isNull();
     assertThat(served.endOf(1)).isEqualTo(new PartitionLog.EpochEnd(1, 20));
     assertThat(served.endOf(3)).isEqualTo(new PartitionLog.EpochEnd(1, 20));
@@ -275,7 +272,7 @@ class ServedPartitionTest {
   @Test
   void tellsAReaderHowFarWhatItHasReadIsKept() {
     ServedPartition served = served();
-    served.highWatermarkAdvanced(25);
+    served.state().highWatermarkAdvanced(25);
     assertThat(served.keptEnd(22, 1)).as("epoch 1 ended at 20").isEqualTo(20);
     assertThat(served.keptEnd(22, 3)).as("of epoch 3 nothing is left").isEqualTo(20);
     assertThat(served.keptEnd(20, 1)).isEqualTo(20);
@@ -284,7 +281,7 @@ class ServedPartitionTest {
     assertThat(served.keptEnd(30, 4)).as("not over yet").isEqualTo(30);
     assertThat(served.keptEnd(30, 9)).as("not known yet").isEqualTo(30);
     assertThat(served.keptEnd(22, -1)).isEqualTo(22);
-    served.trimmed(21);
+    served.state().trimmed(21);
     assertThat(served.keptEnd(22, 1)).as("never before the log's start").isEqualTo(21);
   }
 
@@ -295,28 +292,32 @@ class ServedPartitionTest {
     var _ = served.awaitBeyond(19, wakes::incrementAndGet);
     assertThat(wakes).as("passed already").hasValue(1);
     var _ = served.awaitBeyond(20, wakes::incrementAndGet);
-    served.durableHere(21);
-    served.highWatermarkAdvanced(20);
+    served.state().durableHere(21);
+    served.state().highWatermarkAdvanced(20);
     assertThat(wakes).hasValue(1);
-    served.highWatermarkAdvanced(21);
+    served.state().highWatermarkAdvanced(21);
     assertThat(wakes).hasValue(2);
     var _ = served.awaitBeyond(100, wakes::incrementAndGet);
-    served.chainChanged(
-        chain(
-            segment(1, 1, 0, 10),
-            segment(2, 1, 10, 20),
-            segment(3, 4, 20, 21),
-            segment(5, 4, 21, -1)));
+    served
+        .state()
+        .chainChanged(
+            chain(
+                segment(1, 1, 0, 10),
+                segment(2, 1, 10, 20),
+                segment(3, 4, 20, 21),
+                segment(5, 4, 21, -1)));
     assertThat(wakes).as("a planned roll keeps the epoch").hasValue(2);
-    served.chainChanged(
-        chain(
-            segment(1, 1, 0, 10),
-            segment(2, 1, 10, 20),
-            segment(3, 4, 20, 21),
-            segment(6, 5, 21, -1)));
+    served
+        .state()
+        .chainChanged(
+            chain(
+                segment(1, 1, 0, 10),
+                segment(2, 1, 10, 20),
+                segment(3, 4, 20, 21),
+                segment(6, 5, 21, -1)));
     assertThat(wakes).as("a new epoch").hasValue(3);
     var _ = served.awaitBeyond(100, wakes::incrementAndGet);
-    served.gone();
+    served.state().deleted();
     assertThat(wakes).as("deleted").hasValue(4);
     var _ = served.awaitBeyond(100, wakes::incrementAndGet);
     assertThat(wakes).as("already deleted").hasValue(5);
@@ -348,19 +349,19 @@ class ServedPartitionTest {
   @Test
   void answersOutOfRangeBelowALogStartThatHasJustMoved() {
     ServedPartition served = served();
-    served.trimmed(12);
+    served.state().trimmed(12);
     assertThat(served.logStartOffset()).isEqualTo(12);
     assertThat(served.read(11, 100)).isEqualTo(new LogRead.OutOfRange(12, 20));
     assertThat(served.read(12, 100)).isInstanceOf(LogRead.Batches.class);
     assertThat(served.readableBytes(11, 100)).isZero();
-    served.trimmed(5);
+    served.state().trimmed(5);
     assertThat(served.logStartOffset()).as("never back").isEqualTo(12);
   }
 
   @Test
   void aReadWhoseSegmentGoesUnderItIsOutOfRange() {
     ServedPartition served = served();
-    reads.beforeRead = () -> served.trimmed(10);
+    reads.beforeRead = () -> served.state().trimmed(10);
     reads.failure = new StoreException(StoreException.Category.IO, "segment 1 is not in the store");
     assertThat(served.read(3, 100)).isEqualTo(new LogRead.OutOfRange(10, 20));
     reads.beforeRead = () -> {};
@@ -370,7 +371,7 @@ class ServedPartitionTest {
   @Test
   void aReadThatFindsItsSegmentEmptiedIsOutOfRange() {
     ServedPartition served = served();
-    reads.beforeRead = () -> served.trimmed(10);
+    reads.beforeRead = () -> served.state().trimmed(10);
     reads.isShort = true;
     assertThat(served.read(3, 100)).isEqualTo(new LogRead.OutOfRange(10, 20));
   }
@@ -378,7 +379,7 @@ class ServedPartitionTest {
   @Test
   void looksUpByTimeFromTheLogStartOn() {
     ServedPartition served = served();
-    served.trimmed(12);
+    served.state().trimmed(12);
     assertThat(served.firstAtOrAfter(5)).isNull();
     assertThat(reads.calls).containsExactly("2 from 12 to 20");
   }
@@ -387,8 +388,9 @@ class ServedPartitionTest {
   void anEpochWhoseRecordsWentEndsWhereTheLogBegins() {
     ServedPartition served = served();
     assertThat(served.endOf(0)).as("before the first of all").isNull();
-    served.chainChanged(
-        new PartitionRecord(0, 20, TreePVector.from(List.of(segment(3, 4, 20, -1)))));
+    served
+        .state()
+        .chainChanged(new PartitionRecord(0, 20, TreePVector.from(List.of(segment(3, 4, 20, -1)))));
     assertThat(served.endOf(1)).isEqualTo(new PartitionLog.EpochEnd(1, 20));
     assertThat(served.endOf(-1)).isNull();
   }
@@ -396,7 +398,9 @@ class ServedPartitionTest {
   @Test
   void anEpochWhoseEmptyFirstSegmentWasRemovedEndsAtOffsetZero() {
     ServedPartition served = served();
-    served.chainChanged(new PartitionRecord(0, 0, TreePVector.from(List.of(segment(3, 4, 0, -1)))));
+    served
+        .state()
+        .chainChanged(new PartitionRecord(0, 0, TreePVector.from(List.of(segment(3, 4, 0, -1)))));
     assertThat(served.endOf(1)).isEqualTo(new PartitionLog.EpochEnd(1, 0));
     assertThat(served.endOf(0)).isNull();
   }
@@ -479,24 +483,22 @@ class ServedPartitionTest {
             new SegmentState.Sealed(10, 0, List.of(REPLICA, replica(2), replica(4)), false));
     SegmentRecord open =
         new SegmentRecord(new SegmentId(2), 1, 10, WRITER, replicas, 2, new SegmentState.Open());
-    ServedPartition served =
-        new ServedPartition(
-            new PartitionId(new TopicId(UUID.randomUUID()), 0), chain(sealed, open), reads, 1_000);
+    ServedPartition served = served(chain(sealed, open), segment -> {});
     assertThat(served.holders(5)).containsExactly(new NodeId(2));
-    served.highWatermarkAdvanced(20);
+    served.state().highWatermarkAdvanced(20);
     assertThat(served.holders(10)).as("nobody said so yet").isEmpty();
-    served.writerBegins(open);
-    served.replicaDurable(sealed, 1, 20);
+    served.state().writerBegins(open);
+    served.state().replicaDurable(sealed, 1, 20);
     assertThat(served.holders(10)).as("said of another segment").isEmpty();
-    served.replicaDurable(open, 0, 20);
-    served.replicaDurable(open, 1, 12);
-    served.replicaDurable(open, 2, 20);
+    served.state().replicaDurable(open, 0, 20);
+    served.state().replicaDurable(open, 1, 12);
+    served.state().replicaDurable(open, 2, 20);
     assertThat(served.holders(11)).containsExactly(new NodeId(2), new NodeId(3));
     assertThat(served.holders(12)).containsExactly(new NodeId(3));
     assertThat(served.holders(20)).as("not committed").isEmpty();
-    served.replicaDurable(open, 2, 10);
+    served.state().replicaDurable(open, 2, 10);
     assertThat(served.holders(12)).as("it came back with less").isEmpty();
-    served.moved();
+    served.state().moved();
     assertThat(served.holders(5)).as("others know now").isEmpty();
   }
 }

@@ -154,7 +154,7 @@ class WriterWithCopiesTest {
         KIT.spawn(
             SegmentWriter.create(
                 shared,
-                new ServedPartition(id, record, store.reads(), shared.pendingBytesMax()),
+                new PartitionState(id, record),
                 new WriterCore(record.last(), table, settings, WriterTrace.NONE),
                 false,
                 new PartitionSettings(SEGMENT_BYTES, PartitionRig.AGE),

@@ -1,0 +1,111 @@
+package io.floe.actors.partition;
+
+import io.floe.api.log.AppendResult;
+import io.floe.model.PartitionId;
+import io.floe.model.batch.BatchInfo;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+
+/// Bounds the mailbox of a partition's router by the bytes of unanswered appends.
+///
+/// An append over the limit is passed on without its bytes, so that the writer refuses it in order
+/// with the producer's other batches. Every append is answered exactly once, even if the actors
+/// stop while it is in a mailbox.
+///
+/// Thread-safety: any thread.
+final class AppendLimiter {
+  static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
+
+  private final PartitionId id;
+  private final long pendingBytesMax;
+  private final AtomicLong pendingBytes = new AtomicLong();
+  private final Set<Answer> unanswered = ConcurrentHashMap.newKeySet();
+  private volatile boolean isStopped;
+
+  AppendLimiter(PartitionId id, long pendingBytesMax) {
+    this.id = id;
+    this.pendingBytesMax = pendingBytesMax;
+  }
+
+  void send(
+      ActorRef<PartitionCommand> router,
+      ByteBuffer batch,
+      BatchInfo info,
+      long connection,
+      Runnable onTaken,
+      Consumer<AppendResult> onResult) {
+    int sizeBytes = info.sizeBytes();
+    long pending = pendingBytes.addAndGet(sizeBytes);
+    // A single batch is always admitted, however large.
+    boolean isOverload =
+        !batch.hasRemaining() || (pending > pendingBytesMax && pending > sizeBytes);
+    Answer answer = new Answer(sizeBytes, onTaken, onResult);
+    unanswered.add(answer);
+    if (isOverload) {
+      answer.taken();
+    }
+    router.tell(
+        new PartitionCommand.Append(
+            isOverload ? EMPTY : batch, info, connection, isOverload, answer));
+    if (isStopped) {
+      // stop() may have run before this append was registered.
+      answer.unknown();
+    }
+  }
+
+  /// Answers all pending and future appends with an unknown outcome.
+  void stop() {
+    isStopped = true;
+    unanswered.forEach(Answer::unknown);
+  }
+
+  /// The callbacks of one append. Only the first result is delivered.
+  private final class Answer implements PartitionCommand.Appender {
+    private final int sizeBytes;
+    private final AtomicReference<@Nullable Runnable> onTaken;
+    private final Consumer<AppendResult> onResult;
+
+    Answer(int sizeBytes, Runnable onTaken, Consumer<AppendResult> onResult) {
+      this.sizeBytes = sizeBytes;
+      this.onTaken = new AtomicReference<>(onTaken);
+      this.onResult = onResult;
+    }
+
+    @Override
+    public void taken() {
+      Runnable first = onTaken.getAndSet(null);
+      if (first != null) {
+        ListenerCallback.run(first);
+      }
+    }
+
+    @Override
+    public void copied(Runnable onCopyTaken) {
+      taken();
+      onTaken.set(onCopyTaken);
+      if (!unanswered.contains(this)) {
+        // Already answered, so accept() will not release the copy.
+        taken();
+      }
+    }
+
+    @Override
+    public void accept(AppendResult result) {
+      if (unanswered.remove(this)) {
+        pendingBytes.addAndGet(-sizeBytes);
+        taken();
+        ListenerCallback.run(() -> onResult.accept(result));
+      }
+    }
+
+    void unknown() {
+      accept(new AppendResult.Unknown("partition " + id + ": the node stopped"));
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package io.floe.actors.partition;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.floe.api.log.LogRead;
+import io.floe.api.log.PartitionLog;
+import io.floe.model.LogSlice;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.storage.StoreException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.pcollections.PVector;
+
+/// Reads a partition's committed batches by offset.
+///
+/// Thread-safety: any thread that may read the disk.
+final class PartitionReader {
+  private final PartitionState state;
+  private final LocalSegmentSource source;
+  private final Supplier<CompletableFuture<Boolean>> confirmLeadership;
+
+  PartitionReader(
+      PartitionState state,
+      LocalSegmentSource source,
+      Supplier<CompletableFuture<Boolean>> confirmLeadership) {
+    this.state = state;
+    this.source = source;
+    this.confirmLeadership = confirmLeadership;
+  }
+
+  /// See [PartitionLog#read].
+  CompletableFuture<LogRead> read(long offset, int maxBytes) {
+    long committed = state.readableEnd();
+    PVector<SegmentRecord> chain = state.record().chain();
+    if (state.isDeleted()) {
+      return completedFuture(new LogRead.Failed("partition " + state.id() + " is deleted"));
+    }
+    if (state.isStopped()) {
+      return completedFuture(new LogRead.Failed("the node stopped"));
+    }
+    if (offset < state.logStartOffset()) {
+      return completedFuture(outOfRange());
+    }
+    if (offset > Math.max(state.highWatermark(), state.logEndOffset())) {
+      // A newer writer on another node may already have exposed this offset (I20).
+      return confirmLeadership
+          .get()
+          .thenApply(isLeader -> isLeader ? outOfRange() : new LogRead.AtEnd(committed));
+    }
+    long from = SegmentChain.afterGap(chain, offset);
+    if (from >= committed) {
+      return completedFuture(new LogRead.AtEnd(committed));
+    }
+    SegmentRecord segment = SegmentChain.segmentOf(chain, from);
+    long end = Math.min(committed, SegmentChain.endOf(segment, committed));
+    return source
+        .read(segment, from, end, maxBytes)
+        .handle(
+            (slice, failure) ->
+                failure == null
+                    ? found(slice, from)
+                    : failed(SegmentSource.causeOf(failure), from, end));
+  }
+
+  private LogRead found(LogSlice slice, long offset) {
+    if (slice.nextOffset() > offset) {
+      return new LogRead.Batches(slice, slice.nextOffset());
+    }
+    slice.close();
+    // An empty result would make the reader retry forever.
+    return offset < state.logStartOffset()
+        ? outOfRange()
+        : new LogRead.Failed(
+            "offset "
+                + offset
+                + " of partition "
+                + state.id()
+                + " is committed but cannot be read");
+  }
+
+  private LogRead failed(StoreException e, long offset, long endOffset) {
+    if (offset < state.logStartOffset()) {
+      return outOfRange(); // Retention deleted the segment during the read.
+    }
+    if (e.category() == StoreException.Category.DAMAGED) {
+      long next = Math.min(endOffset, Math.max(offset + 1, e.readableFrom().orElse(endOffset)));
+      return new LogRead.Damaged(next, String.valueOf(e.getMessage()));
+    }
+    return new LogRead.Failed(String.valueOf(e.getMessage()));
+  }
+
+  private LogRead outOfRange() {
+    return new LogRead.OutOfRange(state.logStartOffset(), state.logEndOffset());
+  }
+
+  /// See [PartitionLog#readableBytes].
+  long readableBytes(long offset, long limitBytes) {
+    long committed = state.readableEnd();
+    PVector<SegmentRecord> chain = state.record().chain();
+    long from = SegmentChain.afterGap(chain, offset);
+    if (state.isDeleted() || offset < state.logStartOffset() || from >= committed) {
+      return 0;
+    }
+    SegmentRecord segment = SegmentChain.segmentOf(chain, from);
+    if (SegmentChain.endOf(segment, committed) < committed) {
+      // Thousands of segments may follow, and measuring each would read its index file.
+      return limitBytes;
+    }
+    try {
+      return Math.min(source.bytesBetween(segment, from, committed), limitBytes);
+    } catch (StoreException e) {
+      // Ends the reader's wait, so that its read reports the error.
+      return limitBytes;
+    }
+  }
+}

@@ -1,0 +1,245 @@
+package io.floe.actors.partition;
+
+import io.floe.api.log.PartitionLog;
+import io.floe.api.log.PartitionLog.EpochEnd;
+import io.floe.consensus.placement.LaggingReplicas;
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PVector;
+
+/// The chain and the watermarks of one partition. The partition's actors publish them, and readers
+/// use them without locking.
+///
+/// The router publishes a chain before it starts the writer of the chain's last segment, so a chain
+/// is always visible before a high watermark inside it. A reader that loads [#readableEnd] first
+/// and [#record] second therefore finds the segment of every readable offset.
+///
+/// Thread-safety: any thread.
+final class PartitionState {
+  private final PartitionId id;
+  private final HighWatermarkWaits waits = new HighWatermarkWaits();
+  private volatile PartitionRecord record;
+
+  /// Ahead of the record's log start offset just after a trim.
+  private final AtomicLong logStart;
+
+  /// Advanced by both the writer and the router.
+  private final AtomicLong highWatermark;
+
+  private final AtomicLong durableHere;
+  private volatile long logEndOffset;
+  private volatile @Nullable ReplicaProgress progress;
+  private volatile boolean isDeleted;
+  private volatile boolean isMoved;
+  private volatile boolean isStopped;
+
+  /// The durable end offset of each replica of a segment, as last reported to the writer.
+  private record ReplicaProgress(SegmentRecord segment, AtomicLongArray ends) {}
+
+  PartitionState(PartitionId id, PartitionRecord record) {
+    this.id = id;
+    this.record = record;
+    long committed = sealedEnd(record);
+    this.highWatermark = new AtomicLong(committed);
+    this.logStart = new AtomicLong(record.logStartOffset());
+    this.durableHere = new AtomicLong(committed);
+    this.logEndOffset = committed;
+  }
+
+  /// Everything before the open segment is sealed, and therefore committed.
+  private static long sealedEnd(PartitionRecord record) {
+    return SegmentChain.endOf(record.last(), record.last().baseOffset());
+  }
+
+  void chainChanged(PartitionRecord changed) {
+    boolean isNewEpoch = changed.last().epoch() != record.last().epoch();
+    trimmed(changed.logStartOffset());
+    record = changed;
+    long committed = sealedEnd(changed);
+    durableHere(committed);
+    highWatermarkAdvanced(committed);
+    if (isNewEpoch) {
+      waits.wakeAll();
+    }
+  }
+
+  /// Advances the log start offset. Must be called before any file below it is deleted.
+  void trimmed(long logStartOffset) {
+    logStart.accumulateAndGet(logStartOffset, Math::max);
+  }
+
+  void highWatermarkAdvanced(long offset) {
+    if (highWatermark.getAndAccumulate(offset, Math::max) < offset) {
+      if (logEndOffset < offset) {
+        logEndOffset = offset;
+      }
+      waits.passed(readableEnd());
+    }
+  }
+
+  /// The local replica of the open segment is durable up to `offset`.
+  void durableHere(long offset) {
+    if (durableHere.getAndAccumulate(offset, Math::max) < offset) {
+      waits.passed(readableEnd());
+    }
+  }
+
+  /// The end of what is both committed and durable here. Other replicas can commit records first.
+  long readableEnd() {
+    return Math.min(highWatermark.get(), durableHere.get());
+  }
+
+  /// A local writer starts a segment whose replicas are all empty.
+  void writerBegins(SegmentRecord segment) {
+    long[] ends = new long[segment.replicas().size()];
+    Arrays.fill(ends, segment.baseOffset());
+    progress = new ReplicaProgress(segment, new AtomicLongArray(ends));
+  }
+
+  /// A replica of the locally written segment is durable up to `offset`.
+  ///
+  /// @param replica the index in the segment's replicas
+  void replicaDurable(SegmentRecord segment, int replica, long offset) {
+    ReplicaProgress known = progress;
+    // A stopped writer can still report on its old segment.
+    if (known != null && known.segment().id().equals(segment.id())) {
+      known.ends().set(replica, offset);
+    }
+  }
+
+  /// Adds the open segment's replicas that are behind the log end offset.
+  void addBehind(List<LaggingReplicas.Behind> behind) {
+    ReplicaProgress known = progress;
+    if (known == null) {
+      return;
+    }
+    SegmentRecord segment = known.segment();
+    long end = logEndOffset;
+    for (int i = 0; i < known.ends().length(); i++) {
+      long durable = known.ends().get(i);
+      if (durable < end && segment.id().equals(record.last().id())) {
+        behind.add(
+            new LaggingReplicas.Behind(
+                segment.id(), segment.replicas().get(i).node(), durable, end));
+      }
+    }
+  }
+
+  void logEndAdvanced(long offset) {
+    logEndOffset = offset;
+  }
+
+  void deleted() {
+    isDeleted = true;
+    waits.wakeAll();
+  }
+
+  /// Another node writes the partition now. Committed records stay readable, but no reader waits.
+  void moved() {
+    isMoved = true;
+    waits.wakeAll();
+  }
+
+  void stopped() {
+    isStopped = true;
+    waits.wakeAll();
+  }
+
+  boolean isDeleted() {
+    return isDeleted;
+  }
+
+  boolean isStopped() {
+    return isStopped;
+  }
+
+  /// Whether the watermarks can still advance.
+  boolean isActive() {
+    return !isDeleted && !isMoved && !isStopped;
+  }
+
+  PartitionRecord record() {
+    return record;
+  }
+
+  PartitionId id() {
+    return id;
+  }
+
+  int epoch() {
+    return record.last().epoch();
+  }
+
+  long logStartOffset() {
+    return logStart.get();
+  }
+
+  long highWatermark() {
+    return highWatermark.get();
+  }
+
+  long logEndOffset() {
+    return logEndOffset;
+  }
+
+  List<NodeId> holders(long offset) {
+    PartitionRecord current = record;
+    SegmentRecord last = current.last();
+    ReplicaProgress known = progress;
+    List<NodeId> holders = new ArrayList<>();
+    if (isDeleted
+        || isMoved
+        || offset < current.logStartOffset()
+        || offset >= highWatermark.get()) {
+      return holders;
+    }
+    SegmentRecord segment = SegmentChain.segmentOf(current.chain(), offset);
+    for (int i = 0; i < last.replicas().size(); i++) {
+      ReplicaId replica = last.replicas().get(i);
+      boolean isHolder =
+          segment.state() instanceof SegmentState.Sealed sealed
+              ? sealed.replicas().contains(replica)
+              : known != null
+                  && known.segment().id().equals(segment.id())
+                  && known.ends().get(i) > offset;
+      if (isHolder && !replica.node().equals(last.writer().node())) {
+        holders.add(replica.node());
+      }
+    }
+    return holders;
+  }
+
+  PartitionLog.Wait awaitBeyond(long offset, Runnable wake) {
+    long from = SegmentChain.afterGap(record.chain(), offset);
+    HighWatermarkWaits.Waiting wait = waits.add(from, wake);
+    if ((readableEnd() > from || !isActive()) && wait.remove()) {
+      ListenerCallback.run(wake);
+    }
+    return wait;
+  }
+
+  @Nullable EpochEnd endOf(int epoch) {
+    long committed = highWatermark.get();
+    PVector<SegmentRecord> chain = record.chain();
+    SegmentRecord segment = chain.get(SegmentChain.lastOf(chain, each -> each.epoch() <= epoch));
+    if (segment.epoch() <= epoch) {
+      // A sealed segment is committed even if the high watermark has not reached its end yet.
+      return new EpochEnd(segment.epoch(), SegmentChain.endOf(segment, committed));
+    }
+    // Retention removed the epoch's segments, which may all have been empty: the epoch ended where
+    // the log begins now, or before. "Unknown" would make a consumer reset its position and skip
+    // records. No writer has epoch 0, so it can only stand for records that were removed.
+    long begin = chain.get(0).baseOffset();
+    return epoch > 0 || (epoch == 0 && begin > 0) ? new EpochEnd(epoch, begin) : null;
+  }
+}
