@@ -21,8 +21,9 @@
 
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-api</artifactId></dependency>
-    <dependency><groupId>io.floe</groupId><artifactId>floe-actors</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream-typed_${scala.suffix}</artifactId></dependency>
+    <!-- Only for ClientSettings.member. -->
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-typed_${scala.suffix}</artifactId><optional>true</optional></dependency>
     <!-- Only for those who use Json. -->
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><optional>true</optional></dependency>
   </dependencies>

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.floe.client.internal.connection.RemoteCluster;
+import io.floe.client.internal.connection.RemoteLog;
+import io.floe.client.internal.connection.RemoteSettings;
 import io.floe.client.testkit.FloeTestKit;
 import java.time.Duration;
 import java.util.List;
@@ -17,8 +18,8 @@ import org.junit.jupiter.api.Test;
 final class ClusterMemberTest {
   @Test
   void saysWhatToDoWhenItSeesNoListener() {
-    RemoteCluster nobody = new RemoteCluster(ClientSettings.inCluster("member"), List::of);
-    try (ClientLog log = new RemoteLog(nobody, Duration.ofMillis(300))) {
+    try (RemoteLog log =
+        new RemoteLog(RemoteSettings.defaults("member"), List::of, Duration.ofMillis(300))) {
       assertThat(StreamFixture.failureOf(log.refreshed(), IllegalStateException.class))
           .hasMessageContaining("--native off");
     }

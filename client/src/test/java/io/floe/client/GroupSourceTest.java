@@ -732,7 +732,7 @@ class GroupSourceTest extends StreamFixture {
                     ALL,
                     given -> {
                       // Over the connection on which the assignment came.
-                      get(client.groups().committed(OffsetQuery.all("g")));
+                      get(client.client().groups().committed(OffsetQuery.all("g")));
                       return CompletableFuture.completedStage(
                           Map.of(new TopicPartition(TOPIC, 0), 8L));
                     })

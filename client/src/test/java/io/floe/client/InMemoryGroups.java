@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 
 /// One group in memory that keeps the contract of [Groups]: a partition goes to another member only
 /// once its owner said that it let go. Everything is answered at once, or refused on demand.
-final class InMemoryGroups implements Groups {
+public final class InMemoryGroups implements Groups {
   private static final int HEARTBEAT_MILLIS = 20;
 
   private static final class Member {
@@ -43,7 +43,7 @@ final class InMemoryGroups implements Groups {
   private final ArrayDeque<GroupError> beatRefusals = new ArrayDeque<>();
   private final ArrayDeque<GroupError> lookupRefusals = new ArrayDeque<>();
   final List<Map<GroupPartition, CommittedOffset>> commits = new ArrayList<>();
-  final Map<String, Integer> partitionsOf = new HashMap<>();
+  public final Map<String, Integer> partitionsOf = new HashMap<>();
   int committing;
   int committingMax;
   private List<Runnable> held = new ArrayList<>();
@@ -61,15 +61,15 @@ final class InMemoryGroups implements Groups {
     beatRefusals.addAll(List.of(errors));
   }
 
-  synchronized void refuseLookups(GroupError... errors) {
+  public synchronized void refuseLookups(GroupError... errors) {
     lookupRefusals.addAll(List.of(errors));
   }
 
-  synchronized void holdCommits() {
+  public synchronized void holdCommits() {
     holdsCommits = true;
   }
 
-  void releaseCommits() {
+  public void releaseCommits() {
     List<Runnable> released;
     synchronized (this) {
       holdsCommits = false;
@@ -79,15 +79,15 @@ final class InMemoryGroups implements Groups {
     released.forEach(Runnable::run);
   }
 
-  synchronized void holdLookups() {
+  public synchronized void holdLookups() {
     holdsLookups = true;
   }
 
-  synchronized int lookupsHeld() {
+  public synchronized int lookupsHeld() {
     return heldLookups.size();
   }
 
-  void releaseLookups() {
+  public void releaseLookups() {
     List<Runnable> released;
     synchronized (this) {
       holdsLookups = false;
@@ -102,7 +102,7 @@ final class InMemoryGroups implements Groups {
   }
 
   /// Forgets all members, as after a session timeout.
-  synchronized void forgetMembers() {
+  public synchronized void forgetMembers() {
     members.clear();
   }
 
@@ -112,7 +112,7 @@ final class InMemoryGroups implements Groups {
   }
 
   /// As another member did before.
-  synchronized void commit(String topic, int partition, long offset) {
+  public synchronized void commit(String topic, int partition, long offset) {
     offsets.put(new GroupPartition(topic, partition), CommittedOffset.of(offset));
   }
 

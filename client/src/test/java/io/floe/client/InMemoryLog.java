@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// A node's log in memory that keeps the contracts of [LogService] and [PartitionLog], counts what
 /// it has given out, and can be told to misbehave within them. Its metadata is the real state
 /// machine.
-final class InMemoryLog implements LogService, AutoCloseable {
+public final class InMemoryLog implements LogService, AutoCloseable {
   private static final NodeId NODE = new NodeId(1);
 
   final AtomicInteger openSlices = new AtomicInteger();
@@ -54,12 +54,12 @@ final class InMemoryLog implements LogService, AutoCloseable {
   private final Map<PartitionId, InMemoryPartition> partitions = new ConcurrentHashMap<>();
   private final List<Runnable> metadataWakes = new CopyOnWriteArrayList<>();
   private volatile MetadataState metadata = MetadataState.EMPTY;
-  final InMemoryGroups groups = new InMemoryGroups();
-  volatile @Nullable HostPort nativeAddress;
+  public final InMemoryGroups groups = new InMemoryGroups();
+  public volatile @Nullable HostPort nativeAddress;
   private final Map<NodeId, HostPort> neighbours = new ConcurrentHashMap<>();
   volatile boolean hasProducerIds = true;
 
-  InMemoryLog() {
+  public InMemoryLog() {
     apply(new MetadataCommand.FoundCluster("test"));
     register(NODE);
   }
@@ -77,7 +77,7 @@ final class InMemoryLog implements LogService, AutoCloseable {
   }
 
   /// Another node that clients hear of.
-  void addNeighbour(NodeId node, HostPort address) {
+  public void addNeighbour(NodeId node, HostPort address) {
     neighbours.put(node, address);
     register(node);
   }
@@ -96,11 +96,11 @@ final class InMemoryLog implements LogService, AutoCloseable {
     metadataWakes.forEach(Runnable::run);
   }
 
-  TopicId createTopic(String name, int count) {
+  public TopicId createTopic(String name, int count) {
     return createTopic(name, count, Map.of());
   }
 
-  TopicId createTopic(String name, int count, Map<String, String> configs) {
+  public TopicId createTopic(String name, int count, Map<String, String> configs) {
     TopicId id = new TopicId(UUID.randomUUID());
     apply(new MetadataCommand.CreateTopic(id, name, count, 1, new TreeMap<>(configs)));
     serve(id, count);

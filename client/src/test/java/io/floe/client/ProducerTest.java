@@ -9,6 +9,7 @@ import io.floe.client.ProducerMessage.MultiResult;
 import io.floe.client.ProducerMessage.PassThroughResult;
 import io.floe.client.ProducerMessage.Result;
 import io.floe.client.ProducerMessage.Results;
+import io.floe.client.internal.producer.Partitioner;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.TopicId;
 import io.floe.model.batch.Compression;
@@ -478,7 +479,7 @@ class ProducerTest extends StreamFixture {
             topic,
             Objects.requireNonNull(log.metadata().topic(topic)).version(),
             List.of(new MetadataCommand.ConfigChange("max.message.bytes", "2000"))));
-    eventually(() -> client.topics().batchBytesMax(topic) == 2_000);
+    eventually(() -> client.client().topics().batchBytesMax(topic) == 2_000);
     get(write(producer().withLinger(Duration.ofSeconds(10)), 5_000));
     assertThat(log.partition(TOPIC, 0).highWatermark()).isEqualTo(5_001);
   }

@@ -10,7 +10,7 @@ import io.floe.server.listener.NativeServerSettings;
 import java.time.Duration;
 
 /// The native listener over a log of a test, and clients of it.
-final class Remote {
+public final class Remote {
   private Remote() {}
 
   static NativeServerSettings settings(String overrides) {
@@ -19,7 +19,7 @@ final class Remote {
     return NativeServerSettings.of(config);
   }
 
-  static NativeServer serve(LogService log, String overrides) throws Exception {
+  public static NativeServer serve(LogService log, String overrides) throws Exception {
     NativeListener listener = NativeListener.bind(new HostPort("127.0.0.1", 0));
     return NativeServer.start(log, settings(overrides), listener);
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 /// An actor system and an in-memory log for each test. After each test nothing of the log may still
 /// be held.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class StreamFixture {
+public abstract class StreamFixture {
   static final String TOPIC = "orders";
   private static final long TIMEOUT_SECONDS = 60;
 
@@ -87,7 +87,7 @@ abstract class StreamFixture {
     return java.util.stream.IntStream.range(from, to).mapToObj(Integer::toString).toList();
   }
 
-  static <T> T get(CompletionStage<T> stage) {
+  public static <T> T get(CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
@@ -107,7 +107,7 @@ abstract class StreamFixture {
     throw new AssertionError("did not fail");
   }
 
-  static void eventually(BooleanSupplier condition) {
+  public static void eventually(BooleanSupplier condition) {
     long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadlineNanos) {
@@ -117,7 +117,7 @@ abstract class StreamFixture {
     }
   }
 
-  static void pause(long millis) {
+  public static void pause(long millis) {
     try {
       Thread.sleep(millis);
     } catch (InterruptedException e) {

@@ -3,16 +3,14 @@ package io.floe.client;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.HostPort;
-import io.floe.actors.node.NativeRole;
-import io.floe.api.wire.Wire;
-import io.floe.client.internal.connection.RemoteCluster;
+import io.floe.client.internal.connection.MemberListeners;
+import io.floe.client.internal.connection.RemoteLog;
 import io.floe.client.internal.connection.RemoteSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.typed.Cluster;
 
 /// How to reach a cluster from outside of its nodes. Made from `floe.client.remote` in the
 /// configuration, changed by the `with…` methods. Immutable.
@@ -60,6 +58,8 @@ public record ClientSettings(
 
   /// The cluster that this actor system is a member of, with a role such as `client` and without
   /// the storage of a node. The system is called `floe` and has the settings of `floe-member.conf`.
+  ///
+  /// Errors: `IllegalStateException` without Pekko Cluster, which `floe-client` brings.
   public static ClientLog member(ActorSystem<?> system) {
     return create(system.settings().config().getConfig(CONFIG_PATH)).memberOf(system);
   }
@@ -74,24 +74,19 @@ public record ClientSettings(
 
   /// As [#member], with these settings.
   public ClientLog memberOf(ActorSystem<?> system) {
-    Cluster cluster = Cluster.get(system);
-    return connectTo(() -> NativeRole.all(cluster));
+    try {
+      Class.forName("org.apache.pekko.cluster.typed.Cluster", false, getClass().getClassLoader());
+    } catch (ClassNotFoundException e) {
+      throw new IllegalStateException(
+          "ClientSettings.member needs Pekko Cluster: depend on io.floe:floe-client instead of"
+              + " floe-streams, or use ClientSettings.connect",
+          e);
+    }
+    return connectTo(new MemberListeners(system));
   }
 
   private ClientLog connectTo(Supplier<List<HostPort>> addresses) {
-    return new RemoteLog(new RemoteCluster(remote(), addresses), answerTimeout);
-  }
-
-  private RemoteSettings remote() {
-    return new RemoteSettings(
-        clientName, connectTimeout, silenceTimeout, Wire.FRAME_BYTES_MAX_DEFAULT);
-  }
-
-  /// Between nodes.
-  static RemoteSettings inCluster(String name) {
-    return create(ConfigFactory.defaultReference().getConfig(CONFIG_PATH))
-        .withClientName(name)
-        .remote();
+    return new ClientLog(new RemoteLog(RemoteSettings.of(this), addresses, answerTimeout));
   }
 
   public ClientSettings withClientName(String clientName) {

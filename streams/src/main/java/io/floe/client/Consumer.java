@@ -2,6 +2,11 @@ package io.floe.client;
 
 import io.floe.client.ConsumerMessage.CommittableMessage;
 import io.floe.client.ConsumerMessage.CommittableOffset;
+import io.floe.client.internal.consumer.PartitionedSourceStage;
+import io.floe.client.internal.consumer.RecordDecoder;
+import io.floe.client.internal.consumer.SourceRun;
+import io.floe.client.internal.consumer.SourceStage;
+import io.floe.client.internal.group.GroupSession;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -129,7 +134,12 @@ public final class Consumer {
     return Source.fromGraph(
         new SourceStage<>(
             settings,
-            () -> SourceRun.plain(settings, subscription, new RecordDecoder<>(settings))));
+            () ->
+                SourceRun.plain(
+                    settings.log().client(),
+                    settings.group(),
+                    subscription,
+                    new RecordDecoder<>(settings))));
   }
 
   /// The batches of a subscription as they lie in the log, checked and not decoded. In a group as
@@ -139,7 +149,12 @@ public final class Consumer {
     return Source.fromGraph(
         new SourceStage<>(
             settings,
-            () -> SourceRun.plain(settings, subscription, SourceStage.Decoder.WHOLE_BATCHES)));
+            () ->
+                SourceRun.plain(
+                    settings.log().client(),
+                    settings.group(),
+                    subscription,
+                    SourceStage.Decoder.WHOLE_BATCHES)));
   }
 
   /// The records, each with its place as the context that travels beside it through `map`, `filter`
@@ -162,7 +177,12 @@ public final class Consumer {
     return Source.fromGraph(
         new PartitionedSourceStage<>(
             settings,
-            () -> SourceRun.plain(settings, subscription, new RecordDecoder<>(settings)),
+            () ->
+                SourceRun.plain(
+                    settings.log().client(),
+                    settings.group(),
+                    subscription,
+                    new RecordDecoder<>(settings)),
             run -> new RecordDecoder<>(settings)));
   }
 
@@ -195,7 +215,8 @@ public final class Consumer {
             settings,
             () ->
                 SourceRun.committable(
-                    settings,
+                    settings.log().client(),
+                    settings.group(),
                     subscription,
                     session -> new CommittableDecoder<>(settings, session, metadataFromRecord))));
   }
@@ -247,7 +268,9 @@ public final class Consumer {
     return Source.fromGraph(
         new PartitionedSourceStage<>(
             settings,
-            () -> SourceRun.member(settings, subscription, known, decoder),
+            () ->
+                SourceRun.member(
+                    settings.log().client(), settings.group(), subscription, known, decoder),
             run -> decoder.apply(Objects.requireNonNull(run.session()))));
   }
 
@@ -268,7 +291,8 @@ public final class Consumer {
             settings,
             () ->
                 SourceRun.member(
-                    settings,
+                    settings.log().client(),
+                    settings.group(),
                     subscription,
                     getOffsetsOnAssign::apply,
                     session -> new RecordDecoder<>(settings)),

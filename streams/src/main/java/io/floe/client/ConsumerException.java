@@ -1,6 +1,5 @@
 package io.floe.client;
 
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /// Why a source failed, and where. Every record before [#offset()] was delivered when this arrives,
@@ -18,15 +17,6 @@ public abstract sealed class ConsumerException extends RuntimeException {
     this.topic = partition.topic();
     this.partition = partition.partition();
     this.offset = offset;
-  }
-
-  /// What a failed stage has to say.
-  static String messageOf(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException wrapped && wrapped.getCause() != null
-            ? wrapped.getCause()
-            : failure;
-    return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 
   public TopicPartition partition() {

@@ -5,6 +5,7 @@ import io.floe.client.ProducerMessage.Envelope;
 import io.floe.client.ProducerMessage.Message;
 import io.floe.client.ProducerMessage.Result;
 import io.floe.client.ProducerMessage.Results;
+import io.floe.client.internal.producer.ProducerStage;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
@@ -45,7 +46,7 @@ public final class Producer {
   public static <K, V, P extends @Nullable Object>
       Flow<Envelope<K, V, P>, Results<K, V, P>, NotUsed> flexiFlow(
           ProducerSettings<K, V> settings) {
-    return Flow.fromGraph(new ProducerStage<>(settings));
+    return Flow.fromGraph(new ProducerStage<>(settings.log().client(), settings));
   }
 
   /// As [#flexiFlow], with the context of each envelope beside its result.

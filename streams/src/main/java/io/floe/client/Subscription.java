@@ -1,12 +1,8 @@
 package io.floe.client;
 
-import io.floe.model.metadata.TopicNames;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// What a source reads, and from where. Made by [Subscriptions].
@@ -36,15 +32,6 @@ public sealed interface Subscription {
     @Override
     public TopicPartition first() {
       return new TopicPartition(pattern == null ? topics.iterator().next() : pattern.pattern(), 0);
-    }
-
-    /// The names that it stands for now. A pattern never means the cluster's own topics.
-    SortedSet<String> names(TopicShapes all) {
-      return pattern == null
-          ? new TreeSet<>(topics)
-          : all.names().stream()
-              .filter(name -> !TopicNames.isInternal(name) && pattern.matcher(name).matches())
-              .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /// The same topics from another place. Without a group, a partition that is added while the

@@ -3,6 +3,7 @@ package io.floe.client.internal.connection;
 import io.floe.actors.node.HostPort;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
+import io.floe.client.internal.ClientThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// another one is not talked to.
 ///
 /// Thread-safety: any thread; nothing blocks.
-public final class Connections implements AutoCloseable {
+final class Connections implements AutoCloseable {
   private static final long SWEEP_MILLIS = 250;
   private static final long IDLE_NANOS = Duration.ofSeconds(60).toNanos();
 
@@ -29,19 +30,13 @@ public final class Connections implements AutoCloseable {
   private boolean isClosed;
 
   /// @param clusterId the cluster to talk to; null for the one that answers first
-  public Connections(RemoteSettings settings, @Nullable String clusterId) {
+  Connections(RemoteSettings settings, @Nullable String clusterId) {
     this.settings = settings;
     this.clusterId = clusterId;
   }
 
-  /// A wait that can be given up.
-  @FunctionalInterface
-  public interface Cancel {
-    void cancel();
-  }
-
-  /// Errors: the future fails with [ConnectionLost].
-  public CompletableFuture<Reply> ask(HostPort address, Request request) {
+  /// Errors: the future fails with [ConnectionLostException].
+  CompletableFuture<Reply> ask(HostPort address, Request request) {
     NodeConnection connection = to(address);
     return connection == null ? closed(address) : connection.ask(request);
   }
@@ -49,7 +44,7 @@ public final class Connections implements AutoCloseable {
   /// Waits for more behind an offset.
   ///
   /// @param over called once when the wait is over, however; not after a cancel. Must not block
-  public Cancel await(HostPort address, Request.Await await, Runnable over) {
+  LogClient.Await await(HostPort address, Request.Await await, Runnable over) {
     NodeConnection connection = to(address);
     if (connection == null) {
       over.run();
@@ -65,7 +60,7 @@ public final class Connections implements AutoCloseable {
 
   private static CompletableFuture<Reply> closed(HostPort address) {
     return CompletableFuture.failedFuture(
-        new ConnectionLost(address + ": the client is closed, or out of sockets", false));
+        new ConnectionLostException(address + ": the client is closed, or out of sockets", false));
   }
 
   /// The connection to an address, made when there is none; null once this is closed.
@@ -110,7 +105,7 @@ public final class Connections implements AutoCloseable {
   }
 
   /// The cluster, once a node has answered.
-  public @Nullable String clusterId() {
+  @Nullable String clusterId() {
     synchronized (open) {
       return clusterId;
     }

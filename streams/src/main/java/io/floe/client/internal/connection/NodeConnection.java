@@ -10,6 +10,7 @@ import io.floe.api.wire.Request;
 import io.floe.api.wire.RequestCodec;
 import io.floe.api.wire.Wire;
 import io.floe.api.wire.WireException;
+import io.floe.client.internal.ClientThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -26,13 +27,13 @@ import org.jspecify.annotations.Nullable;
 
 /// One connection to one node. It connects by itself; what is asked meanwhile waits and is sent in
 /// the order in which it was asked. Once it has ended it stays so: every request that has no answer
-/// fails with [ConnectionLost].
+/// fails with [ConnectionLostException].
 ///
 /// Replies are read as soon as they come: whoever asks for much has made room for it before.
 ///
 /// Thread-safety: any thread. Futures complete on the connection's own threads; what depends on
 /// them must not block.
-public final class NodeConnection {
+final class NodeConnection {
   private static final int ANSWERS_TO_NOBODY = 0;
 
   private static final class Waiting {
@@ -72,12 +73,12 @@ public final class NodeConnection {
     ClientThreads.start("floe-client-in-" + address, this::run);
   }
 
-  public HostPort address() {
+  HostPort address() {
     return address;
   }
 
   /// Sends a request.
-  public CompletableFuture<Reply> ask(Request request) {
+  CompletableFuture<Reply> ask(Request request) {
     return ask(request, correlation -> {});
   }
 
@@ -96,7 +97,8 @@ public final class NodeConnection {
         return asked.future;
       }
     }
-    asked.future.completeExceptionally(new ConnectionLost(address + ": " + endCause, false));
+    asked.future.completeExceptionally(
+        new ConnectionLostException(address + ": " + endCause, false));
     return asked.future;
   }
 
@@ -276,7 +278,8 @@ public final class NodeConnection {
     outgoing.add(new Outgoing(ANSWERS_TO_NOBODY, new Request.Cancel()));
     onEnd.run();
     for (Waiting asked : left) {
-      asked.future.completeExceptionally(new ConnectionLost(address + ": " + cause, asked.isSent));
+      asked.future.completeExceptionally(
+          new ConnectionLostException(address + ": " + cause, asked.isSent));
     }
   }
 }

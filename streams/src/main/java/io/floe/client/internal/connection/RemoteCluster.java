@@ -3,6 +3,7 @@ package io.floe.client.internal.connection;
 import io.floe.actors.node.HostPort;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
+import io.floe.client.internal.ClientThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// and whoever knows the newest counts.
 ///
 /// Thread-safety: any thread; nothing blocks.
-public final class RemoteCluster implements AutoCloseable {
+final class RemoteCluster implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteCluster.class);
   private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
@@ -55,7 +56,7 @@ public final class RemoteCluster implements AutoCloseable {
 
   /// @param bootstrap addresses to try as long as no others are known, and when none of those
   ///   answers
-  public RemoteCluster(RemoteSettings settings, Supplier<List<HostPort>> bootstrap) {
+  RemoteCluster(RemoteSettings settings, Supplier<List<HostPort>> bootstrap) {
     this.settings = settings;
     this.bootstrap = bootstrap;
     this.connections = new Connections(settings, null);
@@ -63,27 +64,27 @@ public final class RemoteCluster implements AutoCloseable {
   }
 
   /// The newest view.
-  public TopicsView view() {
+  TopicsView view() {
     return view;
   }
 
-  public Connections connections() {
+  Connections connections() {
     return connections;
   }
 
   /// Why there is no connection, if there is none.
-  public String lastProblem() {
+  String lastProblem() {
     return lastProblem;
   }
 
   /// Completes when [#view] shows all that a node knew at some moment after the call. As long as no
   /// node can be reached it waits.
-  public CompletableFuture<Void> refreshed() {
+  CompletableFuture<Void> refreshed() {
     CompletableFuture<Void> refresh = new CompletableFuture<>();
     List<Following> now;
     synchronized (refreshes) {
       if (isClosed) {
-        refresh.completeExceptionally(new ConnectionLost("the client is closed", false));
+        refresh.completeExceptionally(new ConnectionLostException("the client is closed", false));
         return refresh;
       }
       refreshes.add(refresh);
@@ -94,7 +95,7 @@ public final class RemoteCluster implements AutoCloseable {
   }
 
   /// A call went where [#view] sent it, and in vain.
-  public void wentAstray() {
+  void wentAstray() {
     long now = System.nanoTime();
     long version = view.version();
     synchronized (refreshes) {
@@ -130,7 +131,7 @@ public final class RemoteCluster implements AutoCloseable {
   }
 
   /// A node to ask what any node can answer; null when none is known to be there.
-  public @Nullable HostPort anyNode() {
+  @Nullable HostPort anyNode() {
     synchronized (refreshes) {
       return following == null ? null : following.connection.address();
     }
@@ -279,7 +280,8 @@ public final class RemoteCluster implements AutoCloseable {
     connections.close();
     left.forEach(
         refresh ->
-            refresh.completeExceptionally(new ConnectionLost("the client is closed", false)));
+            refresh.completeExceptionally(
+                new ConnectionLostException("the client is closed", false)));
   }
 
   @Override

@@ -13,12 +13,12 @@ import org.pcollections.PMap;
 /// next one shares what did not change.
 ///
 /// @param version -1 before anything was heard
-public record TopicsView(
+record TopicsView(
     long version,
     PMap<String, Reply.Topic> byName,
     PMap<TopicId, Reply.Topic> byId,
     PMap<NodeId, HostPort> nodes) {
-  public static final TopicsView NOTHING =
+  static final TopicsView NOTHING =
       new TopicsView(-1, HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty());
 
   /// The next one.
@@ -47,13 +47,13 @@ public record TopicsView(
     return new TopicsView(piece.version(), names, ids, addresses);
   }
 
-  public boolean has(PartitionId id) {
+  boolean has(PartitionId id) {
     Reply.Topic topic = byId.get(id.topic());
     return topic != null && id.index() < topic.writers().size();
   }
 
   /// Where the partition's writer is; null while there is none, or it cannot be reached.
-  public @Nullable HostPort writer(PartitionId id) {
+  @Nullable HostPort writer(PartitionId id) {
     Reply.Topic topic = byId.get(id.topic());
     if (topic == null || id.index() >= topic.writers().size()) {
       return null;

@@ -1,4 +1,4 @@
-/// TCP connections to the nodes of a cluster. Not part of the offered API.
+/// Access to a cluster's log, inside a node's process or over TCP.
 @NullMarked
 package io.floe.client.internal.connection;
 

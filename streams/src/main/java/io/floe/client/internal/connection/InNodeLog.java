@@ -1,0 +1,277 @@
+package io.floe.client.internal.connection;
+
+import io.floe.actors.log.LogService;
+import io.floe.actors.node.HostPort;
+import io.floe.api.group.Groups;
+import io.floe.api.log.Admission;
+import io.floe.api.log.AppendResult;
+import io.floe.api.log.PartitionLog;
+import io.floe.api.log.PartitionReplica;
+import io.floe.client.StartAt;
+import io.floe.model.Exhaustive;
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.TopicRecord;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The log of a node in this process: its own partitions without a hop, the others through their
+/// writers' native listeners. What others have written is read from the copy here as far as that
+/// reaches, and beyond it when their writer has no such listener.
+public final class InNodeLog implements LogClient {
+  private static final CompletionStage<Void> NOW = CompletableFuture.completedStage(null);
+
+  private final LogService log;
+  private final Admission admission = new Admission();
+  private final PartitionReader reader;
+  private volatile Shapes shapes;
+  private @Nullable RemoteCalls others;
+  private @Nullable Connections connections;
+
+  public InNodeLog(LogService log) {
+    this.log = log;
+    this.reader = new PartitionReader(log);
+    this.shapes = new Shapes(log.metadata());
+  }
+
+  private record Shapes(MetadataState metadata) implements TopicsSnapshot {
+    @Override
+    public @Nullable TopicInfo topic(String name) {
+      return shape(metadata.topic(name));
+    }
+
+    @Override
+    public @Nullable TopicInfo topic(TopicId id) {
+      return shape(metadata.topic(id));
+    }
+
+    @Override
+    public int batchBytesMax(TopicId id) {
+      return Objects.requireNonNull(metadata.topic(id)).batchBytesMax();
+    }
+
+    @Override
+    public Collection<String> names() {
+      return metadata.topics().stream().map(TopicRecord::name).toList();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Each version is one object.
+    boolean shows(MetadataState newest) {
+      return metadata == newest;
+    }
+
+    private static @Nullable TopicInfo shape(@Nullable TopicRecord topic) {
+      return topic == null
+          ? null
+          : new TopicInfo(topic.name(), topic.id(), topic.partitions().size());
+    }
+  }
+
+  @Override
+  public TopicsSnapshot topics() {
+    Shapes known = shapes;
+    MetadataState newest = log.metadata();
+    if (!known.shows(newest)) {
+      known = new Shapes(newest);
+      shapes = known;
+    }
+    return known;
+  }
+
+  @Override
+  public CompletionStage<Void> refreshed() {
+    return NOW;
+  }
+
+  @Override
+  public CompletionStage<Long> nextProducerId() {
+    return log.nextProducerId();
+  }
+
+  @Override
+  public void append(PartitionId id, ByteBuffer batch, Consumer<AppendOutcome> onAnswer) {
+    TopicRecord topic = log.metadata().topic(id.topic());
+    PartitionLog partition = log.partition(id);
+    if (partition != null && topic != null) {
+      Admission.Result checked = admission.check(topic, batch);
+      if (checked instanceof Admission.Refused refused) {
+        onAnswer.accept(new AppendOutcome.Invalid(refused.message()));
+      } else if (checked instanceof Admission.Admitted admitted) {
+        partition.append(
+            batch, admitted.info(), result -> onAnswer.accept(new AppendOutcome.Of(result)));
+      } else {
+        throw Exhaustive.unhandled(Admission.Result.class, checked);
+      }
+      return;
+    }
+    RemoteCalls elsewhere = elsewhere(id);
+    if (elsewhere != null) {
+      elsewhere.append(id, batch, onAnswer);
+      return;
+    }
+    AppendResult.Reason reason =
+        log.metadata().partition(id) == null
+            ? AppendResult.Reason.UNKNOWN_PARTITION
+            : AppendResult.Reason.NOT_WRITER;
+    onAnswer.accept(new AppendOutcome.Of(new AppendResult.Refused(reason, whyNotServed(id))));
+  }
+
+  /// Of a partition that neither this node serves nor a listener of another one.
+  private String whyNotServed(PartitionId id) {
+    PartitionRecord partition = log.metadata().partition(id);
+    NodeId writer = partition == null ? log.nodeId() : partition.last().writer().node();
+    return writer.equals(log.nodeId())
+        ? "this node does not serve the partition now"
+        : "node "
+            + writer
+            + " writes the partition and has no native listener that is known here: it is down, or"
+            + " it was started with --native off, which keeps other nodes' streams out";
+  }
+
+  @Override
+  public CompletionStage<StartAt> pinned(PartitionId id, StartAt start) {
+    if (!(start instanceof StartAt.Latest)) {
+      return CompletableFuture.completedStage(start);
+    }
+    PartitionLog here = log.partition(id);
+    if (here == null) {
+      RemoteCalls elsewhere = elsewhere(id);
+      if (elsewhere != null) {
+        return elsewhere.pinned(id, start);
+      }
+      here = copy(id);
+    }
+    return CompletableFuture.completedStage(here == null ? start : PartitionReader.latest(here));
+  }
+
+  @Override
+  public CompletionStage<PartitionReader.Outcome> read(
+      AssignedPartition assigned, StartAt from, int bytesMax, Executor blocking) {
+    PartitionLog own = log.partition(assigned.id());
+    if (own != null) {
+      return read(own, assigned, from, bytesMax, blocking);
+    }
+    PartitionLog copy = copy(assigned.id());
+    RemoteCalls elsewhere = elsewhere(assigned.id());
+    if (elsewhere == null) {
+      return read(copy, assigned, from, bytesMax, blocking)
+          .thenApply(outcome -> copy == null ? explained(outcome, assigned) : notBeyond(outcome));
+    }
+    if (copy == null
+        || !(from instanceof StartAt.Offset at)
+        || at.value() >= copy.highWatermark()) {
+      return elsewhere.read(assigned, from, bytesMax, blocking);
+    }
+    return read(copy, assigned, from, bytesMax, blocking)
+        .thenCompose(
+            outcome ->
+                outcome instanceof PartitionReader.Data data && data.failure() == null
+                    ? CompletableFuture.completedStage(outcome)
+                    : elsewhere.read(assigned, from, bytesMax, blocking));
+  }
+
+  private CompletionStage<PartitionReader.Outcome> read(
+      @Nullable PartitionLog here,
+      AssignedPartition assigned,
+      StartAt from,
+      int bytesMax,
+      Executor blocking) {
+    return CompletableFuture.supplyAsync(
+        () -> reader.read(here, assigned, from, bytesMax), blocking);
+  }
+
+  private PartitionReader.Outcome explained(
+      PartitionReader.Outcome outcome, AssignedPartition assigned) {
+    return outcome instanceof PartitionReader.TryAgain
+        ? new PartitionReader.TryAgain(whyNotServed(assigned.id()))
+        : outcome;
+  }
+
+  /// A copy may be behind what a reader has seen elsewhere: its position is not lost.
+  private static PartitionReader.Outcome notBeyond(PartitionReader.Outcome outcome) {
+    return outcome instanceof PartitionReader.OutOfRange out && out.offset() > out.highWatermark()
+        ? new PartitionReader.TryAgain("the copy here does not reach offset " + out.offset())
+        : outcome;
+  }
+
+  private @Nullable PartitionLog copy(PartitionId id) {
+    PartitionReplica copy = log.copy(id);
+    return copy == null ? null : copy.log();
+  }
+
+  @Override
+  public Await awaitBeyond(PartitionId id, long offset, Runnable wake) {
+    PartitionLog partition = log.partition(id);
+    if (partition != null) {
+      return partition.awaitBeyond(offset, wake)::close;
+    }
+    RemoteCalls elsewhere = elsewhere(id);
+    if (elsewhere != null) {
+      return elsewhere.awaitBeyond(id, offset, wake);
+    }
+    PartitionLog copy = copy(id);
+    if (copy != null) {
+      return copy.awaitBeyond(offset, wake)::close;
+    }
+    wake.run();
+    return () -> {};
+  }
+
+  // ---- other nodes
+
+  /// How to reach a partition that another node writes; null when it has no native listener.
+  private @Nullable RemoteCalls elsewhere(PartitionId id) {
+    if (writer(id) == null) {
+      return null;
+    }
+    synchronized (reader) {
+      if (others == null) {
+        connections = new Connections(RemoteSettings.defaults("node " + log.nodeId()), clusterId());
+        others =
+            new RemoteCalls(
+                connections,
+                this::writer,
+                partition -> log.metadata().partition(partition) != null,
+                () -> {});
+      }
+      return others;
+    }
+  }
+
+  private String clusterId() {
+    return log.metadata().clusterId();
+  }
+
+  private @Nullable HostPort writer(PartitionId id) {
+    PartitionRecord partition = log.metadata().partition(id);
+    if (partition == null) {
+      return null;
+    }
+    NodeId node = partition.last().writer().node();
+    String address = node.equals(log.nodeId()) ? null : log.nativeAddress(node);
+    return address == null ? null : HostPort.parse(address);
+  }
+
+  @Override
+  public Groups groups() {
+    return log.groups();
+  }
+
+  @Override
+  public void close() {
+    synchronized (reader) {
+      if (connections != null) {
+        connections.close();
+      }
+    }
+  }
+}

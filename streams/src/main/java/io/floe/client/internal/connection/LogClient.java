@@ -1,0 +1,56 @@
+package io.floe.client.internal.connection;
+
+import io.floe.api.group.Groups;
+import io.floe.client.StartAt;
+import io.floe.model.PartitionId;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/// The operations behind a `ClientLog`, which the stream stages call.
+///
+/// Thread-safety: any thread; nothing blocks.
+public sealed interface LogClient extends AutoCloseable permits InNodeLog, RemoteLog {
+
+  /// The newest topic metadata that this client has.
+  TopicsSnapshot topics();
+
+  /// Completes when [#topics] includes everything that some node knew after this call began. Fails
+  /// if no node responds in time.
+  CompletionStage<Void> refreshed();
+
+  /// Errors: the stage fails if no node can allocate an id now.
+  CompletionStage<Long> nextProducerId();
+
+  /// Appends one batch. Batches from one caller to one partition keep their order.
+  ///
+  /// @param batch belongs to the log until `onOutcome` is called
+  /// @param onOutcome called once, on any thread; must not block
+  void append(PartitionId id, ByteBuffer batch, Consumer<AppendOutcome> onOutcome);
+
+  /// Resolves [StartAt.Latest] to an offset. Returns `start` if it is another position, or if the
+  /// lookup is not possible now.
+  CompletionStage<StartAt> pinned(PartitionId id, StartAt start);
+
+  /// One read. The stage fails only with an `Error`.
+  ///
+  /// @param blocking runs work that blocks or computes
+  CompletionStage<PartitionReader.Outcome> read(
+      AssignedPartition assigned, StartAt from, int bytesMax, Executor blocking);
+
+  /// Calls `wake` once when a record may exist at `offset`. `wake` must not block.
+  Await awaitBeyond(PartitionId id, long offset, Runnable wake);
+
+  /// A wait that can be cancelled.
+  @FunctionalInterface
+  interface Await {
+    void cancel();
+  }
+
+  /// The cluster's consumer groups.
+  Groups groups();
+
+  @Override
+  void close();
+}

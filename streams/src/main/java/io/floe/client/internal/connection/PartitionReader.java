@@ -1,0 +1,201 @@
+package io.floe.client.internal.connection;
+
+import io.floe.actors.log.LogService;
+import io.floe.api.log.LogRead;
+import io.floe.api.log.LogReadException;
+import io.floe.api.log.PartitionLog;
+import io.floe.client.ConsumerException;
+import io.floe.client.StartAt;
+import io.floe.client.TopicPartition;
+import io.floe.client.internal.ClientErrors;
+import io.floe.model.Exhaustive;
+import io.floe.model.LogSlice;
+import io.floe.model.batch.BatchHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One read of one partition: finds the place, reads, verifies, copies.
+///
+/// Batches are copied out of the slice and the slice is closed before [#read] returns: what an
+/// application holds, for however long, pins neither a file nor the tail cache, and no path of the
+/// stage can forget a slice. The copy is one pass over bytes that the checksum has just brought
+/// into the CPU's cache.
+///
+/// Thread-safety: stateless. Blocks; runs on the blocking dispatcher.
+public final class PartitionReader {
+  private final LogService log;
+
+  PartitionReader(LogService log) {
+    this.log = log;
+  }
+
+  /// What a read brought.
+  public sealed interface Outcome {}
+
+  /// A verified batch in a buffer of its own.
+  ///
+  /// @param fromOffset the first record that was asked for; the batch may begin before it
+  public record Batch(ByteBuffer bytes, long fromOffset) {
+    public int sizeBytes() {
+      return bytes.capacity();
+    }
+  }
+
+  /// Verified batches.
+  ///
+  /// @param batches never empty
+  /// @param failure what lies behind them, or null when reading can go on at `nextOffset`
+  public record Data(List<Batch> batches, long nextOffset, @Nullable ConsumerException failure)
+      implements Outcome {
+    public StartAt next() {
+      return StartAt.offset(
+          nextOffset, BatchHeader.epoch(batches.get(batches.size() - 1).bytes(), 0));
+    }
+  }
+
+  /// Nothing there yet.
+  public record AtEnd(StartAt.Offset place) implements Outcome {}
+
+  /// The epoch that was read last ended before the wanted offset: what was in between is lost, and
+  /// other records have the offsets.
+  public record EpochEnded(long offset, long endOffset) implements Outcome {}
+
+  public record OutOfRange(long offset, long logStartOffset, long highWatermark, long logEndOffset)
+      implements Outcome {}
+
+  /// Worth another try later.
+  public record TryAgain(String message) implements Outcome {}
+
+  /// Not worth one.
+  public record Failed(ConsumerException failure) implements Outcome {}
+
+  /// @param partition as it is served or copied here, or null
+  Outcome read(
+      @Nullable PartitionLog partition, AssignedPartition assigned, StartAt from, int bytesMax) {
+    if (partition == null) {
+      if (log.metadata().partition(assigned.id()) == null) {
+        long offset = from instanceof StartAt.Offset at ? at.value() : -1;
+        return new Failed(ClientErrors.FACTORY.topicDeleted(assigned.name(), offset));
+      }
+      return new TryAgain("this node does not serve the partition now");
+    }
+    StartAt.Offset place;
+    try {
+      place = place(partition, from);
+    } catch (LogReadException e) {
+      return new TryAgain("cannot look up the start: " + e.getMessage());
+    }
+    long offset = place.value();
+    LogRead read = partition.read(offset, bytesMax);
+    long kept = partition.keptEnd(offset, place.epoch());
+    if (kept < offset) {
+      if (read instanceof LogRead.Batches others) {
+        others.slice().close();
+      }
+      return new EpochEnded(offset, kept);
+    }
+    if (read instanceof LogRead.Batches found) {
+      return take(assigned.name(), offset, found);
+    } else if (read instanceof LogRead.AtEnd) {
+      return new AtEnd(place);
+    } else if (read instanceof LogRead.OutOfRange outside) {
+      return new OutOfRange(
+          offset, outside.logStartOffset(), partition.highWatermark(), outside.logEndOffset());
+    } else if (read instanceof LogRead.Damaged damaged) {
+      return new Failed(
+          ClientErrors.FACTORY.damaged(
+              assigned.name(), offset, damaged.nextOffset(), damaged.message()));
+    } else if (read instanceof LogRead.Failed failed) {
+      return new TryAgain(failed.message());
+    }
+    throw Exhaustive.unhandled(LogRead.class, read);
+  }
+
+  static StartAt.Offset latest(PartitionLog partition) {
+    // The offset first: an epoch that is older than its record would make up a loss.
+    return new StartAt.Offset(partition.highWatermark(), partition.epoch());
+  }
+
+  private static StartAt.Offset place(PartitionLog partition, StartAt from) {
+    if (from instanceof StartAt.Offset at) {
+      return at;
+    } else if (from instanceof StartAt.Earliest) {
+      return new StartAt.Offset(partition.logStartOffset(), -1);
+    } else if (from instanceof StartAt.Latest) {
+      return latest(partition);
+    } else if (from instanceof StartAt.Committed committed) {
+      throw new IllegalStateException("looked up before: " + committed);
+    } else if (from instanceof StartAt.Timestamp time) {
+      // Taken before the search: a record that is committed during it must not be passed over.
+      StartAt.Offset end = latest(partition);
+      PartitionLog.RecordPosition found = partition.firstAtOrAfter(time.millis());
+      return found == null ? end : new StartAt.Offset(found.offset(), found.epoch());
+    }
+    throw Exhaustive.unhandled(StartAt.class, from);
+  }
+
+  private static Outcome take(TopicPartition name, long offset, LogRead.Batches found) {
+    try (LogSlice slice = found.slice()) {
+      return take(name, offset, slice.asBuffer(), found.nextOffset(), true);
+    } catch (IOException e) {
+      return new TryAgain("read failed: " + e.getMessage());
+    }
+  }
+
+  /// Cuts what a read brought into batches and checks each.
+  ///
+  /// @param bytes from 0 to the limit
+  /// @param nextOffset after the last of the batches
+  /// @param isBorrowed whether the bytes must be copied to be kept
+  static Outcome take(
+      TopicPartition name, long offset, ByteBuffer bytes, long nextOffset, boolean isBorrowed) {
+    List<Batch> batches = new ArrayList<>();
+    ConsumerException failure = null;
+    long next = offset;
+    for (int at = 0; at < bytes.limit(); ) {
+      String problem = problemOf(bytes, at);
+      if (problem != null) {
+        failure = ClientErrors.FACTORY.corrupt(name, next, problem);
+        break;
+      }
+      int size = BatchHeader.sizeBytes(bytes, at);
+      if (BatchHeader.nextOffset(bytes, at) > next) {
+        ByteBuffer batch = bytes.slice(at, size);
+        if (isBorrowed) {
+          batch = ByteBuffer.allocate(size).put(0, batch, 0, size);
+        }
+        batches.add(new Batch(batch, offset));
+        next = BatchHeader.nextOffset(bytes, at);
+      }
+      at += size;
+    }
+    if (!batches.isEmpty()) {
+      return new Data(batches, failure == null ? Math.max(next, nextOffset) : next, failure);
+    }
+    return failure == null
+        ? new TryAgain("the read brought no batch at offset " + offset)
+        : new Failed(failure);
+  }
+
+  private static @Nullable String problemOf(ByteBuffer bytes, int at) {
+    int left = bytes.limit() - at;
+    if (left < BatchHeader.SIZE_BYTES) {
+      return "the batch is cut off after " + left + " bytes";
+    }
+    int size = BatchHeader.sizeBytes(bytes, at);
+    if (size < BatchHeader.SIZE_BYTES || size > left) {
+      return "the batch claims " + size + " bytes, " + left + " are there";
+    }
+    int stored = BatchHeader.crc(bytes, at);
+    int computed = BatchHeader.computeCrc(bytes, at, size);
+    return stored == computed
+        ? null
+        : "checksum mismatch: stored "
+            + Integer.toHexString(stored)
+            + ", computed "
+            + Integer.toHexString(computed);
+  }
+}

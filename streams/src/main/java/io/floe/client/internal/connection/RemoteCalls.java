@@ -1,0 +1,233 @@
+package io.floe.client.internal.connection;
+
+import io.floe.actors.node.HostPort;
+import io.floe.api.log.AppendResult;
+import io.floe.api.wire.Reply;
+import io.floe.api.wire.Request;
+import io.floe.client.StartAt;
+import io.floe.client.internal.ClientErrors;
+import io.floe.model.Exhaustive;
+import io.floe.model.PartitionId;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// What is done with a partition through its writer's native listener.
+///
+/// Whatever a change of the writer or a lost connection brings comes back as "try again" or "fate
+/// unknown": the stages know how to go on from there, and ask anew where the writer is.
+///
+/// Thread-safety: any thread; nothing blocks.
+final class RemoteCalls {
+  private static final String NO_WRITER =
+      "no node that can be reached writes it now; one with --native off cannot be reached";
+
+  private final Connections connections;
+  private final Function<PartitionId, @Nullable HostPort> writers;
+  private final Predicate<PartitionId> exists;
+
+  /// Someone was asked who does not write the partition.
+  private final Runnable misrouted;
+
+  RemoteCalls(
+      Connections connections,
+      Function<PartitionId, @Nullable HostPort> writers,
+      Predicate<PartitionId> exists,
+      Runnable misrouted) {
+    this.connections = connections;
+    this.writers = writers;
+    this.exists = exists;
+    this.misrouted = misrouted;
+  }
+
+  // ---- appends
+
+  void append(PartitionId id, ByteBuffer batch, Consumer<AppendOutcome> onAnswer) {
+    HostPort writer = writers.apply(id);
+    if (writer == null) {
+      misrouted.run();
+      onAnswer.accept(
+          exists.test(id)
+              ? refused(AppendResult.Reason.NOT_WRITER, NO_WRITER)
+              : refused(AppendResult.Reason.UNKNOWN_PARTITION, "there is no such partition"));
+      return;
+    }
+    var unused =
+        connections
+            .ask(writer, new Request.Produce(id, batch))
+            .whenComplete(
+                (reply, failure) -> onAnswer.accept(reply == null ? lost(failure) : answer(reply)));
+  }
+
+  private AppendOutcome lost(Throwable failure) {
+    misrouted.run();
+    return ClientErrors.unwrap(failure) instanceof ConnectionLostException lost && !lost.isSent()
+        ? refused(AppendResult.Reason.NOT_WRITER, String.valueOf(lost.getMessage()))
+        : unknown(String.valueOf(failure.getMessage()));
+  }
+
+  private AppendOutcome answer(Reply reply) {
+    if (reply instanceof Reply.Appended appended) {
+      return new AppendOutcome.Of(
+          new AppendResult.Acked(
+              appended.baseOffset(), appended.logStartOffset(), appended.isDuplicate()));
+    } else if (reply instanceof Reply.AppendUnknown unknown) {
+      return unknown(unknown.message());
+    } else if (reply instanceof Reply.AppendRefused not) {
+      return refused(not);
+    }
+    return unknown("an append was answered by " + reply);
+  }
+
+  private AppendOutcome refused(Reply.AppendRefused not) {
+    AppendResult.Reason reason =
+        switch (not.reason()) {
+          case OUT_OF_ORDER_SEQUENCE -> AppendResult.Reason.OUT_OF_ORDER_SEQUENCE;
+          case PRODUCER_FENCED -> AppendResult.Reason.PRODUCER_FENCED;
+          case NOT_WRITER -> AppendResult.Reason.NOT_WRITER;
+          case UNKNOWN_PARTITION -> AppendResult.Reason.UNKNOWN_PARTITION;
+          case OVERLOADED -> AppendResult.Reason.OVERLOADED;
+          case NO_SPACE -> AppendResult.Reason.NO_SPACE;
+          case STORE_FAILED -> AppendResult.Reason.STORE_FAILED;
+          case INVALID -> null;
+        };
+    if (reason == AppendResult.Reason.NOT_WRITER
+        || reason == AppendResult.Reason.UNKNOWN_PARTITION) {
+      misrouted.run();
+    }
+    return reason == null
+        ? new AppendOutcome.Invalid(not.message())
+        : refused(reason, not.message());
+  }
+
+  private static AppendOutcome refused(AppendResult.Reason reason, String message) {
+    return new AppendOutcome.Of(new AppendResult.Refused(reason, message));
+  }
+
+  private static AppendOutcome unknown(String message) {
+    return new AppendOutcome.Of(new AppendResult.Unknown(message));
+  }
+
+  // ---- reads
+
+  CompletionStage<StartAt> pinned(PartitionId id, StartAt start) {
+    return locate(id, start)
+        .thenApply(reply -> reply instanceof Reply.Located at ? place(at) : start)
+        .exceptionally(failure -> start);
+  }
+
+  CompletionStage<PartitionReader.Outcome> read(
+      AssignedPartition assigned, StartAt from, int bytesMax, Executor computing) {
+    CompletableFuture<PartitionReader.Outcome> outcome =
+        from instanceof StartAt.Offset at
+            ? fetch(assigned, at, bytesMax, computing)
+            : locate(assigned.id(), from)
+                .thenCompose(
+                    reply ->
+                        reply instanceof Reply.Located located
+                            ? fetch(assigned, place(located), bytesMax, computing)
+                            : CompletableFuture.completedFuture(notRead(assigned, -1, reply)));
+    return outcome.exceptionally(
+        failure -> {
+          if (ClientErrors.unwrap(failure) instanceof Error error) {
+            throw error;
+          }
+          misrouted.run();
+          return new PartitionReader.TryAgain(
+              String.valueOf(ClientErrors.unwrap(failure).getMessage()));
+        });
+  }
+
+  private static StartAt.Offset place(Reply.Located located) {
+    return new StartAt.Offset(located.offset(), located.epoch());
+  }
+
+  private CompletableFuture<Reply> ask(PartitionId id, Request request) {
+    HostPort writer = writers.apply(id);
+    return writer == null
+        ? CompletableFuture.completedFuture(
+            exists.test(id)
+                ? Reply.NotRead.of(Reply.Trouble.NOT_SERVED, NO_WRITER)
+                : Reply.NotRead.of(Reply.Trouble.UNKNOWN_PARTITION, "there is no such partition"))
+        : connections.ask(writer, request);
+  }
+
+  private CompletableFuture<Reply> locate(PartitionId id, StartAt start) {
+    if (start instanceof StartAt.Offset at) {
+      return CompletableFuture.completedFuture(new Reply.Located(at.value(), at.epoch()));
+    } else if (start instanceof StartAt.Committed committed) {
+      throw new IllegalStateException("looked up before: " + committed);
+    } else if (start instanceof StartAt.Earliest) {
+      return ask(id, new Request.Locate(id, Request.Place.EARLIEST, 0));
+    } else if (start instanceof StartAt.Latest) {
+      return ask(id, new Request.Locate(id, Request.Place.LATEST, 0));
+    } else if (start instanceof StartAt.Timestamp time) {
+      return ask(id, new Request.Locate(id, Request.Place.TIMESTAMP, time.millis()));
+    }
+    throw Exhaustive.unhandled(StartAt.class, start);
+  }
+
+  private CompletableFuture<PartitionReader.Outcome> fetch(
+      AssignedPartition assigned, StartAt.Offset from, int bytesMax, Executor computing) {
+    long offset = from.value();
+    return ask(assigned.id(), new Request.Fetch(assigned.id(), offset, from.epoch(), bytesMax))
+        .thenCompose(
+            reply -> {
+              if (reply instanceof Reply.Batches found) {
+                // Verifying checksums would hold up the thread that reads the socket.
+                return CompletableFuture.supplyAsync(
+                    () ->
+                        PartitionReader.take(
+                            assigned.name(), offset, found.bytes(), found.nextOffset(), false),
+                    computing);
+              }
+              return CompletableFuture.completedFuture(
+                  reply instanceof Reply.AtEnd
+                      ? new PartitionReader.AtEnd(from)
+                      : notRead(assigned, offset, reply));
+            });
+  }
+
+  private PartitionReader.Outcome notRead(AssignedPartition assigned, long offset, Reply reply) {
+    if (reply instanceof Reply.NotRead not) {
+      return switch (not.trouble()) {
+        case NOT_SERVED -> {
+          misrouted.run();
+          yield new PartitionReader.TryAgain(not.message());
+        }
+        case UNKNOWN_PARTITION -> {
+          misrouted.run();
+          // The node may not have heard of a topic that was just made.
+          yield exists.test(assigned.id())
+              ? new PartitionReader.TryAgain(not.message())
+              : new PartitionReader.Failed(
+                  ClientErrors.FACTORY.topicDeleted(assigned.name(), offset));
+        }
+        case OUT_OF_RANGE ->
+            new PartitionReader.OutOfRange(
+                offset, not.logStartOffset(), not.highWatermark(), not.logEndOffset());
+        case DAMAGED ->
+            new PartitionReader.Failed(
+                ClientErrors.FACTORY.damaged(
+                    assigned.name(), offset, not.logEndOffset(), not.message()));
+        case FAILED -> new PartitionReader.TryAgain(not.message());
+        case EPOCH_ENDED -> new PartitionReader.EpochEnded(offset, not.logEndOffset());
+      };
+    }
+    return new PartitionReader.TryAgain("a read was answered by " + reply);
+  }
+
+  LogClient.Await awaitBeyond(PartitionId id, long offset, Runnable wake) {
+    HostPort writer = writers.apply(id);
+    if (writer == null) {
+      wake.run();
+      return () -> {};
+    }
+    return connections.await(writer, new Request.Await(id, offset), wake);
+  }
+}

@@ -1,0 +1,44 @@
+package io.floe.client.internal.connection;
+
+import io.floe.client.Subscription;
+import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
+import io.floe.model.metadata.TopicNames;
+import java.util.Collection;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The topics at one version of the metadata. Another version is another object.
+///
+/// Thread-safety: immutable.
+public interface TopicsSnapshot {
+
+  @Nullable TopicInfo topic(String name);
+
+  @Nullable TopicInfo topic(TopicId id);
+
+  /// Bytes of the largest batch that a known topic takes. Not in its shape: that is looked up for
+  /// each record.
+  int batchBytesMax(TopicId id);
+
+  /// Of all topics, those of the cluster itself too.
+  Collection<String> names();
+
+  /// The topic names that a subscription selects now. A pattern never matches internal topics.
+  default SortedSet<String> names(Subscription.Topics subscription) {
+    Pattern pattern = subscription.pattern();
+    return pattern == null
+        ? new TreeSet<>(subscription.topics())
+        : names().stream()
+            .filter(name -> !TopicNames.isInternal(name) && pattern.matcher(name).matches())
+            .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  default boolean has(PartitionId id) {
+    TopicInfo topic = topic(id.topic());
+    return topic != null && id.index() < topic.partitions();
+  }
+}

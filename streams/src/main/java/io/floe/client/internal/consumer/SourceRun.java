@@ -1,0 +1,107 @@
+package io.floe.client.internal.consumer;
+
+import io.floe.client.GroupOptions;
+import io.floe.client.RebalanceHandler;
+import io.floe.client.Subscription;
+import io.floe.client.TopicPartition;
+import io.floe.client.internal.connection.LogClient;
+import io.floe.client.internal.group.GroupSession;
+import io.floe.model.Exhaustive;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What one run of a source reads.
+///
+/// @param partitions looks up what to read; null when the group says it
+/// @param session the run's part in a group; null without
+public record SourceRun<T>(
+    LogClient log,
+    @Nullable Supplier<CompletionStage<Partitions>> partitions,
+    @Nullable GroupSession session,
+    @Nullable RebalanceHandler handler,
+    SourceStage.Decoder<T> decoder) {
+
+  /// Certain partitions, without a group.
+  static <T> SourceRun<T> of(
+      LogClient log,
+      Supplier<CompletionStage<Partitions>> partitions,
+      SourceStage.Decoder<T> decoder) {
+    return new SourceRun<>(log, partitions, null, null, decoder);
+  }
+
+  /// Without commits. Whole topics are read as a member of the group that the settings name, if
+  /// they name one.
+  public static <T> SourceRun<T> plain(
+      LogClient log,
+      GroupOptions group,
+      Subscription subscription,
+      SourceStage.Decoder<T> decoder) {
+    return subscription instanceof Subscription.Topics topics && !group.groupId().isEmpty()
+        ? member(log, group, topics, null, any -> decoder)
+        : of(log, () -> Partitions.lookUp(log, subscription), decoder);
+  }
+
+  /// With commits to the group that the settings name.
+  public static <T> SourceRun<T> committable(
+      LogClient log,
+      GroupOptions group,
+      Subscription subscription,
+      Function<GroupSession, SourceStage.Decoder<T>> decoder) {
+    if (subscription instanceof Subscription.Topics topics) {
+      return member(log, group, topics, null, decoder);
+    } else if (subscription instanceof Subscription.Assignment assignment) {
+      GroupSession session = new GroupSession(log, required(group), null, null);
+      return new SourceRun<>(
+          log, () -> Partitions.lookUp(log, assignment), session, null, decoder.apply(session));
+    }
+    throw Exhaustive.unhandled(Subscription.class, subscription);
+  }
+
+  /// As a member of the group that the settings name.
+  ///
+  /// @param known offsets that go before the committed ones; null for none
+  public static <T> SourceRun<T> member(
+      LogClient log,
+      GroupOptions group,
+      Subscription.Topics topics,
+      GroupSession.@Nullable OffsetsOnAssign known,
+      Function<GroupSession, SourceStage.Decoder<T>> decoder) {
+    GroupSession session = new GroupSession(log, required(group), topics, known);
+    return new SourceRun<>(log, null, session, topics.handler(), decoder.apply(session));
+  }
+
+  private static GroupOptions required(GroupOptions group) {
+    if (group.groupId().isEmpty()) {
+      throw new IllegalArgumentException("this source needs a group: withGroupId");
+    }
+    return group;
+  }
+
+  /// A control that ends the session with the stage.
+  StageControl control(Runnable end) {
+    return new StageControl(end, session);
+  }
+
+  /// The stage has ended.
+  ///
+  /// @param reads completes when none of its reads is under way
+  void ended(StageControl control, CompletableFuture<Void> reads) {
+    if (session == null) {
+      control.ended(reads);
+      return;
+    }
+    Set<TopicPartition> left = session.reading();
+    try {
+      if (handler != null && !left.isEmpty()) {
+        handler.onStop(left);
+      }
+    } finally {
+      session.stageEnded(reads);
+      control.ended(CompletableFuture.allOf(reads, session.ended()));
+    }
+  }
+}

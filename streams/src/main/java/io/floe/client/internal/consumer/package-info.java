@@ -1,0 +1,5 @@
+/// The stream stages that read partitions.
+@NullMarked
+package io.floe.client.internal.consumer;
+
+import org.jspecify.annotations.NullMarked;
