@@ -68,7 +68,8 @@ final class OperatorOutputTest {
             "node 3 was not asked: not reachable",
             "verified 5 replicas on 1 node, 3 MiB: 1001 failed verification");
     assertThat(written(out -> SegmentVerifyCommand.writeJson(out, findings)))
-        .startsWith("{\"sound\":false,\"copies\":5,")
+        .startsWith("{\"sound\":false,\"replicas\":5,")
+        .contains("\"badReplicas\":1001,\"copies\":5,\"badCopies\":1001")
         .contains("\"node\":2,\"topic\":\"t\",\"partition\":1,\"segment\":12")
         .contains("\"notAsked\":[{\"node\":3,\"problem\":\"not reachable\"}]");
   }
