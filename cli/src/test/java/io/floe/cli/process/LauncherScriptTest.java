@@ -1,8 +1,10 @@
 package io.floe.cli.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,19 +70,29 @@ final class LauncherScriptTest {
     fakes = directory.resolve("fakes");
     source = write("checkout/cli/src/main/java/Floe.java", "class Floe {}");
     write("checkout/pom.xml", "<project/>");
-    String script = Files.readString(Launcher.find());
-    assertThat(script).contains("readonly JDK_MAJOR=25", "liburing.so.2");
-    program(
-        "checkout/floe",
-        script
-            .replace("readonly JDK_MAJOR=25", "readonly JDK_MAJOR=99")
-            .replace("liburing.so.2", "liburing.so.none")
-            .replace("/usr/lib/liburing.so.none", fakes + "/liburing.so.none"));
+    StringBuilder all = new StringBuilder();
+    for (Path file : scripts()) {
+      String script = Files.readString(file);
+      all.append(script);
+      program(
+          "checkout/" + Launcher.home().relativize(file),
+          script
+              .replace("readonly JDK_MAJOR=25", "readonly JDK_MAJOR=99")
+              .replace("liburing.so.2", "liburing.so.none")
+              .replace("/usr/lib/liburing.so.none", fakes + "/liburing.so.none"));
+    }
+    assertThat(all).contains("readonly JDK_MAJOR=25", "liburing.so.2");
     program("fakes/mvn", MAVEN);
     program("fakes/apt-get", INSTALLER);
     // Whoever may install.
     program("fakes/id", "#!/bin/sh\necho 0\n");
     jdk = jdk("jdk-99", "99.0.1");
+  }
+
+  private static List<Path> scripts() throws IOException {
+    try (Stream<Path> parts = Files.list(Launcher.home().resolve("scripts"))) {
+      return Stream.concat(Stream.of(Launcher.find()), parts).toList();
+    }
   }
 
   @AfterEach
@@ -198,6 +211,29 @@ final class LauncherScriptTest {
     assertThat(floe("--verbose", "topic", "list").out()).contains(" -XX:TieredStopAtLevel=1 ");
     assertThat(floe("--help").exitCode()).isEqualTo(7);
     assertThat(floe().exitCode()).isEqualTo(7);
+  }
+
+  @Test
+  void scriptsPassShellCheck() throws Exception {
+    assumeTrue(
+        Stream.of(System.getenv("PATH").split(":", -1))
+            .anyMatch(each -> Files.isExecutable(Path.of(each, "shellcheck"))),
+        "shellcheck is not installed");
+    ProcessBuilder builder = new ProcessBuilder("shellcheck").redirectErrorStream(true);
+    scripts().forEach(script -> builder.command().add(script.toString()));
+    Process process = builder.start();
+    started.add(process);
+
+    assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8).isEmpty();
+    assertThat(process.waitFor()).isZero();
+  }
+
+  @Test
+  void appendsFloeClasspath() throws Exception {
+    Map<String, String> environment =
+        Map.of("JAVA_HOME", jdk.toString(), "FLOE_CLASSPATH", "x.jar");
+
+    assertThat(start(environment, "doctor").result().out()).contains("/lib/b.jar:x.jar io.floe");
   }
 
   @Test

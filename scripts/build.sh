@@ -1,0 +1,123 @@
+# shellcheck shell=bash
+# Builds with Maven when the sources have changed.
+# Sourced by ../floe.
+
+# Replaces this shell with Maven, so that a caller in the background gets its process id.
+exec_maven() {
+  command -v mvn >/dev/null ||
+    fail "Floe is built with Maven 3.8 or newer, and there is no mvn on the PATH" \
+      "install it, e.g.: sudo apt-get install maven"
+  [[ -x $FOUND_JDK/bin/javac ]] ||
+    fail "$FOUND_JDK has no compiler: building needs a JDK, not a JRE" \
+      "set FLOE_JAVA_HOME to a JDK $JDK_MAJOR"
+  # JDK 25 warns about the Unsafe calls of Maven's own libraries; older JVMs refuse the flag.
+  # Maven mostly waits for the JVMs that it forks, so optimising its code does not pay.
+  cd -- "$CHECKOUT" || exit
+  exec env JAVA_HOME="$FOUND_JDK" \
+    MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" \
+    mvn -B -Dstyle.color=never "$@"
+}
+
+run_maven() {
+  (exec_maven "$@")
+}
+
+# Takes the build lock of this checkout, and waits if another process holds it.
+lock_build() {
+  if command -v flock >/dev/null; then
+    # On the checkout itself, since `floe dev clean` deletes what lies in target/.
+    exec 9<"$CHECKOUT"
+    if ! flock -n 9; then
+      local holder=''
+      IFS= read -r holder 2>/dev/null <"$WORK_DIR/builder" || true
+      printf 'floe: waiting for %s\n' "${holder:-another build}" >&2
+      # Fails where the file system has no locks: it goes on as without the program.
+      flock 9 || true
+    fi
+  fi
+  mkdir -p -- "$WORK_DIR"
+  printf './floe %s, process %s\n' "$COMMAND_NAME" "$$" >"$WORK_DIR/builder"
+}
+
+unlock_build() {
+  exec 9>&-
+}
+
+# Whether a source, a POM or the configuration is newer than the build marked by stamp $1. Looks at
+# directories as well, so that a deleted file counts.
+is_stale() {
+  [[ -f $1 && -f $DIST_DIR/classpath ]] || return 0
+  local sources=("$CHECKOUT"/*/src/main "$CHECKOUT"/*/pom.xml "$CHECKOUT/pom.xml" "$CHECKOUT/config")
+  [[ -n $(find "${sources[@]}" -newer "$1" -print -quit 2>/dev/null) ]]
+}
+
+# Waits for Maven (process $1), and shows the progress on a terminal.
+watch_build() {
+  local pid=$1 log=$2 title=$3 module=''
+  if [[ ! -t 2 ]]; then
+    printf '%s … ' "$title" >&2
+    wait "$pid"
+    return
+  fi
+  while kill -0 "$pid" 2>/dev/null; do
+    module=$(sed -n 's/^\[INFO\] Building floe-\([a-z-]*\) .*\(\[[0-9]*\/[0-9]*\]\)$/\2 \1/p' "$log" | tail -1)
+    printf '\r\033[K%s … %d s %s' "$title" "$((SECONDS - build_began))" "$module" >&2
+    sleep 0.5
+  done
+  printf '\r\033[K%s … ' "$title" >&2
+  wait "$pid"
+}
+
+# Builds module $2 with its dependencies, and records that in the stamp file $1.
+build() {
+  local stamp=$1 pid title=building log=$WORK_DIR/build.log
+  shift
+  lock_build
+  # Another process may have built it while this one waited.
+  if ! is_stale "$stamp"; then
+    unlock_build
+    return
+  fi
+  title='building Floe'
+  [[ -f $stamp ]] || title='building Floe (first time takes a few minutes)'
+  # Marks when the build began: what changes from now on is newer than it.
+  touch -- "$stamp.new"
+  build_began=$SECONDS
+  # Only `floe test` checks the format and runs tests.
+  exec_maven package -pl "$1" -am -Dmaven.test.skip=true -Dspotless.check.skip=true \
+    >"$log" 2>&1 9>&- &
+  pid=$!
+  # The lock is held until Maven has ended: two of them would write the same files.
+  trap 'kill "$pid" 2>/dev/null || true; wait "$pid" || true; printf "\n" >&2; exit 130' INT
+  trap 'kill "$pid" 2>/dev/null || true; wait "$pid" || true; exit 143' TERM
+  if watch_build "$pid" "$log" "$title"; then
+    trap - INT TERM
+    make_aot_cache
+    mv -- "$stamp.new" "$stamp"
+    printf 'done in %d s\n' "$((SECONDS - build_began))" >&2
+  else
+    trap - INT TERM
+    printf 'failed after %d s\n' "$((SECONDS - build_began))" >&2
+    {
+      grep -E '^\[ERROR\] .|^\[WARNING\] .*\.java:' "$log" |
+        grep -vE 'Help 1|[Rr]e-run Maven|For more information|After correcting|mvn <args>' |
+        head -25
+    } >&2 || tail -25 "$log" >&2
+    fail "the build failed; the whole log is in $log"
+  fi
+  unlock_build
+}
+
+build_module_if_stale() {
+  if [[ ${FLOE_NO_BUILD:-0} != 1 ]] && is_stale "$WORK_DIR/$1.stamp"; then
+    build "$WORK_DIR/$1.stamp" "$1"
+  fi
+}
+
+build_if_stale() {
+  if [[ ${FLOE_NO_BUILD:-0} == 1 ]]; then
+    [[ -f $DIST_DIR/classpath ]] || fail "nothing is built yet, and FLOE_NO_BUILD=1 forbids to build"
+  elif is_stale "$WORK_DIR/floe.stamp"; then
+    build "$WORK_DIR/floe.stamp" cli
+  fi
+}

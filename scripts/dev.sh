@@ -1,0 +1,151 @@
+# shellcheck shell=bash
+# `floe dev`: tasks for contributors.
+# Sourced by ../floe.
+
+dev_usage() {
+  cat <<'END'
+Usage: floe dev TASK
+
+Tasks for contributors; each prints the command that it runs.
+
+  format                  format all Java sources
+  compile [MODULE]        compile with all checks, run no tests
+  test MODULE [TEST]      tests of one module, or of one class or Class#method
+  processes [TEST]        tests with real processes (multi-jvm-tests)
+  sim [--raft|--cluster] --seed N
+                          the seeded simulation of a partition, of the metadata group (--raft) or of
+                          the data plane of a cluster (--cluster):
+                          one run with its story; --seeds A..B counts; --bug NAME plants a bug;
+                          --trace FILE (with --raft, --cluster) writes what was done
+  sim                     the tests of the simulations
+  spec [CONFIG...]        the TLA+ specification, large configurations (spec/README.md)
+  spec trace FILE         checks a trace of Raft nodes, or of a partition, against the specification
+  matrix [OPTIONS]        real nodes under kills, partitions and other faults; --help has the options
+  example [NAME]          run a program of examples/; without NAME, list them
+  classpath               the class path of the floe command
+  startup-cache           make the JVM's startup cache of what is built, if there is none
+  install-kcat            install kcat, which some process tests use, if that is allowed
+  java                    the JDK in use
+  clean                   delete all build output
+
+Examples:
+  floe dev test storage RecoverySettlesTest
+  floe dev test cli 'ConsumeFromTest#readsTheTwoEnds'
+END
+}
+
+# Prints the Maven command and runs it under the build lock.
+maven_shown() {
+  lock_build
+  printf '+ mvn %s\n' "$*" >&2
+  # Maven inherits the lock, since it writes on when only this script is killed. Tests that start
+  # ./floe get what is built: they would wait for this very lock.
+  FLOE_NO_BUILD=1 run_maven "$@"
+  unlock_build
+}
+
+command_dev() {
+  local task=${1:-}
+  [[ $# == 0 ]] || shift
+  case $task in
+    '' | -h | --help | help) dev_usage; [[ -n $task ]] || exit 2; return ;;
+  esac
+  # These have a help of their own.
+  if [[ $task != @(sim|matrix) && ${1:-} == @(-h|--help) ]]; then
+    dev_usage
+    return
+  fi
+  find_jdk
+  case $task in
+    format) maven_shown -q spotless:apply ;;
+    compile) maven_shown -Dorg.slf4j.simpleLogger.defaultLogLevel=warn test-compile ${1:+-pl "$1" -am} ;;
+    test)
+      [[ $# -ge 1 ]] || { dev_usage >&2; exit 2; }
+      local module=$1
+      shift
+      maven_shown test -pl "$module" -am -Dsurefire.failIfNoSpecifiedTests=false \
+        ${1:+-Dtest="$1" -Dfloe.test.excluded=none}
+      ;;
+    processes)
+      ensure_test_tools
+      maven_shown verify -pl multi-jvm-tests -am -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
+        -Dfailsafe.failIfNoSpecifiedTests=false ${1:+-Dit.test="$1" -Dfloe.test.excluded=none}
+      ;;
+    sim)
+      if [[ $# == 0 ]]; then
+        maven_shown test -pl simulation -am -Dsurefire.failIfNoSpecifiedTests=false \
+          -Dtest='*SimulationTest'
+        return
+      fi
+      [[ $1 != [0-9]* ]] || set -- --seed "$@"
+      maven_shown -q compile dependency:build-classpath -pl simulation -am \
+        -Dmdep.outputFile=target/dev-classpath
+      "$FOUND_JDK/bin/java" \
+        -cp "$CHECKOUT/simulation/target/classes:$(<"$CHECKOUT/simulation/target/dev-classpath")" \
+        io.floe.simulation.command.SimulationCommand "$@"
+      ;;
+    spec)
+      maven_shown -q process-classes -pl spec
+      printf '+ java io.floe.spec.SpecCommand%s\n' "${*:+ $*}" >&2
+      exec "$FOUND_JDK/bin/java" \
+        -cp "$CHECKOUT/spec/target/classes:$(<"$CHECKOUT/spec/target/classpath")" \
+        io.floe.spec.SpecCommand "$@"
+      ;;
+    matrix)
+      build_if_stale
+      build_module_if_stale multi-jvm-tests
+      ensure_test_tools
+      export FLOE_NO_BUILD=1
+      command_matrix "$@"
+      ;;
+    example) run_example "$@" ;;
+    classpath)
+      build_if_stale
+      packaged_class_path
+      printf '\n'
+      ;;
+    startup-cache) make_aot_cache ;;
+    java) printf '%s\n' "$FOUND_JDK" ;;
+    install-kcat) ensure_kcat ;;
+    clean) maven_shown -q clean ;;
+    *)
+      printf 'floe: no task %s\n\n' "$task" >&2
+      dev_usage >&2
+      exit 2
+      ;;
+  esac
+}
+
+# Runs the example program $1, or lists the examples.
+run_example() {
+  local programs program names
+  programs=$(cd -- "$CHECKOUT/examples/src/main/java" && grep -rl 'static void main' io | sort)
+  if ! program=$(grep -- "/${1:-}\.java\$" <<<"$programs"); then
+    names=()
+    while IFS= read -r program; do names+=("$program"); done < <(sed 's|.*/||; s|\.java$||' <<<"$programs" | sort)
+    [[ $# == 0 ]] || fail "no example $1, only:" "${names[@]}"
+    printf '%s\n' "${names[@]}"
+    return
+  fi
+  shift
+  program=${program%.java}
+  maven_shown -q compile dependency:build-classpath -pl examples -am \
+    -Dmdep.outputFile=target/dev-classpath
+  exec "$FOUND_JDK/bin/java" "@$CHECKOUT/config/jvm.options" \
+    -cp "$CHECKOUT/examples/target/classes:$(<"$CHECKOUT/examples/target/dev-classpath")" \
+    "${program//\//.}" "$@"
+}
+
+# Runs the fault matrix as root, or else as root of a user namespace with its own network.
+command_matrix() {
+  local java=("$FOUND_JDK/bin/java" "@$CHECKOUT/config/jvm.options" -Dfloe.log.level=OFF
+    -Dfloe.log.libraries=OFF "-Dfloe.root=$CHECKOUT"
+    -cp "$CHECKOUT/multi-jvm-tests/target/classes:$(<"$CHECKOUT/multi-jvm-tests/target/classpath")"
+    io.floe.multijvm.matrix.MatrixCommand)
+  printf '+ java io.floe.multijvm.matrix.MatrixCommand%s\n' "${*:+ $*}" >&2
+  if [[ $(id -u) != 0 ]] && unshare -Urnm true 2>/dev/null; then
+    # `ip netns` keeps its names below /run, which only root may write.
+    exec unshare -Urnm sh -c 'mount -t tmpfs tmpfs /run && exec "$@"' sh "${java[@]}" "$@"
+  fi
+  exec "${java[@]}" "$@"
+}

@@ -1,0 +1,101 @@
+# shellcheck shell=bash
+# Installs system packages: liburing, and the tools that the tests need.
+# Sourced by ../floe.
+
+has_liburing() {
+  local lib directories
+  IFS=: read -r -a directories <<<"${LD_LIBRARY_PATH:-}"
+  for lib in ${directories[@]+"${directories[@]}"}; do
+    [[ ! -e ${lib:-.}/liburing.so.2 ]] || return 0
+  done
+  for lib in /lib/*/liburing.so.2 /usr/lib/*/liburing.so.2 /lib64/liburing.so.2 \
+    /usr/lib64/liburing.so.2 /usr/lib/liburing.so.2 /usr/local/lib/liburing.so.2 \
+    /usr/local/lib/*/liburing.so.2; do
+    [[ ! -e $lib ]] || return 0
+  done
+  # Any other directory that the dynamic linker is configured to search.
+  [[ $(PATH=$PATH:/sbin ldconfig -p 2>/dev/null) == *liburing.so.2* ]]
+}
+
+# Installs packages when that is allowed. $1 names the package for apt and zypper, $2 elsewhere.
+# Sets install_command. Fails when it did not install.
+install_package() {
+  local installer sudo=()
+  if command -v apt-get >/dev/null; then
+    installer=(apt-get install -y -q --no-install-recommends "$1")
+  elif command -v dnf >/dev/null; then
+    installer=(dnf install -y -q "$2")
+  elif command -v zypper >/dev/null; then
+    installer=(zypper --non-interactive install "$1")
+  elif command -v pacman >/dev/null; then
+    installer=(pacman -S --noconfirm "$2")
+  elif command -v apk >/dev/null; then
+    installer=(apk add "$2")
+  else
+    install_command="install $1"
+    return 1
+  fi
+  [[ $(id -u) == 0 ]] || sudo=(sudo)
+  install_command="${sudo[*]:+${sudo[*]} }${installer[*]}"
+  [[ ${FLOE_NO_INSTALL:-0} != 1 ]] || return 1
+  if [[ ${#sudo[@]} -gt 0 ]]; then
+    sudo -n true 2>/dev/null || return 1
+    sudo=(sudo -n)
+  fi
+  # One attempt for each checkout: without a network it would cost seconds at every start.
+  [[ ! -e $WORK_DIR/no-$1 ]] || return 1
+  local log=$WORK_DIR/install.log
+  mkdir -p -- "$WORK_DIR"
+  printf 'floe: installing %s (FLOE_NO_INSTALL=1 forbids it) …\n' "${installer[-1]}" >&2
+  # An installer that takes Ctrl-C for a failure ends as one, and the next attempt would follow.
+  trap 'exit 130' INT
+  # Without --foreground, which BusyBox does not know, it does not hear of Ctrl-C at all.
+  local limit=(timeout 120)
+  ! timeout --foreground 1 true 2>/dev/null || limit=(timeout --foreground 120)
+  if "${limit[@]}" "${sudo[@]}" env DEBIAN_FRONTEND=noninteractive "${installer[@]}" \
+    >"$log" 2>&1 </dev/null; then
+    return 0
+  fi
+  if [[ ${installer[0]} == apt-get ]]; then
+    # A fresh container has no package lists.
+    "${limit[@]}" "${sudo[@]}" apt-get update -q >>"$log" 2>&1 </dev/null || true
+    if "${limit[@]}" "${sudo[@]}" env DEBIAN_FRONTEND=noninteractive "${installer[@]}" \
+      >>"$log" 2>&1 </dev/null; then
+      return 0
+    fi
+  fi
+  touch -- "$WORK_DIR/no-$1"
+  return 1
+}
+
+ensure_liburing() {
+  [[ $(uname -s) == Linux ]] || return 0
+  ! has_liburing || return 0
+  local install_command=''
+  if install_package liburing2 liburing; then
+    if has_liburing; then
+      printf 'floe: installed liburing2\n' >&2
+      return 0
+    fi
+    # Installed, and not where it was looked for: do not try again at every start.
+    touch -- "$WORK_DIR/no-liburing2"
+  fi
+  printf 'floe: no liburing.so.2, going on with plain file I/O; for io_uring: %s\n' \
+    "$install_command" >&2
+}
+
+ensure_kcat() {
+  local install_command=''
+  command -v kcat >/dev/null || install_package kcat kcat ||
+    fail "kcat is not installed; to install it: $install_command"
+}
+
+# Installs what the tests need, if that is allowed. Without ip and nft the network faults fail;
+# without kcat or shellcheck their tests are skipped.
+ensure_test_tools() {
+  local install_command=''
+  command -v ip >/dev/null || install_package iproute2 iproute || true
+  command -v nft >/dev/null || install_package nftables nftables || true
+  command -v kcat >/dev/null || install_package kcat kcat || true
+  command -v shellcheck >/dev/null || install_package shellcheck ShellCheck || true
+}
