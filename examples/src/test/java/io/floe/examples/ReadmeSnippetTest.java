@@ -20,9 +20,7 @@ final class ReadmeSnippetTest {
 
   @Test
   void theDocsShowTheExamplesVerbatim() throws IOException {
-    assertThat(compared(ROOT.resolve("docs/guides/pekko-streams.md"))).isEqualTo(2);
-    assertThat(compared(ROOT.resolve("docs/guides/testing.md"))).isEqualTo(1);
-    assertThat(compared(ROOT.resolve("README.md"))).isEqualTo(2);
+    assertThat(compared(ROOT.resolve("docs/guides/pekko-streams.md"))).isEqualTo(3);
   }
 
   private static int compared(Path document) throws IOException {

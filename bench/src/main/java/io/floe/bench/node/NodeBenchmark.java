@@ -100,7 +100,7 @@ public final class NodeBenchmark {
   private static final String THROTTLED = "produce 1 KiB at 20,000 records/s, acks=all";
 
   /// What Floe promises to those who come from Walrus, which stores 4,980 synced records/s on a
-  /// node (`docs/guides/from-walrus.md`, statement 15).
+  /// node (`docs/evidence/benchmarks.md`, "Walrus workloads").
   private static final double SYNCED_PER_SECOND_MIN = 10 * 4_980;
 
   private static final double LOAD_SHARE = 0.7;

@@ -224,7 +224,7 @@ public final class DemoCommand implements Callable<Integer> {
       say("");
       say("Go on by hand: ./floe start, then in another terminal");
       say("  ./floe topic create t && seq 10 | ./floe produce t && ./floe consume t --until-end");
-      say("Three nodes of your own: README.md, \"A cluster\".");
+      say("To start your own cluster, see docs/operating/deploy.md.");
     }
     return isGood ? ExitCodes.OK : ExitCodes.FAILURE;
   }

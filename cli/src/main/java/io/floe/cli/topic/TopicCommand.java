@@ -62,7 +62,7 @@ public final class TopicCommand implements Runnable {
         "  floe topic create orders --partitions 6",
         "  floe topic create audit --config retention.ms=30d --if-not-exists",
         "",
-        "All settings: docs/kafka-compatibility.md, \"Settings of a topic\".",
+        "All settings: docs/reference/kafka-compatibility.md, \"Topic configs\".",
       })
   static final class Create implements Runnable {
     @Mixin HelpOption help = new HelpOption();
@@ -348,7 +348,7 @@ public final class TopicCommand implements Runnable {
         "After partitions are added, new records of a key may go to a different",
         "partition than its older records.",
         "",
-        "All settings: docs/kafka-compatibility.md, \"Settings of a topic\".",
+        "All settings: docs/reference/kafka-compatibility.md, \"Topic configs\".",
       })
   static final class Alter implements Runnable {
     @Mixin HelpOption help = new HelpOption();

@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  floe dev matrix --minutes 12 --report docs/matrix.md",
+      "  floe dev matrix --minutes 12 --report report.md",
       "  floe dev matrix --seed 17 --minutes 2 --faults kill,partition",
       "  floe dev matrix --minutes 0 --restarts 20",
       "  floe dev matrix --minutes 0 --failovers 10",
