@@ -9,6 +9,7 @@ import io.floe.api.spi.ListenException;
 import io.floe.api.spi.ListenException.Listener;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.group.GroupSettings;
+import io.floe.gateway.settings.GatewaySettings;
 import io.floe.gateway.walrus.WalrusGateway;
 import io.floe.gateway.walrus.WalrusSettings;
 import java.io.Closeable;

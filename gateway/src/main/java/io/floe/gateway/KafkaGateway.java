@@ -5,6 +5,7 @@ import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.KafkaRequests;
 import io.floe.gateway.network.ResponseMemory;
 import io.floe.gateway.network.SocketServer;
+import io.floe.gateway.settings.GatewaySettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 

@@ -1,5 +1,6 @@
 package io.floe.gateway;
 
+import io.floe.gateway.settings.GatewaySettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

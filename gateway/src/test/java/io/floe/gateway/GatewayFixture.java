@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigFactory;
 import io.floe.actors.log.LogService;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.group.GroupSettings;
+import io.floe.gateway.settings.GatewaySettings;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.floe.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.gateway.settings.GatewaySettings;
 import org.junit.jupiter.api.Test;
 
 final class GatewaySettingsTest {

@@ -1,7 +1,6 @@
 package io.floe.gateway.kafka;
 
 import io.floe.actors.log.LogService;
-import io.floe.gateway.GatewaySettings;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.admin.BrokerConfigs;
 import io.floe.gateway.kafka.admin.ClusterRequests;
@@ -26,6 +25,7 @@ import io.floe.gateway.network.Answer;
 import io.floe.gateway.network.Exchange;
 import io.floe.gateway.network.RequestHandler;
 import io.floe.gateway.network.ResponseMemory;
+import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.batch.SharedReaders;
 import java.nio.BufferUnderflowException;
 import java.util.concurrent.ExecutorService;

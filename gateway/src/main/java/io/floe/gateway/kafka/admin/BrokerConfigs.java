@@ -2,7 +2,7 @@ package io.floe.gateway.kafka.admin;
 
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
-import io.floe.gateway.GatewaySettings;
+import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigs;

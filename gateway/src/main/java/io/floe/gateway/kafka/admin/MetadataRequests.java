@@ -1,10 +1,10 @@
 package io.floe.gateway.kafka.admin;
 
 import io.floe.actors.log.LogService;
-import io.floe.gateway.GatewaySettings;
 import io.floe.gateway.kafka.protocol.AuthorizedOperations;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
+import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;

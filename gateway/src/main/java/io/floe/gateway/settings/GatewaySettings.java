@@ -1,4 +1,4 @@
-package io.floe.gateway;
+package io.floe.gateway.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
@@ -38,7 +38,7 @@ public record GatewaySettings(
     return new Reader(config.getConfig("floe.gateway")).read();
   }
 
-  /// Collects the mistakes of all settings, so that they can be mended at once.
+  /// Collects the mistakes of all settings, so that they can be fixed at once.
   private static final class Reader {
     private final Config config;
     private final List<String> mistakes = new ArrayList<>();
