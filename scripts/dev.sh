@@ -9,6 +9,7 @@ Usage: floe dev TASK
 Tasks for contributors; each prints the command that it runs.
 
   format                  format all Java sources
+  docs                    regenerate docs/reference/cli.md and configuration.md
   compile [MODULE]        compile with all checks, run no tests
   test MODULE [TEST]      tests of one module, or of one class or Class#method
   processes [TEST]        tests with real processes (multi-jvm-tests)
@@ -58,6 +59,10 @@ command_dev() {
   find_jdk
   case $task in
     format) maven_shown -q spotless:apply ;;
+    docs)
+      maven_shown -q test -pl cli -am -Dsurefire.failIfNoSpecifiedTests=false \
+        -Dtest=ReferencePagesTest -Dfloe.docs.write=true
+      ;;
     compile) maven_shown -Dorg.slf4j.simpleLogger.defaultLogLevel=warn test-compile ${1:+-pl "$1" -am} ;;
     test)
       [[ $# -ge 1 ]] || { dev_usage >&2; exit 2; }

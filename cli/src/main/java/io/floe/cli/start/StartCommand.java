@@ -54,63 +54,62 @@ public final class StartCommand implements Callable<Integer> {
       names = {"-d", "--data-dir"},
       paramLabel = "DIR",
       defaultValue = "${env:FLOE_DATA_DIR:-data}",
-      description = "Where the node keeps everything (default: $FLOE_DATA_DIR or ./data).")
+      description = "The data directory (default: $FLOE_DATA_DIR or ./data).")
   Path dataDir = Path.of("data");
 
   @Option(
       names = "--node-id",
       paramLabel = "N",
       description =
-          "Number of a new node; with --seeds it must be said (default: 1; later the one in the"
-              + " data directory).")
+          "Id of a new node; required with --seeds (default: the id in the data"
+              + " directory, or 1).")
   @Nullable Integer nodeId;
 
   @Option(
       names = "--kafka",
       paramLabel = "HOST:PORT",
       description =
-          "Where Kafka clients connect; port 0: any free one (default: floe.gateway.listen-host and"
-              + " listen-port, which are 127.0.0.1:9092).")
+          "The Kafka listener; port 0 picks a free port (default:"
+              + " floe.gateway.listen-host and listen-port, which are 127.0.0.1:9092).")
   @Nullable HostPort kafka;
 
   @Option(
       names = "--walrus",
       paramLabel = "HOST:PORT",
-      description =
-          "Where Walrus clients connect; port 0: any free one (default: floe.walrus.listen, which"
-              + " is off).")
+      description = "The Walrus listener (default: floe.walrus.listen, which is off).")
   @Nullable HostPort walrus;
 
   @Option(
       names = "--native",
       paramLabel = "HOST:PORT",
       description =
-          "Where Pekko Streams programs connect, and other nodes for the streams inside of them;"
-              + " port 0: any free one; off: nowhere (default: floe.native.listen, or else any free"
-              + " port of the host of --cluster).")
+          "The native listener, for Pekko Streams clients and for streams inside other"
+              + " nodes, or 'off' (default: floe.native.listen, or a free port on the host of"
+              + " --cluster).")
   @Nullable String nativeClients;
 
   @Option(
       names = "--cluster",
       paramLabel = "HOST:PORT",
       defaultValue = "127.0.0.1:25520",
-      description = "Where other nodes connect; port 0: any free one (default: ${DEFAULT-VALUE}).")
+      description =
+          "The Pekko Cluster address, for membership and metadata (default:"
+              + " ${DEFAULT-VALUE}).")
   HostPort cluster = new HostPort("127.0.0.1", 25520);
 
   @Option(
       names = "--data",
       paramLabel = "HOST:PORT",
       description =
-          "Where other nodes send record data, by UDP; port 0: any free one (default: any free port"
-              + " of the host of --cluster).")
+          "The UDP address for replication (default: a free port on the host of" + " --cluster).")
   @Nullable HostPort data;
 
   @Option(
       names = "--seeds",
       paramLabel = "HOST:PORT[,HOST:PORT...]",
       description =
-          "First nodes of the cluster, as in their --cluster: the same list in the same order on"
-              + " every node (default: none, a cluster of one).")
+          "The --cluster addresses of the cluster's first nodes, in the same order on"
+              + " every node (default: none, a single-node cluster).")
   List<String> seedLists = new ArrayList<>();
 
   @Option(
@@ -123,14 +122,14 @@ public final class StartCommand implements Callable<Integer> {
   @Option(
       names = "--found-cluster",
       description =
-          "Found a new cluster though not every seed can be asked whether it has one. Only when you"
-              + " know that none has.")
+          "Found a new cluster even if some seeds are unreachable. Use it only if no seed"
+              + " belongs to a cluster yet.")
   boolean foundCluster;
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "Override a setting of reference.conf; may be repeated.")
+      description = "Override a setting (docs/reference/configuration.md); may be repeated.")
   Map<String, String> overrides = new LinkedHashMap<>();
 
   private static final Duration START_PAUSE = Duration.ofSeconds(5);
