@@ -11,9 +11,9 @@ import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.Refusal;
-import io.floe.consensus.metadata.replica.Bootstrap;
-import io.floe.consensus.metadata.replica.ClusterId;
-import io.floe.consensus.metadata.replica.GroupPolicy;
+import io.floe.consensus.metadata.quorum.Bootstrap;
+import io.floe.consensus.metadata.quorum.ClusterId;
+import io.floe.consensus.metadata.quorum.QuorumPolicy;
 import io.floe.consensus.metadata.replica.ReplicatedMetadata;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.WipedNodes;
@@ -467,8 +467,8 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
     answerProbe(
         address,
         identity.clusterId(),
-        new GroupPolicy.Verdict(
-            GroupPolicy.twice(member.node(), other.toString()),
+        new QuorumPolicy.Verdict(
+            QuorumPolicy.twice(member.node(), other.toString()),
             peers.isDouble(member.node(), address, now),
             false));
     return false;
@@ -603,7 +603,7 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
     boolean isMember = current.membership().isMember(settings.self());
     isAnswering.accept(hearsLeader(current));
     if (isAnnounced && !isMember && current.isMembershipCommitted()) {
-      node.tell(new Notice.Failed(GroupPolicy.REMOVED));
+      node.tell(new Notice.Failed(QuorumPolicy.REMOVED));
     } else if (!isMember || knowsNotEverybody(current) || !hearsLeader(current)) {
       probeSeeds(now);
     }
@@ -808,7 +808,7 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
       return; // Its own, passed on by one who takes its former self for the leader.
     }
     String clusterId = identity.clusterId();
-    GroupPolicy.Verdict verdict = null;
+    QuorumPolicy.Verdict verdict = null;
     if (current != null
         && current.membership().isMember(probe.self())
         && !isOnlyOne(probe.self(), probe.from())) {
@@ -818,14 +818,14 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
       NodeId asker = probe.self().node();
       HostPort knownAt = peers.address(asker);
       verdict =
-          GroupPolicy.judge(
-              new GroupPolicy.Asked(
+          QuorumPolicy.judge(
+              new QuorumPolicy.Asked(
                   settings.self(),
                   settings.address().toString(),
                   clusterId,
                   current.membership(),
                   current.isMembershipCommitted() ? current.commitIndex() : 0),
-              new GroupPolicy.Asker(
+              new QuorumPolicy.Asker(
                   probe.self(), probe.from().toString(), probe.clusterId(), probe.memberAt()),
               knownAt == null ? null : knownAt.toString(),
               isHeard(asker));
@@ -840,8 +840,8 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
   }
 
   /// A node is to become a member: the leader's matter.
-  private GroupPolicy.Verdict admit(
-      RaftCore current, MetadataProtocol.Probe probe, GroupPolicy.Verdict verdict) {
+  private QuorumPolicy.Verdict admit(
+      RaftCore current, MetadataProtocol.Probe probe, QuorumPolicy.Verdict verdict) {
     MemberId former = verdict.former();
     MemberId leader = current.leader();
     if (current.role() == RaftRole.LEADER) {
@@ -855,15 +855,15 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
       // Spares the prober the search for the leader.
       peers.send(leader.node(), probe);
     } else if (former != null) {
-      return new GroupPolicy.Verdict(
-          GroupPolicy.withoutLeader(former, current.membership()), false, false);
+      return new QuorumPolicy.Verdict(
+          QuorumPolicy.withoutLeader(former, current.membership()), false, false);
     }
     return verdict;
   }
 
   /// A node came back without its store. Once its former self is removed it is a new node, which
   /// its next probe adds; it registers over the former store, whose copies are then made anew.
-  private GroupPolicy.Verdict replace(MemberId former, MetadataProtocol.Probe probe) {
+  private QuorumPolicy.Verdict replace(MemberId former, MetadataProtocol.Probe probe) {
     String waitsFor =
         wiped.asked(
             new ReplicaId(probe.self().node(), probe.self().incarnation()),
@@ -885,11 +885,11 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
               });
       step(new RaftEvent.ChangeMembership(token, new MembershipChange.Remove(former)));
     }
-    return new GroupPolicy.Verdict(waitsFor, false, false);
+    return new QuorumPolicy.Verdict(waitsFor, false, false);
   }
 
   private void answerProbe(
-      HostPort asker, @Nullable String clusterId, GroupPolicy.@Nullable Verdict verdict) {
+      HostPort asker, @Nullable String clusterId, QuorumPolicy.@Nullable Verdict verdict) {
     peers.send(
         asker,
         new MetadataProtocol.ProbeAnswered(
@@ -929,7 +929,7 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
   private void promote(RaftCore current) {
     long wanted = current.commitIndex() - settings.raft().promotionLagEntriesMax();
     MemberId next =
-        GroupPolicy.toPromote(
+        QuorumPolicy.toPromote(
             current.membership(),
             settings.votersMax(),
             member -> isHeard(member.node()) && current.matchIndexOf(member) >= wanted,
@@ -972,7 +972,7 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
 
   private void carryOutChange(
       RaftCore current, ClusterChange change, NodeId target, Consumer<ClusterReply> answer) {
-    MemberId member = GroupPolicy.member(current.membership(), target);
+    MemberId member = QuorumPolicy.member(current.membership(), target);
     if (member == null
         && change == ClusterChange.REMOVE_NODE
         && metadata.state().node(target) != null) {
@@ -1045,7 +1045,7 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
     MemberId heir =
         current == null || current.role() != RaftRole.LEADER
             ? null
-            : GroupPolicy.heir(
+            : QuorumPolicy.heir(
                 current.membership(), settings.self(), current::matchIndexOf, this::isHeard);
     if (heir == null) {
       replyTo.tell(new ClusterReply(true, "nothing to hand over"));

@@ -8,7 +8,7 @@ import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.Refusal;
-import io.floe.consensus.metadata.replica.Bootstrap;
+import io.floe.consensus.metadata.quorum.Bootstrap;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.MemberId;

@@ -1,7 +1,7 @@
 package io.floe.actors.metadata;
 
 import io.floe.actors.node.HostPort;
-import io.floe.consensus.metadata.replica.Bootstrap;
+import io.floe.consensus.metadata.quorum.Bootstrap;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.RaftSettings;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.floe.actors.node.HostPort;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterReply;
 import io.floe.api.admin.ClusterView;
-import io.floe.consensus.metadata.replica.Bootstrap;
+import io.floe.consensus.metadata.quorum.Bootstrap;
 import io.floe.consensus.raft.core.MalformedRaft;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Payload;

@@ -7,7 +7,7 @@ import io.floe.actors.node.HostPort;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterReply;
 import io.floe.api.admin.ClusterView;
-import io.floe.consensus.metadata.replica.Bootstrap;
+import io.floe.consensus.metadata.quorum.Bootstrap;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.MalformedRaft;

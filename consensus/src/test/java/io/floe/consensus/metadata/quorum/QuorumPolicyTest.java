@@ -1,10 +1,10 @@
-package io.floe.consensus.metadata.replica;
+package io.floe.consensus.metadata.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.consensus.metadata.replica.GroupPolicy.Asked;
-import io.floe.consensus.metadata.replica.GroupPolicy.Asker;
-import io.floe.consensus.metadata.replica.GroupPolicy.Verdict;
+import io.floe.consensus.metadata.quorum.QuorumPolicy.Asked;
+import io.floe.consensus.metadata.quorum.QuorumPolicy.Asker;
+import io.floe.consensus.metadata.quorum.QuorumPolicy.Verdict;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;
 import io.floe.model.NodeId;
@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-class GroupPolicyTest {
+class QuorumPolicyTest {
   private static final String OURS = ClusterId.of(new UUID(1, 2));
   private static final MemberId ONE = member(1, 101);
   private static final MemberId TWO = member(2, 102);
@@ -28,29 +28,29 @@ class GroupPolicyTest {
 
   @Test
   void aNewNodeIsToBeAdded() {
-    Verdict verdict = GroupPolicy.judge(ASKED, new Asker(THREE, "c:1", null, 0), null, false);
+    Verdict verdict = QuorumPolicy.judge(ASKED, new Asker(THREE, "c:1", null, 0), null, false);
     assertThat(verdict).isEqualTo(new Verdict("", false, true));
   }
 
   @Test
   void whoWasRemovedIsNotAddedAgainButTold() {
-    Verdict verdict = GroupPolicy.judge(ASKED, new Asker(THREE, "c:1", OURS, 50), "c:1", true);
-    assertThat(verdict).isEqualTo(new Verdict(GroupPolicy.REMOVED, true, false));
+    Verdict verdict = QuorumPolicy.judge(ASKED, new Asker(THREE, "c:1", OURS, 50), "c:1", true);
+    assertThat(verdict).isEqualTo(new Verdict(QuorumPolicy.REMOVED, true, false));
     // The asked one may not know yet that it was added.
-    Verdict older = GroupPolicy.judge(ASKED, new Asker(THREE, "c:1", OURS, 51), "c:1", true);
+    Verdict older = QuorumPolicy.judge(ASKED, new Asker(THREE, "c:1", OURS, 51), "c:1", true);
     assertThat(older).isEqualTo(new Verdict("", false, false));
   }
 
   @Test
   void aMemberIsKnown() {
-    Verdict verdict = GroupPolicy.judge(ASKED, new Asker(TWO, "b:1", OURS, 0), "b:1", true);
+    Verdict verdict = QuorumPolicy.judge(ASKED, new Asker(TWO, "b:1", OURS, 0), "b:1", true);
     assertThat(verdict).isEqualTo(new Verdict("", false, false));
   }
 
   @Test
   void aDirectoryOfAnotherClusterIsFatal() {
     String other = ClusterId.of(new UUID(5, 6));
-    Verdict verdict = GroupPolicy.judge(ASKED, new Asker(TWO, "b:1", other, 0), "b:1", true);
+    Verdict verdict = QuorumPolicy.judge(ASKED, new Asker(TWO, "b:1", other, 0), "b:1", true);
     assertThat(verdict.isFatal()).isTrue();
     assertThat(verdict.isNew()).isFalse();
     assertThat(verdict.problem()).contains(OURS).contains(other);
@@ -59,7 +59,7 @@ class GroupPolicyTest {
   @Test
   void theIdOfALiveNodeIsFatal() {
     Verdict verdict =
-        GroupPolicy.judge(ASKED, new Asker(member(2, 7), "x:1", null, 0), "b:1", true);
+        QuorumPolicy.judge(ASKED, new Asker(member(2, 7), "x:1", null, 0), "b:1", true);
     assertThat(verdict.isFatal()).isTrue();
     assertThat(verdict.problem()).contains("node id 2").contains("b:1").contains("--node-id");
   }
@@ -67,7 +67,7 @@ class GroupPolicyTest {
   @Test
   void theIdOfTheAskedOneIsFatal() {
     Verdict verdict =
-        GroupPolicy.judge(ASKED, new Asker(member(1, 7), "x:1", null, 0), null, false);
+        QuorumPolicy.judge(ASKED, new Asker(member(1, 7), "x:1", null, 0), null, false);
     assertThat(verdict.isFatal()).isTrue();
     assertThat(verdict.problem()).contains("a:1");
   }
@@ -75,12 +75,12 @@ class GroupPolicyTest {
   @Test
   void anotherStoreOfANodeThatIsGoneIsForTheLeaderToJudge() {
     Verdict silent =
-        GroupPolicy.judge(ASKED, new Asker(member(2, 7), "b:2", null, 0), "b:1", false);
+        QuorumPolicy.judge(ASKED, new Asker(member(2, 7), "b:2", null, 0), "b:1", false);
     assertThat(silent).isEqualTo(new Verdict("", false, false, TWO));
     // From the same address: the old process cannot be alive, whatever was heard a moment ago.
-    Verdict same = GroupPolicy.judge(ASKED, new Asker(member(2, 7), "b:1", null, 0), "b:1", true);
+    Verdict same = QuorumPolicy.judge(ASKED, new Asker(member(2, 7), "b:1", null, 0), "b:1", true);
     assertThat(same).isEqualTo(silent);
-    assertThat(GroupPolicy.withoutLeader(TWO, ASKED.membership()))
+    assertThat(QuorumPolicy.withoutLeader(TWO, ASKED.membership()))
         .contains("node 2", "no leader", "[1, 2]");
   }
 
@@ -88,45 +88,45 @@ class GroupPolicyTest {
   @Test
   void aStoreThatWasReplacedDoesNotReplaceItsSuccessor() {
     Verdict verdict =
-        GroupPolicy.judge(ASKED, new Asker(member(2, 7), "b:1", OURS, 50), "b:1", false);
+        QuorumPolicy.judge(ASKED, new Asker(member(2, 7), "b:1", OURS, 50), "b:1", false);
     assertThat(verdict.isFatal()).isTrue();
     assertThat(verdict.former()).isNull();
     assertThat(verdict.problem()).contains("another data directory");
     // The asked one may not know yet who replaced whom.
     Verdict older =
-        GroupPolicy.judge(ASKED, new Asker(member(2, 7), "b:1", OURS, 51), "b:1", false);
+        QuorumPolicy.judge(ASKED, new Asker(member(2, 7), "b:1", OURS, 51), "b:1", false);
     assertThat(older).isEqualTo(new Verdict("", false, false));
   }
 
   @Test
   void anObserverThatWasHeardIsPromotedWhileVotersAreMissing() {
     Membership group = new Membership(List.of(ONE), List.of(TWO, THREE));
-    assertThat(GroupPolicy.toPromote(group, 3, THREE::equals, node -> null)).isEqualTo(THREE);
-    assertThat(GroupPolicy.toPromote(group, 3, member -> false, node -> null)).isNull();
-    assertThat(GroupPolicy.toPromote(group, 1, member -> true, node -> null)).isNull();
+    assertThat(QuorumPolicy.toPromote(group, 3, THREE::equals, node -> null)).isEqualTo(THREE);
+    assertThat(QuorumPolicy.toPromote(group, 3, member -> false, node -> null)).isNull();
+    assertThat(QuorumPolicy.toPromote(group, 1, member -> true, node -> null)).isNull();
   }
 
   @Test
   void aVoterInARackWithoutOneComesFirst() {
     Membership group = new Membership(List.of(ONE), List.of(TWO, THREE));
     Map<NodeId, String> racks = Map.of(ONE.node(), "a", TWO.node(), "a", THREE.node(), "b");
-    assertThat(GroupPolicy.toPromote(group, 3, member -> true, racks::get)).isEqualTo(THREE);
-    assertThat(GroupPolicy.toPromote(group, 3, TWO::equals, racks::get)).isEqualTo(TWO);
+    assertThat(QuorumPolicy.toPromote(group, 3, member -> true, racks::get)).isEqualTo(THREE);
+    assertThat(QuorumPolicy.toPromote(group, 3, TWO::equals, racks::get)).isEqualTo(TWO);
   }
 
   @Test
   void theVoterThatIsFurthestInherits() {
     Membership group = Membership.ofVoters(List.of(ONE, TWO, THREE));
     Map<MemberId, Long> match = Map.of(ONE, 9L, TWO, 5L, THREE, 7L);
-    assertThat(GroupPolicy.heir(group, ONE, match::get, node -> true)).isEqualTo(THREE);
-    assertThat(GroupPolicy.heir(group, ONE, match::get, node -> node.equals(TWO.node())))
+    assertThat(QuorumPolicy.heir(group, ONE, match::get, node -> true)).isEqualTo(THREE);
+    assertThat(QuorumPolicy.heir(group, ONE, match::get, node -> node.equals(TWO.node())))
         .isEqualTo(TWO);
-    assertThat(GroupPolicy.heir(group, ONE, match::get, node -> false)).isNull();
+    assertThat(QuorumPolicy.heir(group, ONE, match::get, node -> false)).isNull();
   }
 
   @Test
   void aMemberIsFoundByItsNode() {
-    assertThat(GroupPolicy.member(ASKED.membership(), new NodeId(2))).isEqualTo(TWO);
-    assertThat(GroupPolicy.member(ASKED.membership(), new NodeId(4))).isNull();
+    assertThat(QuorumPolicy.member(ASKED.membership(), new NodeId(2))).isEqualTo(TWO);
+    assertThat(QuorumPolicy.member(ASKED.membership(), new NodeId(4))).isNull();
   }
 }

@@ -1,4 +1,4 @@
-package io.floe.consensus.metadata.replica;
+package io.floe.consensus.metadata.quorum;
 
 import io.floe.consensus.raft.core.GroupId;
 import java.nio.ByteBuffer;

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// Several metadata nodes in one process, each with its actor system, network and journal.
 @Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
-class MetadataGroupTest {
+class MetadataQuorumTest {
   @TempDir Path dir;
   private final TreeMap<Integer, MetadataRig> running = new TreeMap<>();
   private final TreeMap<Integer, MetadataRig.Identity> identities = new TreeMap<>();

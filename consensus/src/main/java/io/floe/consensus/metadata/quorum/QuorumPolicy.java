@@ -1,4 +1,4 @@
-package io.floe.consensus.metadata.replica;
+package io.floe.consensus.metadata.quorum;
 
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;
@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// own rules make each answer safe.
 ///
 /// Thread-safety: stateless.
-public final class GroupPolicy {
+public final class QuorumPolicy {
   /// What a node hears that does not belong to its cluster any more.
   public static final String REMOVED =
       "this node was removed from the cluster; start it with an empty data directory to add it"
           + " again";
 
-  private GroupPolicy() {}
+  private QuorumPolicy() {}
 
   /// What a member says to a node that asks to be admitted.
   ///

@@ -1,4 +1,4 @@
-package io.floe.consensus.metadata.replica;
+package io.floe.consensus.metadata.quorum;
 
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
@@ -153,7 +153,7 @@ public final class Bootstrap {
     if (found != null) {
       return ownClusterId == null || ownClusterId.equals(found)
           ? new Decision.Begin(found, List.of(new DurableEvent.HardState(1, null)))
-          : new Decision.Refuse(GroupPolicy.otherCluster(answer.from(), found, ownClusterId));
+          : new Decision.Refuse(QuorumPolicy.otherCluster(answer.from(), found, ownClusterId));
     }
     if (answer.self().node().equals(setup.self().node())) {
       return new Decision.Refuse(

@@ -1,9 +1,9 @@
-package io.floe.consensus.metadata.replica;
+package io.floe.consensus.metadata.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.consensus.metadata.replica.Bootstrap.Decision;
+import io.floe.consensus.metadata.quorum.Bootstrap.Decision;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.MemberId;
