@@ -25,7 +25,7 @@ final class AppliedEverywhere {
 
   private final Peers peers;
   private final NodeId self;
-  private final HostPort address;
+  private final String address;
   private final Map<Long, Wait> waits = new HashMap<>();
 
   /// Questions of others that cannot be answered yet.
@@ -49,7 +49,7 @@ final class AppliedEverywhere {
     }
   }
 
-  AppliedEverywhere(Peers peers, NodeId self, HostPort address) {
+  AppliedEverywhere(Peers peers, NodeId self, String address) {
     this.peers = peers;
     this.self = self;
     this.address = address;

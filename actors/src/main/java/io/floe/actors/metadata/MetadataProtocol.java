@@ -1,6 +1,5 @@
 package io.floe.actors.metadata;
 
-import io.floe.actors.node.HostPort;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterReply;
 import io.floe.api.admin.ClusterView;
@@ -8,10 +7,9 @@ import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.Refusal;
-import io.floe.consensus.metadata.quorum.Bootstrap;
+import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
-import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataState;
@@ -20,22 +18,21 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/// The messages of the metadata node.
+/// The messages of the Raft actor.
 public sealed interface MetadataProtocol {
 
   /// Get a command into the replicated log and apply it, once, whoever leads. The answer comes
-  /// after this node has applied it; none within the asker's patience means that the outcome is
-  /// unknown.
+  /// after this node has applied it; after a timeout the outcome is unknown.
   record Submit(MetadataCommand command, ActorRef<Outcome> replyTo) implements MetadataProtocol {}
 
-  /// Change who belongs to the group; any node may be asked.
+  /// Change the quorum's members or leader. Any node accepts the request.
   record ChangeMembership(ClusterChange change, NodeId node, ActorRef<ClusterReply> replyTo)
       implements MetadataProtocol {}
 
-  /// Say how the group looks to its leader, or from here when there is none.
+  /// Get the leader's view of the quorum, or this node's if no leader answers.
   record GetStatus(ActorRef<ClusterView> replyTo) implements MetadataProtocol {}
 
-  /// Give the office up, if this node has it, to the voter that is furthest.
+  /// If this node leads, transfer leadership to the live voter with the longest log.
   record HandOver(ActorRef<ClusterReply> replyTo) implements MetadataProtocol {}
 
   /// Say when these nodes have applied the metadata up to a version, or that some did not within a
@@ -65,10 +62,10 @@ public sealed interface MetadataProtocol {
     }
   }
 
-  /// What the metadata node tells the node.
+  /// What the Raft actor tells the node.
   sealed interface Notice {
 
-    /// The state is that of the whole group at a moment after the start.
+    /// The state includes everything that was committed before this node started.
     record Recovered(MetadataState state) implements Notice {}
 
     /// Entries were applied, in this order. Whoever acts on them does so first and then passes each
@@ -82,54 +79,26 @@ public sealed interface MetadataProtocol {
     /// A leader's snapshot took the place of the entries that this node missed.
     record Replaced(MetadataState state) implements Notice {}
 
-    /// The node cannot be part of the group.
+    /// The node cannot be a member of the quorum.
     record Failed(String message) implements Notice {}
   }
 
-  // What nodes send to each other; bytes on the wire, see RaftSerializer.
+  // Messages between nodes. RaftSerializer has their formats; addresses are `host:port`.
 
-  /// A message of the Raft core.
-  ///
-  /// @param from where the sender is reached
-  record Peer(HostPort from, Payload message) implements MetadataProtocol {}
+  /// A message for this node's [QuorumMember].
+  record Remote(QuorumMessage message) implements MetadataProtocol {}
 
-  /// A session command for the leader's log. May be lost or doubled: the session sorts it out.
-  record Forwarded(Payload command) implements MetadataProtocol {}
-
-  /// Asks the leader to open a session.
-  ///
-  /// @param nonce comes back with the answer
-  record OpenSession(HostPort from, long nonce) implements MetadataProtocol {}
-
-  record SessionOpened(long nonce, long session) implements MetadataProtocol {}
-
-  /// Asks the leader for a change of the group.
-  record ForwardedChange(HostPort from, long nonce, ClusterChange change, NodeId node)
-      implements MetadataProtocol {}
-
-  record ChangeAnswered(long nonce, ClusterReply reply) implements MetadataProtocol {}
-
-  /// A node that is no member, or hears from no leader, says who it is and asks who is there.
-  ///
-  /// @param dataHost where its data plane is, or will be: by that the metadata knows its host
-  /// @param memberAt commit index at which it knows that it was a member; 0 if it never was
-  record Probe(
-      HostPort from, String dataHost, MemberId self, @Nullable String clusterId, long memberAt)
-      implements MetadataProtocol {}
-
-  record ProbeAnswered(Bootstrap.Answer answer) implements MetadataProtocol {}
-
-  /// Asks the leader how the group looks to it.
-  record ViewAsked(HostPort from, long nonce) implements MetadataProtocol {}
+  /// Asks the leader for its view of the quorum.
+  record ViewAsked(String from, long nonce) implements MetadataProtocol {}
 
   record ViewTold(long nonce, ClusterView view) implements MetadataProtocol {}
 
   /// Asks a node to answer when it has applied a version.
-  record AskApplied(HostPort from, long nonce, long version) implements MetadataProtocol {}
+  record AskApplied(String from, long nonce, long version) implements MetadataProtocol {}
 
   record AppliedReached(long nonce, NodeId node) implements MetadataProtocol {}
 
-  // What the node hears from its own parts.
+  // Messages from within the node.
 
   /// The log was read from the journal: at the start, and after each write that failed.
   record LogRead(DurableState state) implements MetadataProtocol {}
@@ -142,14 +111,16 @@ public sealed interface MetadataProtocol {
   record SnapshotEncoded(long index, Payload data) implements MetadataProtocol {}
 
   /// A member of the Pekko cluster came or showed its address.
-  record AddressLearned(NodeId node, HostPort address) implements MetadataProtocol {}
+  record AddressLearned(NodeId node, String address) implements MetadataProtocol {}
 
-  /// Something that the node left for itself.
-  record Run(Runnable action) implements MetadataProtocol {}
+  /// The result of [QuorumHost#unregister].
+  ///
+  /// @param problem why the node is still registered, or null
+  record Unregistered(long requestId, @Nullable String problem) implements MetadataProtocol {}
 
-  /// What came before it is to be taken in one step.
-  enum Gathered implements MetadataProtocol {
-    GATHERED
+  /// The messages before this one are to be handled in one Raft step.
+  enum Flush implements MetadataProtocol {
+    FLUSH
   }
 
   /// Time went by.

@@ -1,29 +1,30 @@
 package io.floe.actors.metadata;
 
-import io.floe.actors.node.HostPort;
 import io.floe.consensus.metadata.quorum.Bootstrap;
+import io.floe.consensus.metadata.quorum.QuorumSettings;
+import io.floe.consensus.metadata.replica.ReplicatedMetadata;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.RaftSettings;
 import java.time.Duration;
 import java.util.List;
 
-/// How a metadata node works.
+/// The settings of the Raft actor.
 ///
-/// @param self the node, in the life of its store
-/// @param address where other nodes reach this one
+/// @param self the node and the incarnation of its store
+/// @param address the `host:port` at which other nodes reach this one
 /// @param dataHost where the data planes of other nodes reach it
 /// @param seeds where a node that knows nobody looks; empty: this node is a cluster of one
 /// @param mayFoundAlone found a cluster without having reached every seed
 /// @param votersMax voters of a new cluster; later nodes only observe
 /// @param tick of the Raft core
 /// @param snapshotEntries entries between two snapshots
-/// @param replaceWipedAfter how long the former store of a node must be silent before the node
+/// @param replaceWipedAfter how long the previous store of a node must be silent before the node
 ///   takes its place with an empty one; zero: an operator has to remove it
 public record MetadataSettings(
     MemberId self,
-    HostPort address,
+    String address,
     String dataHost,
-    List<HostPort> seeds,
+    List<String> seeds,
     boolean mayFoundAlone,
     int votersMax,
     Duration tick,
@@ -38,13 +39,12 @@ public record MetadataSettings(
     }
   }
 
-  /// What the node begins with.
-  Bootstrap.Setup setup() {
-    return new Bootstrap.Setup(
-        self,
-        address.toString(),
-        seeds.stream().map(HostPort::toString).toList(),
-        mayFoundAlone,
-        votersMax);
+  QuorumSettings quorum() {
+    return new QuorumSettings(
+        new Bootstrap.Setup(self, address, seeds, mayFoundAlone, votersMax),
+        dataHost,
+        raft,
+        ReplicatedMetadata.ANSWERS_MAX,
+        replaceWipedAfter.toNanos());
   }
 }

@@ -1,5 +1,7 @@
 package io.floe.actors.metadata;
 
+import io.floe.consensus.metadata.quorum.MembershipChanges;
+import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.actors.node.HostPort;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterReply;
@@ -23,7 +25,7 @@ import java.util.List;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes of what the metadata node stores and sends. The manifest names the type; each form
+/// The bytes of what the Raft actor stores and sends. The manifest names the type; each form
 /// begins with a version.
 ///
 /// ```
@@ -60,14 +62,17 @@ public final class RaftSerializer extends SerializerWithStringManifest {
     return switch (message) {
       case RaftBatch batch -> "batch";
       case RaftLogState state -> "log";
-      case MetadataProtocol.Peer peer -> "peer";
-      case MetadataProtocol.Forwarded forwarded -> "command";
-      case MetadataProtocol.OpenSession open -> "open";
-      case MetadataProtocol.SessionOpened opened -> "opened";
-      case MetadataProtocol.ForwardedChange change -> "change";
-      case MetadataProtocol.ChangeAnswered answered -> "changed";
-      case MetadataProtocol.Probe probe -> "probe";
-      case MetadataProtocol.ProbeAnswered answered -> "answer";
+      case MetadataProtocol.Remote(QuorumMessage remote) ->
+          switch (remote) {
+            case QuorumMessage.Raft raft -> "peer";
+            case QuorumMessage.Forwarded forwarded -> "command";
+            case QuorumMessage.OpenSession open -> "open";
+            case QuorumMessage.SessionOpened opened -> "opened";
+            case QuorumMessage.ForwardedChange change -> "change";
+            case QuorumMessage.ChangeAnswered answered -> "changed";
+            case QuorumMessage.Probe probe -> "probe";
+            case QuorumMessage.ProbeAnswered answered -> "answer";
+          };
       case MetadataProtocol.ViewAsked asked -> "view?";
       case MetadataProtocol.ViewTold told -> "view";
       case MetadataProtocol.AskApplied ask -> "ask";
@@ -82,6 +87,7 @@ public final class RaftSerializer extends SerializerWithStringManifest {
     return switch (message) {
       case RaftBatch batch -> RaftCodec.encodeBatch(batch.events());
       case RaftLogState state -> RaftCodec.encodeState(state.durable());
+      case MetadataProtocol.Remote(QuorumMessage remote) -> write(remote);
       default -> write(message);
     };
   }
@@ -99,38 +105,38 @@ public final class RaftSerializer extends SerializerWithStringManifest {
 
   private static void writeFields(DataOutputStream out, Object message) throws IOException {
     switch (message) {
-      case MetadataProtocol.Peer m -> {
+      case QuorumMessage.Raft m -> {
         writeAddress(out, m.from());
         out.write(m.message().bytes());
       }
-      case MetadataProtocol.Forwarded m -> out.write(m.command().bytes());
-      case MetadataProtocol.OpenSession m -> {
+      case QuorumMessage.Forwarded m -> out.write(m.command().bytes());
+      case QuorumMessage.OpenSession m -> {
         writeAddress(out, m.from());
         out.writeLong(m.nonce());
       }
-      case MetadataProtocol.SessionOpened m -> {
+      case QuorumMessage.SessionOpened m -> {
         out.writeLong(m.nonce());
         out.writeLong(m.session());
       }
-      case MetadataProtocol.ForwardedChange m -> {
+      case QuorumMessage.ForwardedChange m -> {
         writeAddress(out, m.from());
         out.writeLong(m.nonce());
-        out.writeUTF(m.change().name());
+        out.writeUTF(m.kind().name());
         out.writeInt(m.node().value());
       }
-      case MetadataProtocol.ChangeAnswered m -> {
+      case QuorumMessage.ChangeAnswered m -> {
         out.writeLong(m.nonce());
-        out.writeBoolean(m.reply().isDone());
-        out.writeUTF(m.reply().message());
+        out.writeBoolean(m.isDone());
+        out.writeUTF(m.message());
       }
-      case MetadataProtocol.Probe m -> {
+      case QuorumMessage.Probe m -> {
         writeAddress(out, m.from());
         out.writeUTF(m.dataHost());
         writeMember(out, m.self());
         writeOptional(out, m.clusterId());
         out.writeLong(m.memberAt());
       }
-      case MetadataProtocol.ProbeAnswered m -> {
+      case QuorumMessage.ProbeAnswered m -> {
         Bootstrap.Answer answer = m.answer();
         out.writeUTF(answer.from());
         writeMember(out, answer.self());
@@ -160,9 +166,11 @@ public final class RaftSerializer extends SerializerWithStringManifest {
     }
   }
 
-  private static void writeAddress(DataOutputStream out, HostPort address) throws IOException {
-    out.writeUTF(address.host());
-    out.writeShort(address.port());
+  private static void writeAddress(DataOutputStream out, String address) throws IOException {
+    int colon = address.lastIndexOf(':');
+    int bracket = address.startsWith("[") ? 1 : 0;
+    out.writeUTF(address.substring(bracket, colon - bracket));
+    out.writeShort(Integer.parseInt(address.substring(colon + 1)));
   }
 
   private static void writeMember(DataOutputStream out, MemberId member) throws IOException {
@@ -223,7 +231,8 @@ public final class RaftSerializer extends SerializerWithStringManifest {
       if (version != VERSION) {
         throw new NotSerializableException(manifest + " of version " + version);
       }
-      return readFields(in, manifest);
+      Object message = readFields(in, manifest);
+ return message instanceof QuorumMessage remote ? new MetadataProtocol.Remote(remote) : message;
     } catch (NotSerializableException e) {
       throw e;
     } catch (IOException | IllegalArgumentException | MalformedRaft e) {
@@ -235,26 +244,26 @@ public final class RaftSerializer extends SerializerWithStringManifest {
 
   private static Object readFields(DataInputStream in, String manifest) throws IOException {
     return switch (manifest) {
-      case "peer" -> new MetadataProtocol.Peer(readAddress(in), Payload.of(in.readAllBytes()));
-      case "command" -> new MetadataProtocol.Forwarded(Payload.of(in.readAllBytes()));
-      case "open" -> new MetadataProtocol.OpenSession(readAddress(in), in.readLong());
-      case "opened" -> new MetadataProtocol.SessionOpened(in.readLong(), in.readLong());
+      case "peer" -> new QuorumMessage.Raft(readAddress(in), Payload.of(in.readAllBytes()));
+      case "command" -> new QuorumMessage.Forwarded(Payload.of(in.readAllBytes()));
+      case "open" -> new QuorumMessage.OpenSession(readAddress(in), in.readLong());
+      case "opened" -> new QuorumMessage.SessionOpened(in.readLong(), in.readLong());
       case "change" ->
-          new MetadataProtocol.ForwardedChange(
+          new QuorumMessage.ForwardedChange(
               readAddress(in),
               in.readLong(),
-              ClusterChange.valueOf(in.readUTF()),
+              MembershipChanges.Kind.valueOf(in.readUTF()),
               new NodeId(in.readInt()));
       case "changed" ->
-          new MetadataProtocol.ChangeAnswered(
-              in.readLong(), new ClusterReply(in.readBoolean(), in.readUTF()));
+          new QuorumMessage.ChangeAnswered(
+              in.readLong(), in.readBoolean(), in.readUTF());
       case "view?" -> new MetadataProtocol.ViewAsked(readAddress(in), in.readLong());
       case "view" -> new MetadataProtocol.ViewTold(in.readLong(), readView(in));
       case "probe" ->
-          new MetadataProtocol.Probe(
+          new QuorumMessage.Probe(
               readAddress(in), in.readUTF(), readMember(in), readOptional(in), in.readLong());
       case "answer" ->
-          new MetadataProtocol.ProbeAnswered(
+          new QuorumMessage.ProbeAnswered(
               new Bootstrap.Answer(
                   in.readUTF(),
                   readMember(in),
@@ -269,8 +278,12 @@ public final class RaftSerializer extends SerializerWithStringManifest {
     };
   }
 
-  private static HostPort readAddress(DataInputStream in) throws IOException {
-    return new HostPort(in.readUTF(), in.readUnsignedShort());
+  private static String readAddress(DataInputStream in) throws IOException {
+    String host = in.readUTF();
+    if (host.isEmpty()) {
+      throw new IllegalArgumentException("host is empty");
+    }
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + in.readUnsignedShort();
   }
 
   private static MemberId readMember(DataInputStream in) throws IOException {

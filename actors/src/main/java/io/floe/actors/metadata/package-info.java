@@ -1,5 +1,4 @@
-/// A node's part in the group that keeps the metadata: the Raft core's shell, and its log as an
-/// event-sourced actor.
+/// The actors that run a node's part in the metadata quorum and store its Raft log.
 @NullMarked
 package io.floe.actors.metadata;
 

@@ -74,7 +74,7 @@ final class ClusterWatcher {
       if (event instanceof ClusterEvent.MemberRemoved) {
         logMember(id, member, "member of the Pekko cluster is removed");
       } else if (id != null) {
-        metadataLog.tell(new MetadataProtocol.AddressLearned(id, addressOf(member)));
+        metadataLog.tell(new MetadataProtocol.AddressLearned(id, addressOf(member).toString()));
       }
       if (event instanceof ClusterEvent.MemberUp) {
         logMember(id, member, "member of the Pekko cluster is up");

@@ -304,9 +304,9 @@ public final class FloeNode implements AutoCloseable {
     return address ->
         new MetadataSettings(
             self,
-            address,
+            address.toString(),
             settings.data().host(),
-            settings.seeds(),
+            settings.seeds().stream().map(HostPort::toString).toList(),
             settings.foundCluster(),
             metadata.getInt("voters"),
             metadata.getDuration("tick"),

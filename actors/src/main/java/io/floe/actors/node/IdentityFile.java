@@ -1,6 +1,6 @@
 package io.floe.actors.node;
 
-import io.floe.actors.metadata.ClusterIdentity;
+import io.floe.consensus.metadata.quorum.ClusterIdentity;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.floe.actors.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.actors.node.HostPort;
@@ -146,18 +147,18 @@ class MetadataNodeTest {
   /// answer.
   private static Bootstrap.Answer answerOf(MetadataRig life) {
     TestProbe<DeadLetter> answers = life.kit.createDeadLetterProbe();
-    MetadataProtocol.Probe probe =
-        new MetadataProtocol.Probe(
-            STRANGER,
-            STRANGER.host(),
+    QuorumMessage.Probe probe =
+        new QuorumMessage.Probe(
+            STRANGER.toString(),
+ STRANGER.host(),
             new MemberId(new NodeId(2), new StoreIncarnation(2)),
             "another",
             0);
     while (true) {
-      life.metadata.tell(probe);
+      life.metadata.tell(new MetadataProtocol.Remote(probe));
       try {
         if (answers.receiveMessage(Duration.ofMillis(20)).message()
-            instanceof MetadataProtocol.ProbeAnswered answered) {
+            instanceof MetadataProtocol.Remote(QuorumMessage.ProbeAnswered answered)) {
           return answered.answer();
         }
       } catch (AssertionError nothingYet) {
@@ -190,8 +191,8 @@ class MetadataNodeTest {
       // Who still wants to begin a log refuses to do it beside a node with the same id.
       MemberId same = new MemberId(new NodeId(1), new StoreIncarnation(2));
       life.metadata.tell(
-          new MetadataProtocol.ProbeAnswered(
-              new Bootstrap.Answer(STRANGER.toString(), same, null, false, "", false)));
+          new MetadataProtocol.Remote(new QuorumMessage.ProbeAnswered(
+              new Bootstrap.Answer(STRANGER.toString(), same, null, false, "", false))));
       life.status();
       life.node.expectNoMessage(Duration.ofMillis(100));
     }

@@ -148,9 +148,9 @@ final class MetadataRig implements AutoCloseable {
       int snapshotEntries) {
     return new MetadataSettings(
         new MemberId(new NodeId(id), new StoreIncarnation(store)),
-        address,
+        address.toString(),
         address.host(),
-        seeds,
+        seeds.stream().map(HostPort::toString).toList(),
         mayFoundAlone,
         3,
         Duration.ofMillis(100),

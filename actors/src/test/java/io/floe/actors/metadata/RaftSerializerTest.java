@@ -3,6 +3,8 @@ package io.floe.actors.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.consensus.metadata.quorum.MembershipChanges;
+import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.actors.node.HostPort;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterReply;
@@ -25,26 +27,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class RaftSerializerTest {
-  private static final HostPort FROM = new HostPort("host", 65_535);
+  private static final String FROM = "host:65535";
   private static final MemberId MEMBER = new MemberId(new NodeId(7), new StoreIncarnation(-9));
   private static final String CLUSTER = "AAAAAAAAAAAAAAAAAAAAAA";
   private final RaftSerializer serializer = new RaftSerializer();
 
   static Stream<MetadataProtocol> messages() {
-    return Stream.of(
-        new MetadataProtocol.Peer(FROM, Payload.of(new byte[] {1, 2, 3})),
-        new MetadataProtocol.Forwarded(Payload.of(new byte[] {4})),
-        new MetadataProtocol.OpenSession(FROM, -5),
-        new MetadataProtocol.SessionOpened(6, 7),
-        new MetadataProtocol.ForwardedChange(
-            FROM, 8, ClusterChange.TRANSFER_LEADERSHIP, new NodeId(9)),
-        new MetadataProtocol.ChangeAnswered(10, new ClusterReply(false, "no, sagt Zoë")),
-        new MetadataProtocol.ChangeAnswered(11, new ClusterReply(true, "")),
-        new MetadataProtocol.Probe(FROM, "data", MEMBER, null, 0),
-        new MetadataProtocol.Probe(FROM, "data", MEMBER, CLUSTER, 77),
-        new MetadataProtocol.ProbeAnswered(
+    return Stream.<Object>of(
+        new QuorumMessage.Raft(FROM, Payload.of(new byte[] {1, 2, 3})),
+        new QuorumMessage.Forwarded(Payload.of(new byte[] {4})),
+        new QuorumMessage.OpenSession(FROM, -5), new QuorumMessage.OpenSession("[::1]:2", 5),
+        new QuorumMessage.SessionOpened(6, 7),
+        new QuorumMessage.ForwardedChange(
+            FROM, 8, MembershipChanges.Kind.TRANSFER_LEADERSHIP, new NodeId(9)),
+        new QuorumMessage.ChangeAnswered(10, false, "no, sagt Zoë"),
+        new QuorumMessage.ChangeAnswered(11, true, ""),
+        new QuorumMessage.Probe(FROM, "data", MEMBER, null, 0),
+        new QuorumMessage.Probe(FROM, "data", MEMBER, CLUSTER, 77),
+        new QuorumMessage.ProbeAnswered(
             new Bootstrap.Answer("a:1", MEMBER, null, true, "", false)),
-        new MetadataProtocol.ProbeAnswered(
+        new QuorumMessage.ProbeAnswered(
             new Bootstrap.Answer("a:1", MEMBER, CLUSTER, false, "in use", true)),
         new MetadataProtocol.ViewAsked(FROM, 12),
         new MetadataProtocol.ViewTold(13, new ClusterView(null, 1, 2, List.of())),
@@ -58,7 +60,7 @@ class RaftSerializerTest {
                     new ClusterView.Member(MEMBER.node(), MEMBER.incarnation(), true, 5),
                     new ClusterView.Member(new NodeId(8), new StoreIncarnation(2), false, -1)))),
         new MetadataProtocol.AskApplied(FROM, 15, 16),
-        new MetadataProtocol.AppliedReached(17, new NodeId(18)));
+        new MetadataProtocol.AppliedReached(17, new NodeId(18))).map(m -> m instanceof QuorumMessage remote ? new MetadataProtocol.Remote(remote) : (MetadataProtocol) m);
   }
 
   @ParameterizedTest
@@ -84,13 +86,18 @@ class RaftSerializerTest {
       try {
         Object read = serializer.fromBinary(cut, manifest);
         // Of opaque bytes any number is a message.
-        assertThat(message)
-            .isInstanceOfAny(MetadataProtocol.Peer.class, MetadataProtocol.Forwarded.class);
-        assertThat(read).hasSameClassAs(message);
+        assertThat(manifest).isIn("peer", "command");
+        assertThat(serializer.manifest(read)).isEqualTo(manifest);
       } catch (NotSerializableException expected) {
         assertThat(expected).hasMessageContaining(manifest);
       }
     }
+  }
+
+  @Test
+  void writesAnAddressAsItsBareHostAndItsPort() {
+    var open = new MetadataProtocol.Remote(new QuorumMessage.OpenSession("[::1]:258", 7));
+    assertThat(serializer.toBinary(open)).containsExactly(1, 0, 3, ':', ':', '1', 1, 2, 0, 0, 0, 0, 0, 0, 0, 7);
   }
 
   @Test

@@ -10,33 +10,31 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// How a node with an empty log comes to its cluster.
+/// Decides what a node with an empty log does.
 ///
-/// - Somebody among the seeds has a cluster: join it, with an empty log. Whoever is named in that
-///   cluster's founding membership may vote at once, since it never voted before; anybody else is
-///   admitted by the leader.
-/// - Nobody has one, and this is the first seed: found it, when **every** seed has said that it has
-///   none. A seed that cannot be reached may be one of a cluster's, which this one then would be a
-///   second of; only an operator can know better (`mayFoundAlone`), and even then those that can be
-///   reached are asked first.
-/// - Otherwise: wait.
+/// - If a seed has a cluster, the node joins it with an empty log. A node named in the founding
+///   membership may vote at once, because it has never voted. The leader admits any other node.
+/// - If **every** seed reports that it has no cluster, the first seed founds one. An unreachable
+///   seed may belong to a cluster. Only an operator can rule that out (`mayFoundAlone`), and the
+///   reachable seeds are still asked first.
+/// - Otherwise the node waits.
 ///
-/// One node alone writes the founding entry; the others get it by replication. So two nodes must
-/// never both think that they are the first seed: that is refused.
+/// One node writes the founding entry, and the others replicate it. Two nodes that both consider
+/// themselves the first seed are therefore refused.
 ///
-/// Thread-safety: none. Time: the host calls [#asked] each time that it asked all seeds.
+/// Thread-safety: none.
 public final class Bootstrap {
-  /// How often the seeds are asked before their silence is believed, when one may found alone.
+  /// Rounds of probes after which `mayFoundAlone` ignores silent seeds.
   static final int ROUNDS_ALONE = 6;
 
-  /// Never `--found-cluster`: a misspelt seed is as silent as a stopped one, and may have a
-  /// cluster.
+  /// Does not suggest `--found-cluster`: a misspelled seed is silent too, and may have a cluster.
   private static final String SEED_ADVICE =
       " (start the seeds, and check that --seeds spells each exactly as its own --cluster does)";
 
   private final Setup setup;
+  private final QuorumRules rules;
   private final @Nullable String ownClusterId;
-  private final String drawnClusterId;
+  private final String newClusterId;
   private final Map<String, Answer> answers = new TreeMap<>();
   private int rounds;
 
@@ -54,7 +52,7 @@ public final class Bootstrap {
       }
     }
 
-    /// Whether nobody else is to be asked.
+    /// Whether this node is the only seed.
     public boolean isAlone() {
       return seeds.stream().allMatch(address::equals);
     }
@@ -65,7 +63,7 @@ public final class Bootstrap {
     }
   }
 
-  /// What a node says that was asked.
+  /// The reply to a probe.
   ///
   /// @param clusterId null while it has no cluster
   /// @param wouldFound it founds one itself if there is none
@@ -79,14 +77,11 @@ public final class Bootstrap {
       String problem,
       boolean isFatal) {}
 
-  /// What is to be done.
-  public sealed interface Decision {
-    /// Ask the seeds, and come back.
-    ///
-    /// @param reason for people
+  sealed interface Decision {
+    /// Probe the seeds again.
     record Wait(String reason) implements Decision {}
 
-    /// Begin the log with these.
+    /// Start the log with these events.
     record Begin(String clusterId, List<DurableEvent> events) implements Decision {
       public Begin {
         events = List.copyOf(events);
@@ -96,28 +91,27 @@ public final class Bootstrap {
     record Refuse(String reason) implements Decision {}
   }
 
-  /// The beginning.
-  ///
-  /// @param ownClusterId of a node that was about to begin its log before
-  /// @param drawnClusterId for a cluster that it founds
-  public Bootstrap(Setup setup, @Nullable String ownClusterId, String drawnClusterId) {
+  /// @param ownClusterId set if a previous process was about to start the log
+  /// @param newClusterId the id of the cluster if this node founds one
+  Bootstrap(Setup setup, @Nullable String ownClusterId, String newClusterId, QuorumRules rules) {
+ this.rules = rules;
     this.setup = setup;
     this.ownClusterId = ownClusterId;
-    this.drawnClusterId = drawnClusterId;
+    this.newClusterId = newClusterId;
   }
 
-  /// All seeds were asked once more.
-  public void asked() {
+  /// Counts a round of probes.
+  void asked() {
     rounds++;
   }
 
-  public void answered(Answer answer) {
+  void answered(Answer answer) {
     answers.put(answer.from(), answer);
   }
 
-  public Decision decide() {
+  Decision decide() {
     for (Answer answer : answers.values()) {
-      Decision decision = because(answer);
+      Decision decision = decideBy(answer);
       if (decision != null) {
         return decision;
       }
@@ -133,7 +127,7 @@ public final class Bootstrap {
         setup.seeds().stream()
             .filter(seed -> !seed.equals(setup.address()) && !answers.containsKey(seed))
             .toList();
-    if (!silent.isEmpty() && !(setup.mayFoundAlone() && rounds >= ROUNDS_ALONE)) {
+    if (!rules.mayFound(silent.size()) && !(setup.mayFoundAlone() && rounds >= ROUNDS_ALONE)) {
       return new Decision.Wait(
           "waiting for seeds "
               + silent
@@ -142,10 +136,10 @@ public final class Bootstrap {
               + SEED_ADVICE);
     }
     return new Decision.Begin(
-        ownClusterId == null ? drawnClusterId : ownClusterId, DurableState.founding(founders()));
+        ownClusterId == null ? newClusterId : ownClusterId, DurableState.founding(founders()));
   }
 
-  private @Nullable Decision because(Answer answer) {
+  private @Nullable Decision decideBy(Answer answer) {
     if (answer.isFatal()) {
       return new Decision.Refuse(answer.problem());
     }

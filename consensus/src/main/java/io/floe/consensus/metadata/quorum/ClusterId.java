@@ -5,14 +5,13 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.UUID;
 
-/// The text by which people and Kafka clients know a cluster: the id of its metadata group, as 22
-/// characters of base64.
+/// The cluster id that operators and Kafka clients see: the Raft group id in 22 base64 characters.
 public final class ClusterId {
   private static final int BYTES = 16;
 
   private ClusterId() {}
 
-  /// The text for an id that somebody has drawn.
+  /// Encodes a random id.
   public static String of(UUID drawn) {
     ByteBuffer bytes =
         ByteBuffer.allocate(BYTES)

@@ -1,5 +1,6 @@
 package io.floe.consensus.metadata.quorum;
 
+import java.util.List;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;
 import io.floe.model.NodeId;
@@ -10,52 +11,49 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Who is admitted to the metadata group, who votes, who inherits the office. Liveness only: Raft's
-/// own rules make each answer safe.
+/// Chooses whom the metadata quorum admits, promotes and transfers leadership to. These choices
+/// affect only liveness: Raft's own rules make each of them safe.
 ///
 /// Thread-safety: stateless.
-public final class QuorumPolicy {
-  /// What a node hears that does not belong to its cluster any more.
-  public static final String REMOVED =
+final class QuorumPolicy {
+  static final String REMOVED =
       "this node was removed from the cluster; start it with an empty data directory to add it"
           + " again";
 
   private QuorumPolicy() {}
 
-  /// What a member says to a node that asks to be admitted.
+  /// A member's judgement of a probe.
   ///
-  /// @param problem empty if nothing is in the way
+  /// @param problem why the sender cannot be admitted, or empty
   /// @param isFatal whether waiting will not help
-  /// @param isNew whether it is to be added as an observer
-  /// @param former the member that it was with another store, which is gone: the leader decides
-  ///   when it is removed, and the asker is new then; null when there is none
-  public record Verdict(String problem, boolean isFatal, boolean isNew, @Nullable MemberId former) {
+  /// @param isNew whether the sender is to be added as an observer
+  /// @param previous the sender's previous incarnation, which the leader must remove first, or null
+  record Verdict(String problem, boolean isFatal, boolean isNew, @Nullable MemberId previous) {
     private static final Verdict KNOWN = new Verdict("", false, false);
     private static final Verdict NEW = new Verdict("", false, true);
 
-    /// Of a node without a former self.
-    public Verdict(String problem, boolean isFatal, boolean isNew) {
+    Verdict(String problem, boolean isFatal, boolean isNew) {
       this(problem, isFatal, isNew, null);
     }
   }
 
-  /// Somebody who asks.
+  /// The sender of a probe.
   ///
   /// @param clusterId the one that its directory belongs to, or null
   /// @param memberAt commit index at which it knows that it was a member; 0 if it never was
-  public record Asker(MemberId id, String address, @Nullable String clusterId, long memberAt) {}
+  record Asker(MemberId id, String address, @Nullable String clusterId, long memberAt) {}
 
-  /// The member who is asked.
+  /// The member that received the probe.
   ///
   /// @param membership as of `commitIndex`, or later
-  public record Asked(
+  record Asked(
       MemberId id, String address, String clusterId, Membership membership, long commitIndex) {}
 
-  /// Judges an asker.
+  /// Judges a probe.
   ///
   /// @param knownAddress where the asked member reaches the node with the asker's id, or null
-  /// @param isKnownAlive whether it heard from that node within moments
-  public static Verdict judge(
+  /// @param isKnownAlive whether it heard from that node recently
+  static Verdict judge(
       Asked asked, Asker asker, @Nullable String knownAddress, boolean isKnownAlive) {
     if (asker.clusterId() != null && !asked.clusterId().equals(asker.clusterId())) {
       return new Verdict(
@@ -89,7 +87,7 @@ public final class QuorumPolicy {
         : new Verdict("", false, false, known);
   }
 
-  /// What a node is told that finds its lost disk again, too late.
+  /// The error for a node that starts with a disk that has since been replaced.
   private static String replaced(NodeId node) {
     return "node "
         + node
@@ -97,19 +95,19 @@ public final class QuorumPolicy {
         + " start it with that, or with an empty one";
   }
 
-  /// What a node is told whose former self is a member of a group that can change nothing.
-  public static String withoutLeader(MemberId former, Membership membership) {
+  /// The reason to wait for a wiped node whose previous incarnation no leader can remove.
+  static String withoutLeader(MemberId previous, Membership membership) {
     return "node "
-        + former.node()
-        + " is a member of the cluster with another store, which is gone, and the metadata group has"
-        + " no leader who could replace it: more than half of its voters, nodes "
+        + previous.node()
+        + " is a member of the cluster with another store, which is gone, and the metadata quorum has"
+        + " no leader that could replace it: more than half of its voters, nodes "
         + membership.voters().stream().map(MemberId::node).toList()
         + ", must run with the disks that they had. Start those that are down; as long as too many"
         + " of these disks are missing, nothing is changed";
   }
 
-  /// What a node is told that speaks as a member which is alive elsewhere.
-  public static String twice(NodeId node, String address) {
+  /// The error for a process that has the identity of a live member.
+  static String duplicate(NodeId node, String address) {
     return "node "
         + node
         + " is alive at "
@@ -127,8 +125,12 @@ public final class QuorumPolicy {
         + own;
   }
 
+  static boolean isOnlyVoter(Membership membership, MemberId member) {
+    return membership.voters().equals(List.of(member));
+  }
+
   /// The member with a node's id, in whatever incarnation, or null.
-  public static @Nullable MemberId member(Membership membership, NodeId node) {
+  static @Nullable MemberId member(Membership membership, NodeId node) {
     for (MemberId member : membership.members()) {
       if (member.node().equals(node)) {
         return member;
@@ -137,12 +139,11 @@ public final class QuorumPolicy {
     return null;
   }
 
-  /// Who becomes a voter next: the first that may and whose rack has no voter, else the first that
-  /// may. Null for nobody.
+  /// The observer to promote next, or null. An observer in a rack without a voter is preferred.
   ///
-  /// @param mayVote whether an observer was heard from within moments and has nearly all of the log
+  /// @param mayVote whether an observer was heard from recently and has nearly all of the log
   /// @param rackOf name of a node's rack; null for one of its own
-  public static @Nullable MemberId toPromote(
+  static @Nullable MemberId toPromote(
       Membership membership,
       int votersMax,
       Predicate<MemberId> mayVote,
@@ -167,10 +168,10 @@ public final class QuorumPolicy {
     return first;
   }
 
-  /// Who takes the office of a leader that leaves: the voter that is furthest. Null for nobody.
+  /// The live voter with the longest log, to take over from `leader`, or null.
   ///
   /// @param match how far a member's log is known to reach
-  public static @Nullable MemberId heir(
+  static @Nullable MemberId successor(
       Membership membership,
       MemberId leader,
       ToLongFunction<MemberId> match,

@@ -26,7 +26,7 @@ class BootstrapTest {
 
   private static Bootstrap node(int node, String address, boolean mayFoundAlone) {
     return new Bootstrap(
-        new Bootstrap.Setup(member(node), address, SEEDS, mayFoundAlone, 3), null, DRAWN);
+        new Bootstrap.Setup(member(node), address, SEEDS, mayFoundAlone, 3), null, DRAWN, QuorumRules.STANDARD);
   }
 
   private static Bootstrap.Answer empty(int node, String address) {
@@ -108,7 +108,7 @@ class BootstrapTest {
 
   @Test
   void aDirectoryOfAnotherClusterIsRefused() {
-    Bootstrap bound = new Bootstrap(setup(), OTHER, DRAWN);
+    Bootstrap bound = new Bootstrap(setup(), OTHER, DRAWN, QuorumRules.STANDARD);
     bound.answered(of(3, "c:1", DRAWN));
     assertThat(bound.decide())
         .isInstanceOfSatisfying(
@@ -122,7 +122,7 @@ class BootstrapTest {
 
   @Test
   void whoWasAboutToFoundGoesOnWithTheSameId() {
-    Bootstrap again = new Bootstrap(setup(), OTHER, DRAWN);
+    Bootstrap again = new Bootstrap(setup(), OTHER, DRAWN, QuorumRules.STANDARD);
     again.answered(empty(2, "b:1"));
     again.answered(empty(3, "c:1"));
     assertThat(again.decide())
@@ -161,7 +161,7 @@ class BootstrapTest {
   @Test
   void foundersAreNoMoreThanTheVoters() {
     Bootstrap first =
-        new Bootstrap(new Bootstrap.Setup(member(1), "a:1", SEEDS, false, 2), null, DRAWN);
+        new Bootstrap(new Bootstrap.Setup(member(1), "a:1", SEEDS, false, 2), null, DRAWN, QuorumRules.STANDARD);
     first.answered(empty(2, "b:1"));
     first.answered(empty(3, "c:1"));
     assertThat(first.decide())
@@ -173,7 +173,7 @@ class BootstrapTest {
   @Test
   void oneAloneFoundsAtOnce() {
     assertThat(
-            new Bootstrap(new Bootstrap.Setup(member(1), "a:1", List.of(), false, 3), null, DRAWN)
+            new Bootstrap(new Bootstrap.Setup(member(1), "a:1", List.of(), false, 3), null, DRAWN, QuorumRules.STANDARD)
                 .decide())
         .isInstanceOf(Decision.Begin.class);
   }

@@ -90,7 +90,7 @@ class QuorumPolicyTest {
     Verdict verdict =
         QuorumPolicy.judge(ASKED, new Asker(member(2, 7), "b:1", OURS, 50), "b:1", false);
     assertThat(verdict.isFatal()).isTrue();
-    assertThat(verdict.former()).isNull();
+    assertThat(verdict.previous()).isNull();
     assertThat(verdict.problem()).contains("another data directory");
     // The asked one may not know yet who replaced whom.
     Verdict older =
@@ -118,10 +118,10 @@ class QuorumPolicyTest {
   void theVoterThatIsFurthestInherits() {
     Membership group = Membership.ofVoters(List.of(ONE, TWO, THREE));
     Map<MemberId, Long> match = Map.of(ONE, 9L, TWO, 5L, THREE, 7L);
-    assertThat(QuorumPolicy.heir(group, ONE, match::get, node -> true)).isEqualTo(THREE);
-    assertThat(QuorumPolicy.heir(group, ONE, match::get, node -> node.equals(TWO.node())))
+    assertThat(QuorumPolicy.successor(group, ONE, match::get, node -> true)).isEqualTo(THREE);
+    assertThat(QuorumPolicy.successor(group, ONE, match::get, node -> node.equals(TWO.node())))
         .isEqualTo(TWO);
-    assertThat(QuorumPolicy.heir(group, ONE, match::get, node -> false)).isNull();
+    assertThat(QuorumPolicy.successor(group, ONE, match::get, node -> false)).isNull();
   }
 
   @Test

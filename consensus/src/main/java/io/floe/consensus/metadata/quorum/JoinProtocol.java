@@ -1,0 +1,333 @@
+package io.floe.consensus.metadata.quorum;
+
+import io.floe.consensus.raft.core.DurableEvent;
+import io.floe.consensus.raft.core.DurableState;
+import java.util.LinkedHashSet;
+import java.util.List;
+import io.floe.consensus.raft.core.MemberId;
+import io.floe.model.NodeId;
+import org.jspecify.annotations.Nullable;
+import io.floe.consensus.raft.core.Outcome;
+import io.floe.consensus.raft.core.RaftCore;
+import io.floe.consensus.raft.core.RaftEvent;
+import io.floe.consensus.raft.core.RaftRole;
+import java.util.Set;
+
+/// How a node finds or founds its cluster, and how members answer the nodes that ask.
+///
+/// ```
+/// reading ──log is empty──▶ bootstrapping ──first batch written──▶ running ──read index──▶ caught up
+///    └───────────────────────log exists───────────────────────────────▲
+/// ```
+///
+/// A node probes the seeds and the known members while it has no log, is not a member, lacks a
+/// member's address or has no leader. A removed node learns of its removal this way, because the
+/// leader sends it nothing more.
+///
+/// Thread-safety: none.
+final class JoinProtocol {
+  private static final long PROBE_NANOS = 500_000_000L;
+
+  private final QuorumSettings settings;
+  private final QuorumRules rules;
+  private final QuorumHost host;
+  private final ClusterIdentity identity;
+  private final RaftDriver raft;
+  private final PeerDirectory peers;
+  private final MembershipChanges changes;
+  private final String newClusterId;
+  private @Nullable Bootstrap bootstrap;
+
+  /// The state of the log once its first batch, which is being written, is durable.
+  private @Nullable DurableState firstBatch;
+
+  private boolean isReading;
+  private boolean isCaughtUp;
+  private long probedNanos;
+
+  /// The latest reason that a member gave for not admitting this node, or empty.
+  private String obstacle = "";
+
+  JoinProtocol(
+      QuorumSettings settings,
+      QuorumRules rules,
+      QuorumHost host,
+      ClusterIdentity identity,
+      RaftDriver raft,
+      PeerDirectory peers,
+      MembershipChanges changes,
+      String newClusterId,
+      long nowNanos) {
+    this.settings = settings;
+    this.rules = rules;
+    this.host = host;
+    this.identity = identity;
+    this.raft = raft;
+    this.peers = peers;
+    this.changes = changes;
+    this.newClusterId = newClusterId;
+    this.probedNanos = nowNanos - PROBE_NANOS;
+  }
+
+  // ---- this node
+
+  void logRead(DurableState durable) {
+    firstBatch = null;
+    if (durable.term() > 0) {
+      startRaft(durable);
+    } else if (identity.isJoined()) {
+      host.failed(
+          "the metadata log is empty although this node belongs to cluster "
+              + identity.clusterId()
+              + ": it was wiped or replaced; restore it, or start with an empty data directory as"
+              + " a new node");
+    } else {
+      bootstrap = new Bootstrap(settings.setup(), identity.clusterId(), newClusterId, rules);
+      tryBootstrap();
+    }
+  }
+
+  /// Returns whether the write that ended was the first batch of the log.
+  boolean logWritten() {
+    DurableState durable = firstBatch;
+    firstBatch = null;
+    if (durable != null) {
+      startRaft(durable);
+    }
+    return durable != null;
+  }
+
+  private void tryBootstrap() {
+    if (bootstrap == null || firstBatch != null) {
+      return;
+    }
+    switch (bootstrap.decide()) {
+      case Bootstrap.Decision.Wait(String reason) -> host.waiting(reason);
+      case Bootstrap.Decision.Refuse(String reason) -> host.failed(reason);
+      case Bootstrap.Decision.Begin(String clusterId, List<DurableEvent> events) -> {
+        identity.joining(clusterId);
+        DurableState durable = new DurableState();
+        events.forEach(durable::apply);
+        firstBatch = durable;
+        host.startLog(events);
+      }
+    }
+  }
+
+  private void startRaft(DurableState durable) {
+    bootstrap = null;
+    String clusterId = identity.clusterId();
+    if (clusterId == null) {
+      throw new IllegalStateException("the data directory has a metadata log but no cluster id");
+    }
+    if (!identity.isJoined()) {
+      identity.joined();
+    }
+    RaftCore core = host.newCore(ClusterId.group(clusterId), durable);
+    raft.start(core);
+    if (QuorumPolicy.isOnlyVoter(core.membership(), settings.self())) {
+      // No other node can be elected, so the election timeout is skipped.
+      int ticks = 2 * settings.raft().electionTicks();
+      for (int i = 0; i < ticks && core.role() == RaftRole.FOLLOWER; i++) {
+        raft.step(new RaftEvent.Tick());
+      }
+    }
+  }
+
+  void tick(long nowNanos) {
+    RaftCore core = raft.core();
+    if (core == null) {
+      probe(nowNanos);
+      tryBootstrap();
+      return;
+    }
+    if (!isCaughtUp) {
+      catchUp(core);
+    }
+    if (identity.memberAt() == 0 && memberAt() > 0) {
+      identity.memberAt(memberAt());
+    }
+    boolean isMember = core.membership().isMember(settings.self());
+    if (isCaughtUp
+        && !isMember
+        && core.isMembershipCommitted()
+        && rules.isRemoved(identity.memberAt(), core.commitIndex())) {
+      host.failed(QuorumPolicy.REMOVED);
+    } else if (!isMember || lacksAnAddress(core) || !hasLiveLeader(nowNanos)) {
+      probe(nowNanos);
+    }
+  }
+
+  /// Reads linearizably, so that the node starts with everything that any node has applied.
+  private void catchUp(RaftCore core) {
+    if (isReading || core.leader() == null) {
+      host.waiting(
+          core.leader() == null && !obstacle.isEmpty()
+              ? obstacle
+              : "waiting for a leader of the metadata quorum " + core.membership());
+      return;
+    }
+    isReading = true;
+    raft.request(
+        RaftEvent.Read::new,
+        outcome -> {
+          isReading = false;
+          if (outcome instanceof Outcome.ReadAt) {
+            isCaughtUp = true;
+            host.caughtUp();
+          }
+        });
+  }
+
+  private boolean lacksAnAddress(RaftCore core) {
+    return core.membership().members().stream()
+        .anyMatch(
+            member -> !member.equals(settings.self()) && peers.address(member.node()) == null);
+  }
+
+  boolean hasLiveLeader(long nowNanos) {
+    MemberId leader = raft.leader();
+    return leader != null
+        && (leader.equals(settings.self()) || peers.isAlive(leader.node(), nowNanos));
+  }
+
+  /// After a restart the log does not show which entries are committed; the identity does.
+  private long memberAt() {
+    RaftCore core = raft.core();
+    return core != null
+            && core.isMembershipCommitted()
+            && core.membership().isMember(settings.self())
+        ? core.commitIndex()
+        : identity.memberAt();
+  }
+
+  private void probe(long nowNanos) {
+    if (nowNanos - probedNanos < PROBE_NANOS) {
+      return;
+    }
+    probedNanos = nowNanos;
+    Set<String> targets = new LinkedHashSet<>(settings.setup().seeds());
+    RaftCore core = raft.core();
+    for (MemberId member : core == null ? List.<MemberId>of() : core.membership().members()) {
+      String address = peers.address(member.node());
+      if (address != null) {
+        targets.add(address);
+      }
+    }
+    targets.remove(settings.address());
+    var probe =
+        new QuorumMessage.Probe(
+            settings.address(),
+            settings.dataHost(),
+            settings.self(),
+            identity.clusterId(),
+            memberAt());
+    targets.forEach(address -> host.send(address, probe));
+    if (bootstrap != null) {
+      bootstrap.asked();
+    }
+  }
+
+  void probeAnswered(Bootstrap.Answer answer, long nowNanos) {
+    if (bootstrap != null) {
+      bootstrap.answered(answer);
+      tryBootstrap();
+    } else if (answer.isFatal()) {
+      host.failed(answer.problem());
+    }
+    if (answer.problem().isEmpty()) {
+      peers.learn(answer.self().node(), answer.from(), nowNanos);
+    } else {
+      obstacle = answer.problem();
+      host.waiting(obstacle);
+    }
+  }
+
+  // ---- other nodes
+
+  void probed(QuorumMessage.Probe probe, long nowNanos) {
+    if (probe.self().equals(settings.self()) && probe.from().equals(settings.address())) {
+      return; // Forwarded by a node that takes this node's previous incarnation for the leader.
+    }
+    RaftCore core = raft.core();
+    String clusterId = identity.clusterId();
+    if (core == null || clusterId == null) {
+      // While the log is being read, "no cluster" could make the sender found a second one.
+      if (bootstrap != null) {
+        answer(probe.from(), null, "", false);
+      }
+      return;
+    }
+    if (core.membership().isMember(probe.self())
+        && rejectsDuplicate(probe.self(), probe.from(), nowNanos)) {
+      return;
+    }
+    NodeId sender = probe.self().node();
+    QuorumPolicy.Verdict verdict =
+        QuorumPolicy.judge(
+            new QuorumPolicy.Asked(
+                settings.self(),
+                settings.address(),
+                clusterId,
+                core.membership(),
+                core.isMembershipCommitted() ? core.commitIndex() : 0),
+            new QuorumPolicy.Asker(probe.self(), probe.from(), probe.clusterId(), probe.memberAt()),
+            peers.address(sender),
+            peers.isAlive(sender, nowNanos));
+    if (verdict.problem().isEmpty() && verdict.previous() == null) {
+      peers.learn(sender, probe.from(), nowNanos);
+    }
+    String problem =
+        verdict.isNew() || verdict.previous() != null
+            ? admit(core, probe, verdict.previous(), nowNanos)
+            : verdict.problem();
+    answer(probe.from(), clusterId, problem, verdict.isFatal());
+  }
+
+  /// Admits a node, or forwards its probe to the leader. Returns why the node must wait, or empty.
+  private String admit(
+      RaftCore core, QuorumMessage.Probe probe, @Nullable MemberId previous, long nowNanos) {
+    MemberId leader = core.leader();
+    if (core.role() == RaftRole.LEADER) {
+      if (previous != null) {
+        return changes.replace(previous, probe, nowNanos);
+      }
+      changes.addObserver(probe.self());
+    } else if (leader != null) {
+      peers.send(leader.node(), probe);
+    } else if (previous != null) {
+      return QuorumPolicy.withoutLeader(previous, core.membership());
+    }
+    return "";
+  }
+
+  /// Rejects a second live process that has a member's identity. Returns whether it did.
+  boolean rejectsDuplicate(MemberId member, String address, long nowNanos) {
+    String other =
+        member.equals(settings.self())
+            ? settings.address()
+            : peers.aliveElsewhere(member.node(), address, nowNanos);
+    if (other == null || other.equals(address)) {
+      return false;
+    }
+    answer(
+        address,
+        identity.clusterId(),
+        QuorumPolicy.duplicate(member.node(), other),
+        peers.reject(member.node(), address, nowNanos));
+    return true;
+  }
+
+  private void answer(String to, @Nullable String clusterId, String problem, boolean isFatal) {
+    host.send(
+        to,
+        new QuorumMessage.ProbeAnswered(
+            new Bootstrap.Answer(
+                settings.address(),
+                settings.self(),
+                clusterId,
+                settings.setup().wouldFound(),
+                problem,
+                isFatal)));
+  }
+}

@@ -1,0 +1,279 @@
+package io.floe.consensus.metadata.quorum;
+
+import io.floe.consensus.BrokenInvariant;
+import java.util.function.Consumer;
+import java.util.Iterator;
+import java.util.List;
+import io.floe.consensus.raft.core.MemberId;
+import io.floe.consensus.raft.core.MembershipChange;
+import io.floe.model.NodeId;
+import io.floe.model.metadata.NodeRecord;
+import org.jspecify.annotations.Nullable;
+import io.floe.consensus.raft.core.Outcome;
+import io.floe.consensus.raft.core.RaftCore;
+import io.floe.consensus.raft.core.RaftEvent;
+import io.floe.model.metadata.ReplicaId;
+import java.util.TreeMap;
+import io.floe.consensus.placement.WipedNodes;
+
+/// Changes the members and the leader of the metadata quorum. The leader adds observers, promotes
+/// them while voters are missing and replaces wiped nodes. Any node accepts an operator's request
+/// and forwards it to the leader.
+///
+/// Thread-safety: none.
+public final class MembershipChanges {
+  /// How long a request waits for the leader, or for its node to be unregistered.
+  public static final long TIMEOUT_NANOS = 10_000_000_000L;
+
+  /// The reply after [#TIMEOUT_NANOS].
+  public static final String TIMED_OUT =
+      "the request timed out and may still take effect: check the status, then try again";
+
+  private final QuorumSettings settings;
+  private final QuorumRules rules;
+  private final QuorumHost host;
+  private final RaftDriver raft;
+  private final PeerDirectory peers;
+  private final WipedNodes wiped;
+  private final TreeMap<Long, Forwarded> forwarded = new TreeMap<>();
+  private final TreeMap<Long, Removal> unregistering = new TreeMap<>();
+  private long nextNonce;
+  private boolean isPromoting;
+
+  /// What an operator can request. The names are part of the wire format.
+  public enum Kind {
+    ADD_VOTER,
+    REMOVE_NODE,
+    TRANSFER_LEADERSHIP
+  }
+
+  /// Receives the result of a request.
+  public interface Reply {
+    void send(boolean isDone, String message);
+  }
+
+  private record Forwarded(Reply reply, long sinceNanos) {}
+
+  /// @param member null if the node is registered but not a member
+  private record Removal(NodeId node, @Nullable MemberId member, Reply reply) {}
+
+  MembershipChanges(
+      QuorumSettings settings,
+      QuorumRules rules,
+      QuorumHost host,
+      RaftDriver raft,
+      PeerDirectory peers,
+      long firstNonce) {
+    this.settings = settings;
+    this.rules = rules;
+    this.host = host;
+    this.raft = raft;
+    this.peers = peers;
+    this.wiped = new WipedNodes(settings.replaceWipedAfterNanos());
+    this.nextNonce = firstNonce;
+  }
+
+  void tick(long nowNanos) {
+    for (Iterator<Forwarded> all = forwarded.values().iterator(); all.hasNext(); ) {
+      Forwarded request = all.next();
+      if (nowNanos - request.sinceNanos > TIMEOUT_NANOS) {
+        all.remove();
+        request.reply.send(false, TIMED_OUT);
+      }
+    }
+    RaftCore core = raft.coreIfLeader();
+    if (core != null && !isPromoting) {
+      promote(core, nowNanos);
+    }
+  }
+
+  // ---- the leader's own changes
+
+  void addObserver(MemberId member) {
+    change(new MembershipChange.AddObserver(member), ignored -> {});
+  }
+
+  private void promote(RaftCore core, long nowNanos) {
+    long indexMin = core.commitIndex() - settings.raft().promotionLagEntriesMax();
+    MemberId next =
+        QuorumPolicy.toPromote(
+            core.membership(),
+            settings.setup().votersMax(),
+            member ->
+                peers.isAlive(member.node(), nowNanos) && core.matchIndexOf(member) >= indexMin,
+            this::rackOf);
+    if (next != null) {
+      isPromoting = true;
+      change(new MembershipChange.Promote(next), outcome -> isPromoting = false);
+    }
+  }
+
+  private @Nullable String rackOf(NodeId node) {
+    NodeRecord record = host.metadata().node(node);
+    return record == null ? null : record.rack();
+  }
+
+  /// A member sent a Raft message, so its store still exists.
+  void heard(NodeId member) {
+    wiped.heard(member);
+  }
+
+  /// Removes the previous incarnation of a wiped node when [WipedNodes] allows it. The node's next
+  /// probe then adds it as a new member. Returns why the node must wait, or empty.
+  String replace(MemberId previous, QuorumMessage.Probe probe, long nowNanos) {
+    ReplicaId store = new ReplicaId(probe.self().node(), probe.self().incarnation());
+    String reasonToWait = wiped.asked(store, probe.dataHost(), host.livenessView(), nowNanos);
+    if (rules.mayReplace(reasonToWait)) {
+      change(
+          new MembershipChange.Remove(previous),
+          outcome -> {
+            if (outcome instanceof Outcome.Committed) {
+              host.replaced(previous, probe.self());
+            }
+          });
+    }
+    return reasonToWait;
+  }
+
+  private void change(MembershipChange change, Consumer<Outcome> callback) {
+    raft.request(token -> new RaftEvent.ChangeMembership(token, change), callback);
+  }
+
+  // ---- operators' requests
+
+  public void request(Kind kind, NodeId node, Reply reply, long nowNanos) {
+    RaftCore core = raft.coreIfLeader();
+    MemberId leader = raft.leader();
+    if (core != null) {
+      execute(core, kind, node, reply);
+    } else if (leader == null) {
+      reply.send(false, "the metadata quorum has no leader");
+    } else {
+      long nonce = nextNonce++;
+      forwarded.put(nonce, new Forwarded(reply, nowNanos));
+      peers.send(
+          leader.node(), new QuorumMessage.ForwardedChange(settings.address(), nonce, kind, node));
+    }
+  }
+
+  void forwarded(QuorumMessage.ForwardedChange request) {
+    Reply reply =
+        (isDone, message) ->
+            host.send(
+                request.from(), new QuorumMessage.ChangeAnswered(request.nonce(), isDone, message));
+    RaftCore core = raft.coreIfLeader();
+    if (core == null) {
+      reply.send(false, "the leader changed: try again");
+    } else {
+      execute(core, request.kind(), request.node(), reply);
+    }
+  }
+
+  void answered(QuorumMessage.ChangeAnswered answer) {
+    Forwarded request = forwarded.remove(answer.nonce());
+    if (request != null) {
+      request.reply.send(answer.isDone(), answer.message());
+    }
+  }
+
+  private void execute(RaftCore core, Kind kind, NodeId node, Reply reply) {
+    MemberId member = QuorumPolicy.member(core.membership(), node);
+    if (kind == Kind.REMOVE_NODE && host.metadata().node(node) != null) {
+      // Unregistering comes first because it is refused while the node holds segments.
+      long requestId = nextNonce++;
+      unregistering.put(requestId, new Removal(node, member, reply));
+      host.unregister(requestId, node);
+    } else if (member == null) {
+      List<NodeId> nodes =
+          core.membership().members().stream().map(MemberId::node).sorted().toList();
+      reply.send(false, "node " + node + " is not a member of the metadata quorum " + nodes);
+    } else {
+      switch (kind) {
+        case ADD_VOTER ->
+            change(new MembershipChange.Promote(member), replying(reply, node, "is a voter"));
+        case REMOVE_NODE -> remove(member, reply);
+        case TRANSFER_LEADERSHIP -> transferTo(member, reply);
+      }
+    }
+  }
+
+  /// Continues a removal after [QuorumHost#unregister].
+  ///
+  /// @param problem why the node is still registered, or null
+  public void unregistered(long requestId, @Nullable String problem) {
+    Removal removal = unregistering.remove(requestId);
+    if (removal == null) {
+      throw new BrokenInvariant("membership changes", "unknown request " + requestId);
+    } else if (problem != null) {
+      removal.reply.send(false, problem);
+    } else if (removal.member == null) {
+      // The node was wiped, was removed from the quorum for that, and never returned.
+      removal.reply.send(true, "node " + removal.node + " is removed");
+    } else {
+      remove(removal.member, removal.reply);
+    }
+  }
+
+  private void remove(MemberId member, Reply reply) {
+    change(new MembershipChange.Remove(member), replying(reply, member.node(), "is removed"));
+  }
+
+  /// If this node leads, transfers leadership to the live voter with the longest log.
+  public void handOver(Reply reply, long nowNanos) {
+    RaftCore core = raft.coreIfLeader();
+    MemberId successor =
+        core == null
+            ? null
+            : QuorumPolicy.successor(
+                core.membership(),
+                settings.self(),
+                core::matchIndexOf,
+                node -> peers.isAlive(node, nowNanos));
+    if (successor == null) {
+      reply.send(true, "nothing to hand over");
+    } else {
+      transferTo(successor, reply);
+    }
+  }
+
+  private void transferTo(MemberId target, Reply reply) {
+    if (target.equals(settings.self())) {
+      reply.send(true, "node " + target.node() + " leads already");
+    } else {
+      raft.request(
+          token -> new RaftEvent.TransferLeadership(token, target),
+          replying(reply, target.node(), "leads"));
+    }
+  }
+
+  private static Consumer<Outcome> replying(Reply reply, NodeId node, String success) {
+    return outcome -> {
+      switch (outcome) {
+        case Outcome.Committed committed -> reply.send(true, "node " + node + " " + success);
+        case Outcome.Transferred(MemberId leader) ->
+            reply.send(true, "node " + leader.node() + " " + success);
+        case Outcome.Refused refused -> reply.send(false, explain(refused.reason(), node));
+        case Outcome.Unknown unknown ->
+            reply.send(false, "the leader changed: check the status, then try again");
+        case Outcome.ReadAt readAt ->
+            throw new BrokenInvariant("membership changes", "a change was answered as a read");
+      }
+    };
+  }
+
+  private static String explain(Outcome.Reason reason, NodeId node) {
+    return switch (reason) {
+      case NOT_LEADER, TRANSFERRING -> "the leader is changing: try again";
+      case BUSY -> "the leader is overloaded: try again";
+      case TOO_LARGE -> "the command is too large";
+      case CHANGE_PENDING -> "another membership change is not committed yet: try again";
+      case NOT_CAUGHT_UP -> "node " + node + " has not caught up yet: try again";
+      case NOT_A_MEMBER -> "node " + node + " is not a voter of the metadata quorum";
+      case ALREADY_MEMBER -> "node " + node + " is already a voter";
+      case OTHER_INCARNATION -> "node " + node + " is a member with another store";
+      case LAST_VOTER -> "node " + node + " is the only voter";
+      case TIMED_OUT -> "the request timed out";
+      case STOPPED -> "the node is recovering its metadata log: try again";
+    };
+  }
+}

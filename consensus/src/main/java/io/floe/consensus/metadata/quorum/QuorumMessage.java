@@ -1,0 +1,37 @@
+package io.floe.consensus.metadata.quorum;
+
+import io.floe.consensus.raft.core.MemberId;
+import io.floe.model.NodeId;
+import org.jspecify.annotations.Nullable;
+import io.floe.consensus.raft.core.Payload;
+
+/// A message between the metadata quorum members of two nodes. It may be lost, duplicated or
+/// reordered. Addresses are `host:port`, and a nonce comes back with the reply.
+public sealed interface QuorumMessage {
+
+  /// An encoded [RaftMessage].
+  record Raft(String from, Payload message) implements QuorumMessage {}
+
+  /// A session command for the leader's log.
+  record Forwarded(Payload command) implements QuorumMessage {}
+
+  record OpenSession(String from, long nonce) implements QuorumMessage {}
+
+  record SessionOpened(long nonce, long session) implements QuorumMessage {}
+
+  /// An operator's request, forwarded to the leader.
+  record ForwardedChange(String from, long nonce, MembershipChanges.Kind kind, NodeId node)
+      implements QuorumMessage {}
+
+  record ChangeAnswered(long nonce, boolean isDone, String message) implements QuorumMessage {}
+
+  /// Introduces a node that is not a member, or that has no leader, and asks for the cluster.
+  ///
+  /// @param dataHost the host of the node's data plane, as the metadata records it
+  /// @param memberAt see [ClusterIdentity#memberAt()]
+  record Probe(
+      String from, String dataHost, MemberId self, @Nullable String clusterId, long memberAt)
+      implements QuorumMessage {}
+
+  record ProbeAnswered(Bootstrap.Answer answer) implements QuorumMessage {}
+}

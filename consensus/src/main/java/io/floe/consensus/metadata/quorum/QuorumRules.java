@@ -1,0 +1,39 @@
+package io.floe.consensus.metadata.quorum;
+
+/// The safety rules of the quorum cores. Only the simulator overrides one, to show that its
+/// checkers notice when the rule is missing.
+///
+/// Thread-safety: immutable.
+public class QuorumRules {
+  public static final QuorumRules STANDARD = new QuorumRules();
+
+  protected QuorumRules() {}
+
+  /// A command that was sent in an expired session may have been executed. A new session would not
+  /// recognize it as a duplicate.
+  protected boolean mayMoveToNewSession(boolean wasSent) {
+    return !wasSent;
+  }
+
+  /// A session that holds `answersMax` unconfirmed answers executes nothing more. Later commands
+  /// must therefore leave room for the oldest open one, which confirms them.
+  protected boolean maySend(long sequence, long answeredBelow, int answersMax) {
+    return sequence - answeredBelow < answersMax;
+  }
+
+  /// A node that is still catching up sees memberships from before its admission. It has been
+  /// removed only if it is missing from a committed membership after it was a member.
+  protected boolean isRemoved(long memberAt, long commitIndex) {
+    return memberAt > 0 && commitIndex >= memberAt;
+  }
+
+  /// A seed that has not answered may belong to a cluster already.
+  protected boolean mayFound(int silentSeeds) {
+    return silentSeeds == 0;
+  }
+
+  /// The previous incarnation of a wiped node stays a member while there is a reason to wait.
+  protected boolean mayReplace(String reasonToWait) {
+    return reasonToWait.isEmpty();
+  }
+}
