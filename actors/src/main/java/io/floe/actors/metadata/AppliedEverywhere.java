@@ -3,7 +3,6 @@ package io.floe.actors.metadata;
 import io.floe.actors.metadata.MetadataProtocol.AppliedReached;
 import io.floe.actors.metadata.MetadataProtocol.AskApplied;
 import io.floe.actors.metadata.MetadataProtocol.AwaitEverywhere;
-import io.floe.actors.node.HostPort;
 import io.floe.model.NodeId;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,13 +1,11 @@
 package io.floe.actors.metadata;
 
 import io.floe.consensus.metadata.quorum.PeerDirectory;
-import io.floe.actors.node.HostPort;
 import io.floe.model.NodeId;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.ActorSystem;
-import org.jspecify.annotations.Nullable;
 
 /// Sends messages to the Raft actors of other nodes. It addresses them by path, because an actor
 /// reference does not survive a restart.

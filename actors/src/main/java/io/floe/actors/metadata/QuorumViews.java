@@ -1,15 +1,15 @@
 package io.floe.actors.metadata;
 
-import java.util.ArrayList;
 import io.floe.api.admin.ClusterView;
+import io.floe.consensus.metadata.quorum.RaftDriver;
+import io.floe.consensus.raft.core.MemberId;
+import io.floe.consensus.raft.core.RaftCore;
+import io.floe.consensus.raft.core.RaftRole;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import io.floe.consensus.raft.core.MemberId;
-import io.floe.consensus.raft.core.RaftCore;
-import io.floe.consensus.metadata.quorum.RaftDriver;
-import io.floe.consensus.raft.core.RaftRole;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /// Answers requests for the status of the metadata quorum. Only the leader knows how far every

@@ -18,8 +18,8 @@ import org.slf4j.event.Level;
 /// The log of a Raft member as an event-sourced actor: each batch of the core is one event, made
 /// durable by the journal before the core hears of it.
 ///
-/// It is apart from [MetadataNode] because it takes nothing while a write is under way, and the
-/// member must go on to hear and send heartbeats then.
+/// It is apart from [RaftActor] because it takes nothing while a write is under way, and the member
+/// must go on to hear and send heartbeats then.
 ///
 /// After a failed write only a recovery may go on, since nobody knows whether the event is durable:
 /// it restarts, reads the journal back and says what is there. A recovery that fails is for good.

@@ -1,12 +1,9 @@
 package io.floe.actors.metadata;
 
-import io.floe.consensus.metadata.quorum.MembershipChanges;
-import io.floe.consensus.metadata.quorum.QuorumMessage;
-import io.floe.actors.node.HostPort;
-import io.floe.api.admin.ClusterChange;
-import io.floe.api.admin.ClusterReply;
 import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.quorum.Bootstrap;
+import io.floe.consensus.metadata.quorum.MembershipChanges;
+import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.consensus.raft.core.MalformedRaft;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Payload;
@@ -25,8 +22,8 @@ import java.util.List;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes of what the Raft actor stores and sends. The manifest names the type; each form
-/// begins with a version.
+/// The bytes of what the Raft actor stores and sends. The manifest names the type; each form begins
+/// with a version.
 ///
 /// ```
 ///   batch     RaftCodec's batch                         in the journal
@@ -232,7 +229,9 @@ public final class RaftSerializer extends SerializerWithStringManifest {
         throw new NotSerializableException(manifest + " of version " + version);
       }
       Object message = readFields(in, manifest);
- return message instanceof QuorumMessage remote ? new MetadataProtocol.Remote(remote) : message;
+      return message instanceof QuorumMessage remote
+          ? new MetadataProtocol.Remote(remote)
+          : message;
     } catch (NotSerializableException e) {
       throw e;
     } catch (IOException | IllegalArgumentException | MalformedRaft e) {
@@ -255,8 +254,7 @@ public final class RaftSerializer extends SerializerWithStringManifest {
               MembershipChanges.Kind.valueOf(in.readUTF()),
               new NodeId(in.readInt()));
       case "changed" ->
-          new QuorumMessage.ChangeAnswered(
-              in.readLong(), in.readBoolean(), in.readUTF());
+          new QuorumMessage.ChangeAnswered(in.readLong(), in.readBoolean(), in.readUTF());
       case "view?" -> new MetadataProtocol.ViewAsked(readAddress(in), in.readLong());
       case "view" -> new MetadataProtocol.ViewTold(in.readLong(), readView(in));
       case "probe" ->

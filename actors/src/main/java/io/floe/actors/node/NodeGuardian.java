@@ -2,11 +2,11 @@ package io.floe.actors.node;
 
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
-import io.floe.actors.metadata.MetadataNode;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.actors.metadata.MetadataSettings;
+import io.floe.actors.metadata.RaftActor;
 import io.floe.actors.partition.PartitionDirectory;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ScrubSettings;
@@ -153,13 +153,13 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     this.cluster = new ClusterWatcher(context, parts.identity().nodeId());
     this.metadataLog =
         context.spawn(
-            MetadataNode.create(
+            RaftActor.create(
                 parts.metadata().apply(cluster.address()),
                 parts.identity(),
                 context.messageAdapter(Notice.class, Noticed::new),
                 isMetadataAnswering::set,
                 livenessView::get),
-            MetadataNode.actorName());
+            RaftActor.actorName());
     context.watch(metadataLog);
     this.shutdown = new NodeShutdown(context, metadataLog);
   }
@@ -217,7 +217,9 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
 
   private Behavior<Command> onRecovered(Notice.Recovered recovered) {
     metadata = recovered.state();
-    cluster.startFounding(parts.metadata().apply(cluster.address()).seeds(), System.nanoTime());
+    cluster.startFounding(
+        parts.metadata().apply(cluster.address()).seeds().stream().map(HostPort::parse).toList(),
+        System.nanoTime());
     String clusterId = Objects.requireNonNull(parts.identity().clusterId());
     if (!metadata.isFounded()) {
       propose(new MetadataCommand.FoundCluster(clusterId));

@@ -7,6 +7,7 @@ import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeConfig;
 import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.quorum.ClusterIdentity;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.RaftSettings;
 import io.floe.model.NodeId;
@@ -49,8 +50,8 @@ final class MetadataRig implements AutoCloseable {
     proposer = kit.createTestProbe();
     metadata =
         kit.spawn(
-            MetadataNode.create(settings, identity, node.getRef(), isAnswering -> {}, () -> null),
-            MetadataNode.actorName());
+            RaftActor.create(settings, identity, node.getRef(), isAnswering -> {}, () -> null),
+            RaftActor.actorName());
   }
 
   /// What a data directory knows of its cluster, as long as the test lives.

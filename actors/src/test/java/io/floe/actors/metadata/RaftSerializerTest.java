@@ -3,13 +3,10 @@ package io.floe.actors.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.consensus.metadata.quorum.MembershipChanges;
-import io.floe.consensus.metadata.quorum.QuorumMessage;
-import io.floe.actors.node.HostPort;
-import io.floe.api.admin.ClusterChange;
-import io.floe.api.admin.ClusterReply;
 import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.quorum.Bootstrap;
+import io.floe.consensus.metadata.quorum.MembershipChanges;
+import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.MalformedRaft;
@@ -34,33 +31,40 @@ class RaftSerializerTest {
 
   static Stream<MetadataProtocol> messages() {
     return Stream.<Object>of(
-        new QuorumMessage.Raft(FROM, Payload.of(new byte[] {1, 2, 3})),
-        new QuorumMessage.Forwarded(Payload.of(new byte[] {4})),
-        new QuorumMessage.OpenSession(FROM, -5), new QuorumMessage.OpenSession("[::1]:2", 5),
-        new QuorumMessage.SessionOpened(6, 7),
-        new QuorumMessage.ForwardedChange(
-            FROM, 8, MembershipChanges.Kind.TRANSFER_LEADERSHIP, new NodeId(9)),
-        new QuorumMessage.ChangeAnswered(10, false, "no, sagt Zoë"),
-        new QuorumMessage.ChangeAnswered(11, true, ""),
-        new QuorumMessage.Probe(FROM, "data", MEMBER, null, 0),
-        new QuorumMessage.Probe(FROM, "data", MEMBER, CLUSTER, 77),
-        new QuorumMessage.ProbeAnswered(
-            new Bootstrap.Answer("a:1", MEMBER, null, true, "", false)),
-        new QuorumMessage.ProbeAnswered(
-            new Bootstrap.Answer("a:1", MEMBER, CLUSTER, false, "in use", true)),
-        new MetadataProtocol.ViewAsked(FROM, 12),
-        new MetadataProtocol.ViewTold(13, new ClusterView(null, 1, 2, List.of())),
-        new MetadataProtocol.ViewTold(
-            14,
-            new ClusterView(
-                new NodeId(7),
-                3,
-                4,
-                List.of(
-                    new ClusterView.Member(MEMBER.node(), MEMBER.incarnation(), true, 5),
-                    new ClusterView.Member(new NodeId(8), new StoreIncarnation(2), false, -1)))),
-        new MetadataProtocol.AskApplied(FROM, 15, 16),
-        new MetadataProtocol.AppliedReached(17, new NodeId(18))).map(m -> m instanceof QuorumMessage remote ? new MetadataProtocol.Remote(remote) : (MetadataProtocol) m);
+            new QuorumMessage.Raft(FROM, Payload.of(new byte[] {1, 2, 3})),
+            new QuorumMessage.Forwarded(Payload.of(new byte[] {4})),
+            new QuorumMessage.OpenSession(FROM, -5),
+            new QuorumMessage.OpenSession("[::1]:2", 5),
+            new QuorumMessage.SessionOpened(6, 7),
+            new QuorumMessage.ForwardedChange(
+                FROM, 8, MembershipChanges.Kind.TRANSFER_LEADERSHIP, new NodeId(9)),
+            new QuorumMessage.ChangeAnswered(10, false, "no, sagt Zoë"),
+            new QuorumMessage.ChangeAnswered(11, true, ""),
+            new QuorumMessage.Probe(FROM, "data", MEMBER, null, 0),
+            new QuorumMessage.Probe(FROM, "data", MEMBER, CLUSTER, 77),
+            new QuorumMessage.ProbeAnswered(
+                new Bootstrap.Answer("a:1", MEMBER, null, true, "", false)),
+            new QuorumMessage.ProbeAnswered(
+                new Bootstrap.Answer("a:1", MEMBER, CLUSTER, false, "in use", true)),
+            new MetadataProtocol.ViewAsked(FROM, 12),
+            new MetadataProtocol.ViewTold(13, new ClusterView(null, 1, 2, List.of())),
+            new MetadataProtocol.ViewTold(
+                14,
+                new ClusterView(
+                    new NodeId(7),
+                    3,
+                    4,
+                    List.of(
+                        new ClusterView.Member(MEMBER.node(), MEMBER.incarnation(), true, 5),
+                        new ClusterView.Member(
+                            new NodeId(8), new StoreIncarnation(2), false, -1)))),
+            new MetadataProtocol.AskApplied(FROM, 15, 16),
+            new MetadataProtocol.AppliedReached(17, new NodeId(18)))
+        .map(
+            m ->
+                m instanceof QuorumMessage remote
+                    ? new MetadataProtocol.Remote(remote)
+                    : (MetadataProtocol) m);
   }
 
   @ParameterizedTest
@@ -97,7 +101,8 @@ class RaftSerializerTest {
   @Test
   void writesAnAddressAsItsBareHostAndItsPort() {
     var open = new MetadataProtocol.Remote(new QuorumMessage.OpenSession("[::1]:258", 7));
-    assertThat(serializer.toBinary(open)).containsExactly(1, 0, 3, ':', ':', '1', 1, 2, 0, 0, 0, 0, 0, 0, 0, 7);
+    assertThat(serializer.toBinary(open))
+        .containsExactly(1, 0, 3, ':', ':', '1', 1, 2, 0, 0, 0, 0, 0, 0, 0, 7);
   }
 
   @Test

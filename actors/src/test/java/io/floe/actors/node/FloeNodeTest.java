@@ -11,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import io.floe.actors.metadata.MetadataNode;
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.actors.metadata.RaftActor;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
@@ -131,7 +131,7 @@ class FloeNodeTest {
                     if (method.getName().equals("recovered") && !isDeleted.getAndSet(true)) {
                       var system = SystemSeen.SYSTEM.join();
                       system
-                          .actorSelection("/user/" + MetadataNode.actorName())
+                          .actorSelection("/user/" + RaftActor.actorName())
                           .tell(
                               new MetadataProtocol.Submit(
                                   new MetadataCommand.DeleteTopic(topic),

@@ -94,7 +94,7 @@ public final class Bootstrap {
   /// @param ownClusterId set if a previous process was about to start the log
   /// @param newClusterId the id of the cluster if this node founds one
   Bootstrap(Setup setup, @Nullable String ownClusterId, String newClusterId, QuorumRules rules) {
- this.rules = rules;
+    this.rules = rules;
     this.setup = setup;
     this.ownClusterId = ownClusterId;
     this.newClusterId = newClusterId;

@@ -2,16 +2,16 @@ package io.floe.consensus.metadata.quorum;
 
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
-import java.util.LinkedHashSet;
-import java.util.List;
 import io.floe.consensus.raft.core.MemberId;
-import io.floe.model.NodeId;
-import org.jspecify.annotations.Nullable;
 import io.floe.consensus.raft.core.Outcome;
 import io.floe.consensus.raft.core.RaftCore;
 import io.floe.consensus.raft.core.RaftEvent;
 import io.floe.consensus.raft.core.RaftRole;
+import io.floe.model.NodeId;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// How a node finds or founds its cluster, and how members answer the nodes that ask.
 ///

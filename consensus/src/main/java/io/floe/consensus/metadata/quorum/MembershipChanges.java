@@ -1,20 +1,20 @@
 package io.floe.consensus.metadata.quorum;
 
 import io.floe.consensus.BrokenInvariant;
-import java.util.function.Consumer;
-import java.util.Iterator;
-import java.util.List;
+import io.floe.consensus.placement.WipedNodes;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.MembershipChange;
-import io.floe.model.NodeId;
-import io.floe.model.metadata.NodeRecord;
-import org.jspecify.annotations.Nullable;
 import io.floe.consensus.raft.core.Outcome;
 import io.floe.consensus.raft.core.RaftCore;
 import io.floe.consensus.raft.core.RaftEvent;
+import io.floe.model.NodeId;
+import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
+import java.util.Iterator;
+import java.util.List;
 import java.util.TreeMap;
-import io.floe.consensus.placement.WipedNodes;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Changes the members and the leader of the metadata quorum. The leader adds observers, promotes
 /// them while voters are missing and replaces wiped nodes. Any node accepts an operator's request

@@ -1,8 +1,8 @@
 package io.floe.consensus.metadata.quorum;
 
+import io.floe.model.NodeId;
 import java.util.HashMap;
 import java.util.Map;
-import io.floe.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /// The addresses of the other nodes, and when each was last heard from. The directory does not

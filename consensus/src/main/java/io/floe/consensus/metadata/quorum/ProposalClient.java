@@ -1,19 +1,19 @@
 package io.floe.consensus.metadata.quorum;
 
-import java.util.ArrayList;
 import io.floe.consensus.raft.core.Entry;
-import java.util.HashSet;
-import java.util.List;
 import io.floe.consensus.raft.core.MalformedRaft;
 import io.floe.consensus.raft.core.MemberId;
-import org.jspecify.annotations.Nullable;
 import io.floe.consensus.raft.core.Outcome;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.core.RaftEvent;
 import io.floe.consensus.raft.sessions.SessionCommand;
 import io.floe.consensus.raft.sessions.SessionResult;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Gets this node's commands into the log, whichever node leads. It sends each command until this
 /// node has applied it; the session in the replicated state makes sure that it executes once. On

@@ -1,16 +1,16 @@
 package io.floe.consensus.metadata.quorum;
 
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.GroupId;
-import java.util.List;
-import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.raft.core.MemberId;
-import io.floe.model.metadata.MetadataState;
-import io.floe.model.NodeId;
-import org.jspecify.annotations.Nullable;
 import io.floe.consensus.raft.core.RaftCore;
 import io.floe.consensus.raft.core.RaftEffect;
+import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataState;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The shell around a [QuorumMember]: the Raft actor or the simulator. The cores call it in the
 /// order in which their effects must happen.

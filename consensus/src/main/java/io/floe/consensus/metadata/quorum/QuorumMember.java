@@ -1,7 +1,6 @@
 package io.floe.consensus.metadata.quorum;
 
 import io.floe.consensus.raft.core.DurableState;
-import java.util.List;
 import io.floe.consensus.raft.core.MalformedRaft;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Payload;
@@ -10,6 +9,7 @@ import io.floe.consensus.raft.core.RaftCore;
 import io.floe.consensus.raft.core.RaftEffect;
 import io.floe.consensus.raft.core.RaftEvent;
 import io.floe.consensus.raft.core.RaftMessage;
+import java.util.List;
 import java.util.UUID;
 
 /// One node's part in the metadata quorum. It routes input to the Raft core, [JoinProtocol],
@@ -98,8 +98,7 @@ public final class QuorumMember<A> {
   /// Handles a message from another node.
   public void receive(QuorumMessage message, long nowNanos) {
     switch (message) {
-      case QuorumMessage.Raft(String from, Payload bytes) ->
-          receive(from, bytes, nowNanos);
+      case QuorumMessage.Raft(String from, Payload bytes) -> receive(from, bytes, nowNanos);
       case QuorumMessage.Forwarded(Payload command) -> proposals.forwarded(command);
       case QuorumMessage.OpenSession request -> proposals.openSession(request);
       case QuorumMessage.SessionOpened opened -> proposals.sessionOpened(opened);
@@ -136,8 +135,8 @@ public final class QuorumMember<A> {
 
   public void leadershipChanged(RaftEffect.LeadershipChanged changed) {
     if (changed.leader() != null) {
-    proposals.leaderElected();
-    host.scheduleTick();
+      proposals.leaderElected();
+      host.scheduleTick();
     }
   }
 

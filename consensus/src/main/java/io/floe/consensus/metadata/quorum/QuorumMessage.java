@@ -1,9 +1,9 @@
 package io.floe.consensus.metadata.quorum;
 
 import io.floe.consensus.raft.core.MemberId;
+import io.floe.consensus.raft.core.Payload;
 import io.floe.model.NodeId;
 import org.jspecify.annotations.Nullable;
-import io.floe.consensus.raft.core.Payload;
 
 /// A message between the metadata quorum members of two nodes. It may be lost, duplicated or
 /// reordered. Addresses are `host:port`, and a nonce comes back with the reply.

@@ -1,18 +1,18 @@
 package io.floe.consensus.metadata.quorum;
 
-import java.util.ArrayList;
-import java.util.function.Consumer;
-import java.util.List;
-import java.util.function.LongFunction;
 import io.floe.consensus.raft.core.MemberId;
-import org.jspecify.annotations.Nullable;
 import io.floe.consensus.raft.core.Outcome;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.core.RaftCore;
 import io.floe.consensus.raft.core.RaftEffect;
 import io.floe.consensus.raft.core.RaftEvent;
 import io.floe.consensus.raft.core.RaftRole;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Feeds events to the current [RaftCore] and matches its answers to requests. Queued events are
 /// handled in one step, which sends fewer messages and writes fewer batches.

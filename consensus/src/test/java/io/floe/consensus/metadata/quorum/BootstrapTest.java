@@ -26,7 +26,10 @@ class BootstrapTest {
 
   private static Bootstrap node(int node, String address, boolean mayFoundAlone) {
     return new Bootstrap(
-        new Bootstrap.Setup(member(node), address, SEEDS, mayFoundAlone, 3), null, DRAWN, QuorumRules.STANDARD);
+        new Bootstrap.Setup(member(node), address, SEEDS, mayFoundAlone, 3),
+        null,
+        DRAWN,
+        QuorumRules.STANDARD);
   }
 
   private static Bootstrap.Answer empty(int node, String address) {
@@ -161,7 +164,11 @@ class BootstrapTest {
   @Test
   void foundersAreNoMoreThanTheVoters() {
     Bootstrap first =
-        new Bootstrap(new Bootstrap.Setup(member(1), "a:1", SEEDS, false, 2), null, DRAWN, QuorumRules.STANDARD);
+        new Bootstrap(
+            new Bootstrap.Setup(member(1), "a:1", SEEDS, false, 2),
+            null,
+            DRAWN,
+            QuorumRules.STANDARD);
     first.answered(empty(2, "b:1"));
     first.answered(empty(3, "c:1"));
     assertThat(first.decide())
@@ -173,7 +180,11 @@ class BootstrapTest {
   @Test
   void oneAloneFoundsAtOnce() {
     assertThat(
-            new Bootstrap(new Bootstrap.Setup(member(1), "a:1", List.of(), false, 3), null, DRAWN, QuorumRules.STANDARD)
+            new Bootstrap(
+                    new Bootstrap.Setup(member(1), "a:1", List.of(), false, 3),
+                    null,
+                    DRAWN,
+                    QuorumRules.STANDARD)
                 .decide())
         .isInstanceOf(Decision.Begin.class);
   }

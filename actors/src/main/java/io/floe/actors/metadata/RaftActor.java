@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 /// applies committed entries, and reports each of them to the node once, in order.
 ///
 /// Errors: a failed journal, or a command that cannot be applied, stops the actor and the node.
-public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtocol> {
+public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> {
   private static final long WAITING_LOG_INTERVAL_NANOS = 5_000_000_000L;
 
   private static final Refusal NOT_STORED =
@@ -88,7 +88,7 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
 
   private long waitingLoggedNanos = System.nanoTime();
 
-  private MetadataNode(
+  private RaftActor(
       ActorContext<MetadataProtocol> context,
       TimerScheduler<MetadataProtocol> timers,
       MetadataSettings settings,
@@ -118,7 +118,7 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
     snapshotBytesMax =
         context.getSystem().settings().config().getBytes("floe.journal.write-bytes-max") / 4 * 3;
     trace = MemberTrace.of(settings.self());
-    context.setLoggerName(MetadataNode.class);
+    context.setLoggerName(RaftActor.class);
     log = context.spawn(new RaftLogActor(context.getSelf()), "log");
     context.watch(log);
     timers.startTimerWithFixedDelay(MetadataProtocol.Tick.TICK, settings.tick());
@@ -139,7 +139,7 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new MetadataNode(
+                    new RaftActor(
                         context, timers, settings, identity, node, isAnswering, livenessView)));
   }
 
@@ -362,7 +362,7 @@ public final class MetadataNode extends AbstractMatchingBehavior<MetadataProtoco
 
     @Override
     public void execute(RaftCore core, List<RaftEffect> effects) {
-      effects.forEach(MetadataNode.this::execute);
+      effects.forEach(RaftActor.this::execute);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.floe.actors.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.actors.node.HostPort;
@@ -10,6 +9,7 @@ import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.metadata.quorum.Bootstrap;
+import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.MemberId;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster of one, with the real journal.
 @Timeout(120)
-class MetadataNodeTest {
+class RaftActorTest {
   private static final String SMALL_WRITES =
       "floe.journal { file-bytes = 1 MiB, write-bytes-max = 64 KiB }";
 
@@ -150,7 +150,7 @@ class MetadataNodeTest {
     QuorumMessage.Probe probe =
         new QuorumMessage.Probe(
             STRANGER.toString(),
- STRANGER.host(),
+            STRANGER.host(),
             new MemberId(new NodeId(2), new StoreIncarnation(2)),
             "another",
             0);
@@ -191,8 +191,9 @@ class MetadataNodeTest {
       // Who still wants to begin a log refuses to do it beside a node with the same id.
       MemberId same = new MemberId(new NodeId(1), new StoreIncarnation(2));
       life.metadata.tell(
-          new MetadataProtocol.Remote(new QuorumMessage.ProbeAnswered(
-              new Bootstrap.Answer(STRANGER.toString(), same, null, false, "", false))));
+          new MetadataProtocol.Remote(
+              new QuorumMessage.ProbeAnswered(
+                  new Bootstrap.Answer(STRANGER.toString(), same, null, false, "", false))));
       life.status();
       life.node.expectNoMessage(Duration.ofMillis(100));
     }
