@@ -69,18 +69,18 @@ public final class RunOptions {
   }
 
   /// What decides about the numbers, as a user would type it; no paths.
-  String asArguments() {
+  public String asArguments() {
     return " --rounds "
         + rounds()
         + (seconds > 0 ? " --seconds " + seconds : "")
         + (isQuick ? " --quick" : "");
   }
 
-  @Nullable Path json() {
+  public @Nullable Path json() {
     return json;
   }
 
-  boolean isStrict() {
+  public boolean isStrict() {
     return isStrict;
   }
 }

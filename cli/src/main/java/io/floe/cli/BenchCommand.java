@@ -11,7 +11,7 @@ import picocli.CommandLine.Unmatched;
 /// node; the launcher adds it for this command.
 @Command(name = "bench", description = "Run benchmarks, alone or beside other systems.")
 final class BenchCommand implements Runnable {
-  private static final String ENTRY = "io.floe.bench.BenchMain";
+  private static final String ENTRY = "io.floe.bench.command.BenchMain";
 
   @Unmatched List<String> arguments = new ArrayList<>();
 

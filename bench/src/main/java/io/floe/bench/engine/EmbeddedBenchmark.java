@@ -1,6 +1,6 @@
 package io.floe.bench.engine;
 
-import io.floe.bench.BenchMain.Context;
+import io.floe.bench.BenchContext;
 import io.floe.bench.OtherLoad;
 import io.floe.bench.disk.FlushProbe;
 import io.floe.bench.disk.PageCache;
@@ -30,15 +30,15 @@ public final class EmbeddedBenchmark {
   private static final int SIZE_MAX = 1_024;
   private static final long SEED = 42;
 
-  private final Context context;
+  private final BenchContext context;
   private final RoundLog log = new RoundLog();
   private final List<byte[]> records = records();
 
-  private EmbeddedBenchmark(Context context) {
+  private EmbeddedBenchmark(BenchContext context) {
     this.context = context;
   }
 
-  public static Report run(Context context) throws IOException, InterruptedException {
+  public static Report run(BenchContext context) throws IOException, InterruptedException {
     return new EmbeddedBenchmark(context).run();
   }
 

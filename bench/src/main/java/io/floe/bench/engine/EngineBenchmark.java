@@ -1,6 +1,6 @@
 package io.floe.bench.engine;
 
-import io.floe.bench.BenchMain.Context;
+import io.floe.bench.BenchContext;
 import io.floe.bench.OtherLoad;
 import io.floe.bench.RunOptions;
 import io.floe.bench.disk.FlushProbe;
@@ -26,14 +26,14 @@ public final class EngineBenchmark {
   private static final double ROCKS_TARGET = 3;
   private static final List<Integer> LANES = List.of(1, Workload.WRITERS);
 
-  private final Context context;
+  private final BenchContext context;
   private final RoundLog log = new RoundLog();
 
-  private EngineBenchmark(Context context) {
+  private EngineBenchmark(BenchContext context) {
     this.context = context;
   }
 
-  public static Report run(Context context) throws IOException, InterruptedException {
+  public static Report run(BenchContext context) throws IOException, InterruptedException {
     return new EngineBenchmark(context).run();
   }
 

@@ -1,7 +1,7 @@
 package io.floe.bench.engine;
 
+import io.floe.bench.BenchContext;
 import io.floe.bench.BenchException;
-import io.floe.bench.BenchMain.Context;
 import io.floe.bench.report.Ratio;
 import io.floe.bench.report.Ratio.Direction;
 import io.floe.bench.report.Report;
@@ -60,7 +60,7 @@ public final class ValidationBenchmark {
 
   private ValidationBenchmark() {}
 
-  public static Report run(Context context) {
+  public static Report run(BenchContext context) {
     // The steps are short because there are many, and none of them waits for a device.
     long stepNanos = context.options().seconds(1) * 200_000_000L;
     List<Case> cases = SHAPES.stream().map(ValidationBenchmark::prepare).toList();

@@ -1,6 +1,6 @@
 package io.floe.bench.node;
 
-import io.floe.bench.BenchMain.Context;
+import io.floe.bench.BenchContext;
 import io.floe.bench.OtherLoad;
 import io.floe.bench.disk.FlushProbe;
 import io.floe.bench.disk.PageCache;
@@ -35,17 +35,17 @@ public final class CommitBenchmark {
   /// For each node: their compilers share the processors.
   private static final Duration WARM_UP = Duration.ofSeconds(40);
 
-  private final Context context;
+  private final BenchContext context;
   private final RoundLog log = new RoundLog();
 
   /// @param target with the configs of the internal topic of offsets
   private record Contender(Target target, Committers committers) {}
 
-  private CommitBenchmark(Context context) {
+  private CommitBenchmark(BenchContext context) {
     this.context = context;
   }
 
-  public static Report run(Context context) throws IOException, InterruptedException {
+  public static Report run(BenchContext context) throws IOException, InterruptedException {
     CommitBenchmark benchmark = new CommitBenchmark(context);
     for (int nodes : NODES) {
       benchmark.measure(nodes);
@@ -116,7 +116,7 @@ public final class CommitBenchmark {
   }
 
   private static String cluster(int nodes) {
-    return nodes == 1 ? "one node" : nodes + " nodes and copies";
+    return nodes == 1 ? "one node" : nodes + " nodes and replicas";
   }
 
   private static String workload(int nodes, int consumers) {

@@ -1,7 +1,7 @@
 package io.floe.bench.node;
 
+import io.floe.bench.BenchContext;
 import io.floe.bench.BenchException;
-import io.floe.bench.BenchMain.Context;
 import io.floe.bench.OtherLoad;
 import io.floe.bench.report.Limit;
 import io.floe.bench.report.Ratio;
@@ -46,18 +46,18 @@ public final class FailoverBenchmark {
   private static final double FLOE_SECONDS_MAX = 5;
 
   private static final String WORKLOAD =
-      "SIGKILL of the node that leads most of 12 partitions, 3 copies, acks=all";
+      "SIGKILL of the node that leads most of 12 partitions, 3 replicas, acks=all";
   private static final String MEDIAN = "seconds to the first ack, median partition";
   private static final String WORST = "seconds to the first ack, worst partition";
 
-  private final Context context;
+  private final BenchContext context;
   private final RoundLog log = new RoundLog();
 
-  private FailoverBenchmark(Context context) {
+  private FailoverBenchmark(BenchContext context) {
     this.context = context;
   }
 
-  public static Report run(Context context) throws IOException, InterruptedException {
+  public static Report run(BenchContext context) throws IOException, InterruptedException {
     return new FailoverBenchmark(context).run();
   }
 

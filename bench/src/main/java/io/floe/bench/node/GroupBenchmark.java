@@ -1,7 +1,7 @@
 package io.floe.bench.node;
 
+import io.floe.bench.BenchContext;
 import io.floe.bench.BenchException;
-import io.floe.bench.BenchMain.Context;
 import io.floe.bench.OtherLoad;
 import io.floe.bench.report.Limit;
 import io.floe.bench.report.Ratio;
@@ -66,17 +66,17 @@ public final class GroupBenchmark {
   private static final String FAN_OUT = "32 groups read one topic, 1 KiB";
   private static final String FAILOVER = "offsets of 10,000 groups, a node of three killed";
 
-  private final Context context;
+  private final BenchContext context;
   private final RoundLog log = new RoundLog();
   private final Clients clients;
   private int topics;
 
-  private GroupBenchmark(Context context) throws IOException {
+  private GroupBenchmark(BenchContext context) throws IOException {
     this.context = context;
     this.clients = new Clients(context.scratch().directory("client-logs"));
   }
 
-  public static Report run(Context context) throws IOException, InterruptedException {
+  public static Report run(BenchContext context) throws IOException, InterruptedException {
     return new GroupBenchmark(context).run();
   }
 

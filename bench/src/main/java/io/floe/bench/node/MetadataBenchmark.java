@@ -1,7 +1,7 @@
 package io.floe.bench.node;
 
+import io.floe.bench.BenchContext;
 import io.floe.bench.BenchException;
-import io.floe.bench.BenchMain.Context;
 import io.floe.bench.OtherLoad;
 import io.floe.bench.report.Limit;
 import io.floe.bench.report.Report;
@@ -48,16 +48,16 @@ public final class MetadataBenchmark {
   private static final double FAILOVER_SECONDS_MAX = 3;
   private static final double CHANGES_PER_SECOND_MIN = 2_000;
 
-  private final Context context;
+  private final BenchContext context;
   private final RoundLog log = new RoundLog();
   private final List<Double> failovers = Collections.synchronizedList(new ArrayList<>());
   private final AtomicLong values = new AtomicLong(1_000_000);
 
-  private MetadataBenchmark(Context context) {
+  private MetadataBenchmark(BenchContext context) {
     this.context = context;
   }
 
-  public static Report run(Context context) throws IOException, InterruptedException {
+  public static Report run(BenchContext context) throws IOException, InterruptedException {
     return new MetadataBenchmark(context).run();
   }
 

@@ -1,6 +1,6 @@
 package io.floe.bench.node;
 
-import io.floe.bench.BenchMain.Context;
+import io.floe.bench.BenchContext;
 import io.floe.bench.OtherLoad;
 import io.floe.bench.RunOptions;
 import io.floe.bench.disk.FlushProbe;
@@ -112,7 +112,7 @@ public final class NodeBenchmark {
   private static final String TOOL = "Kafka's ConsumerPerformance, 1 KiB, joining not counted";
   private static final String LATENCY = "end to end, one 1 KiB record at a time";
 
-  private final Context context;
+  private final BenchContext context;
   private final Scale scale;
   private final RoundLog log = new RoundLog();
   private final Clients clients;
@@ -121,7 +121,7 @@ public final class NodeBenchmark {
   private final int leadSeconds;
   private int topics;
 
-  private NodeBenchmark(Context context, Scale scale) throws IOException {
+  private NodeBenchmark(BenchContext context, Scale scale) throws IOException {
     this.context = context;
     this.scale = scale;
     this.clients = new Clients(context.scratch().directory("client-logs"));
@@ -130,12 +130,12 @@ public final class NodeBenchmark {
     this.leadSeconds = isQuick ? 1 : LEAD_SECONDS;
   }
 
-  public static Report run(Context context) throws IOException, InterruptedException {
+  public static Report run(BenchContext context) throws IOException, InterruptedException {
     return new NodeBenchmark(context, Scale.NODE).run();
   }
 
   /// Three nodes each, three copies of each record.
-  public static Report runCluster(Context context) throws IOException, InterruptedException {
+  public static Report runCluster(BenchContext context) throws IOException, InterruptedException {
     return new NodeBenchmark(context, Scale.CLUSTER).run();
   }
 

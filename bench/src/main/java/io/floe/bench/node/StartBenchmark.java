@@ -1,6 +1,6 @@
 package io.floe.bench.node;
 
-import io.floe.bench.BenchMain.Context;
+import io.floe.bench.BenchContext;
 import io.floe.bench.report.Limit;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.RoundLog;
@@ -29,14 +29,14 @@ public final class StartBenchmark {
   private static final double TEST_KIT_SECONDS = 2;
   private static final int SECONDS = 10;
 
-  private final Context context;
+  private final BenchContext context;
   private final RoundLog log = new RoundLog();
 
-  private StartBenchmark(Context context) {
+  private StartBenchmark(BenchContext context) {
     this.context = context;
   }
 
-  public static Report run(Context context) throws IOException, InterruptedException {
+  public static Report run(BenchContext context) throws IOException, InterruptedException {
     return new StartBenchmark(context).run();
   }
 

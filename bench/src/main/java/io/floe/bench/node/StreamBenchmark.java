@@ -1,6 +1,6 @@
 package io.floe.bench.node;
 
-import io.floe.bench.BenchMain.Context;
+import io.floe.bench.BenchContext;
 import io.floe.bench.OtherLoad;
 import io.floe.bench.disk.PageCache;
 import io.floe.bench.report.Ratio;
@@ -31,18 +31,18 @@ public final class StreamBenchmark {
   private static final String TOPIC = "streams";
   private static final double GIB = 1L << 30;
 
-  private final Context context;
+  private final BenchContext context;
   private final RoundLog log = new RoundLog();
   private final Clients clients;
   private final long records;
 
-  private StreamBenchmark(Context context) throws IOException {
+  private StreamBenchmark(BenchContext context) throws IOException {
     this.context = context;
     this.clients = new Clients(context.scratch().directory("client-logs"));
     this.records = (long) context.options().seconds(SECONDS) * RECORDS_PER_SECOND;
   }
 
-  public static Report run(Context context) throws IOException, InterruptedException {
+  public static Report run(BenchContext context) throws IOException, InterruptedException {
     return new StreamBenchmark(context).run();
   }
 
@@ -131,7 +131,7 @@ public final class StreamBenchmark {
             "%d records, %.1f GiB, in the page cache".formatted(records, gib()),
             "readers",
             "a JVM for each, default settings; it reads the topic twice, the second time counts;"
-                + " the reader in the node is the node, on a copy of the topic"),
+                + " the reader in the node is the node, on a replica of the topic"),
         series,
         List.of(
             ratio(IN_NODE, CONSUMER, 2),

@@ -8,20 +8,19 @@ import java.util.stream.Collectors;
 /// What can be done to a cluster.
 public enum FaultKind {
   KILL(Group.KILL, "SIGKILL of a node, started again"),
-  KILL_LEADER(Group.KILL, "SIGKILL of the node that leads the metadata group"),
+  KILL_LEADER(Group.KILL, "SIGKILL of the node that leads the metadata quorum"),
   KILL_ALL(Group.KILL, "SIGKILL of all nodes, started again"),
   KILL_DURING_REPAIR(
-      Group.KILL,
-      "SIGKILL of a node that copies the segments that it missed, or of the one that gives them"),
+      Group.KILL, "SIGKILL of a node that repairs the segments that it missed, or of their source"),
   KILL_DURING_SEAL(
       Group.KILL, "SIGKILL of a writer, and of the node that is sealing its segments after it"),
   KILL_DURING_ROLL(Group.KILL, "SIGKILL of a writer while it waits for the roll of a segment"),
   PAUSE(Group.PAUSE, "SIGSTOP of a node for some seconds"),
-  PAUSE_LEADER(Group.PAUSE, "SIGSTOP of the leader of the metadata group"),
+  PAUSE_LEADER(Group.PAUSE, "SIGSTOP of the leader of the metadata quorum"),
   PAUSE_LONG(
       Group.PAUSE, "SIGSTOP for up to a minute, longer than it takes the others to drop the node"),
   ISOLATE(Group.PARTITION, "a node and all others do not hear each other"),
-  ISOLATE_LEADER(Group.PARTITION, "the same with the leader of the metadata group"),
+  ISOLATE_LEADER(Group.PARTITION, "the same with the leader of the metadata quorum"),
   DEAF(Group.PARTITION, "a node hears none of the others, and they hear it"),
   MUTE(Group.PARTITION, "no other node hears a node, and it hears them"),
   CUT_PAIR(Group.PARTITION, "two nodes do not hear each other, a third hears both"),

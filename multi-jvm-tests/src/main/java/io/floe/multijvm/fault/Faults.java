@@ -171,7 +171,7 @@ public final class Faults {
       }
       Thread.sleep(100);
     }
-    throw new IOException("the metadata group has no leader");
+    throw new IOException("the metadata quorum has no leader");
   }
 
   private boolean saysThatItLeads(int id) {

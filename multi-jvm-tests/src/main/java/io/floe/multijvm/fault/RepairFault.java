@@ -56,7 +56,7 @@ final class RepairFault implements Fault {
     return "kill ["
         + target
         + "], start it and kill "
-        + (isSourceToDie ? "the source of a copy to it" : "it while it copies");
+        + (isSourceToDie ? "the source of its repair" : "it during its repair");
   }
 
   /// First one is away, then another one, or the same again: nobody hears the others all the time.

@@ -98,7 +98,7 @@ final class MatrixReport {
     out.format(
         "Topics are created, altered, deleted and described through every node, by clients that"
             + " talk to one node and by Kafka's Admin (workload topics); records are produced by"
-            + " idempotent producers and read meanwhile, and the copies of each segment are"
+            + " idempotent producers and read meanwhile, and the replicas of each segment are"
             + " compared in the end (workload log); consumer groups of both protocols read and"
             + " commit them (workload groups). Every fault proved that it bit.%n");
     out.format("%n");

@@ -30,7 +30,7 @@ public final class Networks {
 
   /// Everything on loopback, whatever the machine allows.
   public static Network loopback() {
-    return new Loopback("as wished");
+    return new Loopback("as requested");
   }
 
   private static boolean mayMakeNamespaces() {

@@ -41,7 +41,7 @@ final class ReplicaFiles {
     }
     copies.forEach((segment, reports) -> compare(new SegmentId(segment), reports, findings));
     if (files == 0) {
-      findings.add(new Finding("no copies", "all", "no segment file in " + dataDirs));
+      findings.add(new Finding("no replicas", "all", "no segment file in " + dataDirs));
     }
     return findings;
   }
@@ -67,10 +67,10 @@ final class ReplicaFiles {
         long mismatch = mismatch(first.file(), other.file(), shared);
         if (mismatch >= 0) {
           findings.add(
-              new Finding("copies differ", segment.toString(), both + " at byte " + mismatch));
+              new Finding("replicas differ", segment.toString(), both + " at byte " + mismatch));
         }
       } catch (IOException e) {
-        findings.add(new Finding("unreadable copy", segment.toString(), both + ": " + e));
+        findings.add(new Finding("unreadable replica", segment.toString(), both + ": " + e));
       }
     }
   }

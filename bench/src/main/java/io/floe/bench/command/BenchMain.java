@@ -1,5 +1,9 @@
-package io.floe.bench;
+package io.floe.bench.command;
 
+import io.floe.bench.BenchContext;
+import io.floe.bench.BenchException;
+import io.floe.bench.Progress;
+import io.floe.bench.RunOptions;
 import io.floe.bench.disk.ScratchDirectory;
 import io.floe.bench.engine.EmbeddedBenchmark;
 import io.floe.bench.engine.EngineBenchmark;
@@ -51,20 +55,8 @@ public final class BenchMain implements Runnable {
   /// One benchmark.
   @FunctionalInterface
   interface Benchmark {
-    Report run(Context context) throws IOException, InterruptedException;
+    Report run(BenchContext context) throws IOException, InterruptedException;
   }
-
-  /// What every benchmark gets.
-  ///
-  /// @param command how to do it again, for the report
-  /// @param home directory of the launcher
-  public record Context(
-      RunOptions options,
-      String command,
-      Path home,
-      ScratchDirectory scratch,
-      Machine machine,
-      Progress progress) {}
 
   public static void main(String[] arguments) {
     System.exit(execute(arguments));
@@ -139,7 +131,7 @@ public final class BenchMain implements Runnable {
       name = "cluster",
       mixinStandardHelpOptions = true,
       description =
-          "Three nodes, three copies, under Kafka's own clients: Floe and Kafka 4.3, on one"
+          "Three nodes, three replicas, under Kafka's own clients: Floe and Kafka 4.3, on one"
               + " machine.")
   static final class Cluster extends Subcommand {
     Cluster() {
@@ -239,7 +231,7 @@ public final class BenchMain implements Runnable {
         Machine machine = Machine.describe(home, scratch.path());
         Report report =
             benchmark.run(
-                new Context(
+                new BenchContext(
                     options, name + options.asArguments(), home, scratch, machine, progress));
         progress.done();
         if (spec != null) {
