@@ -4,6 +4,8 @@ import io.floe.api.log.AppendResult;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEvent;
+import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
+import io.floe.consensus.replication.core.lifecycle.ReplicaExchange;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;

@@ -4,6 +4,7 @@ import io.floe.api.log.AppendResult;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterTrace;
+import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.PartitionRecord;

@@ -2,6 +2,8 @@ package io.floe.actors.partition;
 
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
+import io.floe.consensus.replication.core.lifecycle.ReplicaExchange;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;

@@ -22,6 +22,8 @@ import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEffects;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.WriterState;
+import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
+import io.floe.consensus.replication.core.lifecycle.ReplicaExchange;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;

@@ -2,6 +2,8 @@ package io.floe.actors.partition;
 
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.consensus.replication.core.FollowerEvent;
+import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
+import io.floe.consensus.replication.core.lifecycle.ReplicaExchange;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
 import io.floe.storage.StoreException;

@@ -10,6 +10,7 @@ import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.replication.core.WriterSettings;
+import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;

@@ -14,6 +14,7 @@ import io.floe.consensus.replication.core.WriterEffects;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.consensus.replication.core.WriterTrace;
+import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;

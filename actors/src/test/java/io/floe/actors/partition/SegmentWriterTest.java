@@ -10,6 +10,7 @@ import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.consensus.replication.core.WriterTrace;
+import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.model.batch.BatchInfo;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.StoreException;

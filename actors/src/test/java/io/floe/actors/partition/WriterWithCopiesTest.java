@@ -18,6 +18,7 @@ import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.consensus.replication.core.WriterTrace;
+import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.consensus.replication.message.ReplicationMessage.Status;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;

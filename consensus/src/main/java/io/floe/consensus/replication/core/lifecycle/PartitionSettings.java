@@ -1,29 +1,29 @@
-package io.floe.actors.partition;
+package io.floe.consensus.replication.core.lifecycle;
 
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 import java.time.Duration;
 
-/// What a topic's configuration means for the writer of one of its partitions.
+/// The topic settings that apply to the writer of a partition.
 ///
-/// @param segmentBytes a segment is rolled when it holds so many bytes
-/// @param segmentAge a segment with records is rolled when it is that old
-/// @param segmentRecords a segment is rolled when it holds so many records
-/// @param isWriterRotated whether a full segment's successor is written by the next live node
-/// @param isSyncedLater whether the next segment is; the open one stays as it was begun
-record PartitionSettings(
+/// @param segmentBytes the size at which a segment is rolled
+/// @param segmentAge the time after its first record at which a segment is rolled
+/// @param segmentRecords the record count at which a segment is rolled
+/// @param isWriterRotated whether the next live node writes the successor of a full segment
+/// @param isSyncedLater whether new segments acknowledge before the sync; the open one is unchanged
+public record PartitionSettings(
     long segmentBytes,
     Duration segmentAge,
     long segmentRecords,
     boolean isWriterRotated,
     boolean isSyncedLater) {
-  /// Without a bound on records, with a writer that stays.
-  PartitionSettings(long segmentBytes, Duration segmentAge) {
+  /// Settings without a record limit or writer rotation.
+  public PartitionSettings(long segmentBytes, Duration segmentAge) {
     this(segmentBytes, segmentAge, Long.MAX_VALUE, false, false);
   }
 
-  PartitionSettings {
+  public PartitionSettings {
     if (segmentBytes < 1 || segmentRecords < 1 || segmentAge.isNegative() || segmentAge.isZero()) {
       throw new IllegalArgumentException(
           "segment bytes "
@@ -35,7 +35,7 @@ record PartitionSettings(
     }
   }
 
-  static PartitionSettings of(TopicRecord topic) {
+  public static PartitionSettings of(TopicRecord topic) {
     return new PartitionSettings(
         number(topic, TopicConfigs.SEGMENT_BYTES),
         Duration.ofMillis(number(topic, TopicConfigs.SEGMENT_MS)),
