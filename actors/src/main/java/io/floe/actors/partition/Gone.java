@@ -104,7 +104,7 @@ final class Gone extends AbstractMatchingBehavior<PartitionCommand> {
         yield this;
       }
       case PartitionCommand.Drain drain -> {
-        drain.onDrained().run();
+        drain.drained().complete(true);
         yield this;
       }
       case PartitionCommand.Delete silence -> Behaviors.stopped();
@@ -118,7 +118,7 @@ final class Gone extends AbstractMatchingBehavior<PartitionCommand> {
         yield this;
       }
       case PartitionCommand.StopWriter stop -> {
-        stop.whenStopped().run();
+        stop.stopped().complete(true);
         yield this;
       }
       case PartitionCommand.Confirm confirm -> {

@@ -102,9 +102,11 @@ sealed interface PartitionCommand {
     }
   }
 
-  /// Nothing more may be written to a segment: it is about to be fenced. The task runs when its
-  /// writer, if there was one, has ended.
-  record StopWriter(SegmentId segment, Runnable whenStopped) implements PartitionCommand {}
+  /// Stops all writes to a segment that is about to be fenced.
+  ///
+  /// @param stopped completed when the segment's writer, if there is one, has ended
+  record StopWriter(SegmentId segment, CompletableFuture<Boolean> stopped)
+      implements PartitionCommand {}
 
   /// The next segment would have better places, or another writer.
   ///
@@ -136,8 +138,8 @@ sealed interface PartitionCommand {
     DELETE
   }
 
-  /// The node stops: no new appends; `onDrained` runs when nothing is in flight.
-  record Drain(Runnable onDrained) implements PartitionCommand {}
+  /// The node stops: no new appends; `drained` completes when nothing is in flight.
+  record Drain(CompletableFuture<Boolean> drained) implements PartitionCommand {}
 
   /// The writer has nothing in flight any more.
   enum WriterDrained implements PartitionCommand {

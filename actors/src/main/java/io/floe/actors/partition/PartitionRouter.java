@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
@@ -64,7 +65,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
   /// The segment whose writer here stepped down: never opened again by this process.
   private @Nullable SegmentId resigned;
 
-  private @Nullable Runnable onDrained;
+  private @Nullable CompletableFuture<Boolean> drained;
 
   private PartitionRouter(
       ActorContext<PartitionCommand> context,
@@ -93,7 +94,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
       case PartitionCommand.Closing closing -> onClosing(closing);
       case PartitionCommand.HandedOver handedOver -> onHandedOver(handedOver);
       case PartitionCommand.Ended ended -> onEnded(ended);
-      case PartitionCommand.WriterDrained drained -> onWriterDrained();
+      case PartitionCommand.WriterDrained _ -> onWriterDrained();
       case PartitionCommand.Drain drain -> onDrain(drain);
       case PartitionCommand.Confirm confirm -> onConfirm(confirm);
       case PartitionCommand.StopWriter stop -> onStopWriter(stop);
@@ -216,7 +217,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
                     // Its own roll: it hears of it by itself.
                     || (last.writer().equals(shared.self()) && last.epoch() == writerOf.epoch())));
     if (!isWrittenOn && !isHandingOver(last)) {
-      stopWriter(() -> {});
+      stopWriter(new CompletableFuture<>());
     }
     return this;
   }
@@ -258,24 +259,24 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
 
   private Behavior<PartitionCommand> onStopWriter(PartitionCommand.StopWriter stop) {
     if (writerOf != null && writerOf.id().equals(stop.segment())) {
-      stopWriter(stop.whenStopped());
+      stopWriter(stop.stopped());
     } else {
       // None may begin any more.
       resigned = stop.segment();
-      stop.whenStopped().run();
+      stop.stopped().complete(true);
     }
     return this;
   }
 
-  private void stopWriter(Runnable whenStopped) {
+  private void stopWriter(CompletableFuture<Boolean> stopped) {
     ActorRef<SegmentWriterCommand> running = writer;
     if (writerOf != null) {
       resigned = writerOf.id();
     }
     if (running == null) {
-      whenStopped.run();
+      stopped.complete(true);
     } else {
-      running.tell(new SegmentWriterCommand.Stop(whenStopped));
+      running.tell(new SegmentWriterCommand.Stop(stopped));
     }
   }
 
@@ -302,7 +303,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
     refuseHeld(
         AppendResult.Reason.NOT_WRITER, "another node writes partition " + served.id() + " now");
     if (!isHandingOver(served.record().last())) {
-      stopWriter(() -> {});
+      stopWriter(new CompletableFuture<>());
     }
     onWriterDrained();
     return Gone.create(shared, served, writer, Gone.Why.MOVED);
@@ -370,7 +371,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
 
   private Behavior<PartitionCommand> onDrain(PartitionCommand.Drain drain) {
     isDraining = true;
-    onDrained = drain.onDrained();
+    drained = drain.drained();
     if (writer != null) {
       drainWriter();
     } else if (!isLoading) {
@@ -386,9 +387,9 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
   }
 
   private Behavior<PartitionCommand> onWriterDrained() {
-    if (onDrained != null) {
-      onDrained.run();
-      onDrained = null;
+    if (drained != null) {
+      drained.complete(true);
+      drained = null;
     }
     return this;
   }

@@ -11,10 +11,9 @@ import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
-import java.util.ArrayList;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.jspecify.annotations.Nullable;
@@ -90,19 +89,14 @@ public final class Partitions {
 
   /// Stops taking appends and calls back when nothing is in flight any more.
   public void drain(Runnable onDrained) {
-    AtomicInteger left = new AtomicInteger(routers.size());
-    if (routers.isEmpty()) {
-      onDrained.run();
-      return;
+    CompletableFuture<?>[] drained = new CompletableFuture<?>[routers.size()];
+    int next = 0;
+    for (ActorRef<PartitionCommand> router : routers.values()) {
+      PartitionCommand.Drain drain = new PartitionCommand.Drain(new CompletableFuture<>());
+      drained[next++] = drain.drained();
+      router.tell(drain);
     }
-    PartitionCommand.Drain drain =
-        new PartitionCommand.Drain(
-            () -> {
-              if (left.decrementAndGet() == 0) {
-                onDrained.run();
-              }
-            });
-    new ArrayList<>(routers.values()).forEach(router -> router.tell(drain));
+    var _ = CompletableFuture.allOf(drained).thenRun(onDrained);
   }
 
   private void start(@Nullable TopicRecord topic, int firstPartition) {
@@ -135,7 +129,9 @@ public final class Partitions {
     if (router == null) {
       whenStopped.run();
     } else {
-      router.tell(new PartitionCommand.StopWriter(segment, whenStopped));
+      CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+      var _ = stopped.thenRun(whenStopped);
+      router.tell(new PartitionCommand.StopWriter(segment, stopped));
     }
   }
 

@@ -507,7 +507,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   private Behavior<SegmentWriterCommand> onStop(SegmentWriterCommand.Stop stop) {
     step(new WriterEvent.Fenced());
     offerWaiting();
-    stop.whenStopped().run();
+    stop.stopped().complete(true);
     return afterStep();
   }
 

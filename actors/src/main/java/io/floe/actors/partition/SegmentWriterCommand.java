@@ -7,6 +7,7 @@ import io.floe.consensus.replication.core.lifecycle.ReplicaExchange;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
 import io.floe.storage.StoreException;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// What a segment writer is told.
@@ -79,7 +80,7 @@ sealed interface SegmentWriterCommand
       implements Own {}
 
   /// Someone else seals the segment, or did: nothing more is written.
-  record Stop(Runnable whenStopped) implements Own {}
+  record Stop(CompletableFuture<Boolean> stopped) implements Own {}
 
   /// The topic is gone: answer everybody and end.
   enum Delete implements Own {

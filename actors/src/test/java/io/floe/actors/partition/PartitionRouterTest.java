@@ -44,6 +44,12 @@ class PartitionRouterTest {
     kit.shutdownTestKit();
   }
 
+  private static PartitionCommand.Drain drain(Runnable onDrained) {
+    CompletableFuture<Boolean> drained = new CompletableFuture<>();
+    var _ = drained.thenRun(onDrained);
+    return new PartitionCommand.Drain(drained);
+  }
+
   private static void passTime(Duration time) {
     ManualTime.get(kit.system()).timePasses(time);
   }
@@ -70,7 +76,7 @@ class PartitionRouterTest {
   void opensNothingForAnIdlePartition() {
     PartitionRig rig = new PartitionRig(kit, 1);
     TestProbe<String> drained = kit.createTestProbe();
-    rig.router.tell(new PartitionCommand.Drain(() -> drained.getRef().tell("drained")));
+    rig.router.tell(drain(() -> drained.getRef().tell("drained")));
     drained.expectMessage("drained");
     assertThat(rig.store.calls()).isEmpty();
   }
@@ -103,8 +109,7 @@ class PartitionRouterTest {
     rig.store.automatic();
     CompletableFuture<AppendResult> result = rig.append("a");
     Runnable load = blocking.expectMessageClass(Runnable.class);
-    rig.router.tell(
-        new PartitionCommand.Drain(() -> drained.getRef().tell("drained " + result.isDone())));
+    rig.router.tell(drain(() -> drained.getRef().tell("drained " + result.isDone())));
     load.run();
     drained.expectMessage(Duration.ofSeconds(60), "drained true");
   }
@@ -114,7 +119,7 @@ class PartitionRouterTest {
     PartitionRig rig = new PartitionRig(kit, 2); // the fake store's table is at 5, not at 10
     TestProbe<String> drained = kit.createTestProbe();
     CompletableFuture<AppendResult> result = rig.append("a");
-    rig.router.tell(new PartitionCommand.Drain(() -> drained.getRef().tell("drained")));
+    rig.router.tell(drain(() -> drained.getRef().tell("drained")));
     refused(result, AppendResult.Reason.STORE_FAILED);
     drained.expectMessage(Duration.ofSeconds(60), "drained");
     assertThat(rig.fatal).isEmpty();
@@ -563,8 +568,7 @@ class PartitionRouterTest {
     MetadataProtocol.Submit roll = proposed(rig);
     CompletableFuture<AppendResult> queued = rig.append("queued");
     TestProbe<String> drained = kit.createTestProbe();
-    rig.router.tell(
-        new PartitionCommand.Drain(() -> drained.getRef().tell("drained " + queued.isDone())));
+    rig.router.tell(drain(() -> drained.getRef().tell("drained " + queued.isDone())));
     refused(rig.append("too late"), AppendResult.Reason.NOT_WRITER);
     rig.applyAndAnswer(roll);
     rig.store.awaitAppends(2);
