@@ -4,6 +4,7 @@ import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.api.admin.Upkeep;
 import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.node.SealEvent;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
@@ -172,7 +173,7 @@ public final class Replication {
 
     @Override
     public void onSealerMessage(NodeId from, ReplicationMessage.OfSegment message) {
-      seals.tell(new SealActor.FromPeer(from, message));
+      seals.tell(new SealActor.Event(new SealEvent.FromPeer(from, message)));
     }
 
     @Override
@@ -225,7 +226,9 @@ public final class Replication {
   /// Entries were applied.
   public void applied(List<AppliedEntry> entries) {
     host.tell(new ReplicaHost.Applied(entries));
-    seals.tell(new SealActor.Applied(entries));
+    for (AppliedEntry entry : entries) {
+      seals.tell(new SealActor.Event(new SealEvent.Applied(entry.state(), entry.events())));
+    }
     repairs.tell(new Repairer.Applied(entries));
     boolean areNodesNew = false;
     for (AppliedEntry entry : entries) {
@@ -260,12 +263,12 @@ public final class Replication {
 
   /// Whom Pekko reaches has changed.
   public void reachable(Set<NodeId> nodes) {
-    seals.tell(new SealActor.Reachable(nodes));
+    seals.tell(new SealActor.Event(new SealEvent.Reachable(nodes)));
   }
 
   /// A writer here ended without a footer, and perhaps nobody seals its segment.
   public void writerFenced(PartitionId partition, SegmentId segment) {
-    seals.tell(new SealActor.WriterEnded(partition, segment));
+    seals.tell(new SealActor.Event(new SealEvent.WriterEnded(partition, segment)));
     host.tell(new ReplicaHost.WriterEnded(partition, segment));
   }
 

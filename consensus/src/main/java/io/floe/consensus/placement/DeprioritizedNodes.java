@@ -25,12 +25,22 @@ public final class DeprioritizedNodes {
 
   private final Map<NodeId, Long> excludedUntil = new TreeMap<>();
   private final Map<NodeId, Pause> pauses = new TreeMap<>();
+  private final long speedUp;
 
   private record Pause(long untilNanos, long lengthNanos) {}
 
+  public DeprioritizedNodes() {
+    this(1);
+  }
+
+  /// For simulations: divides every duration by `speedUp`.
+  public DeprioritizedNodes(long speedUp) {
+    this.speedUp = speedUp;
+  }
+
   /// A node says that its disk is full.
   public synchronized void full(NodeId node, long nowNanos) {
-    excludedUntil.put(node, nowNanos + EXCLUDED_NANOS);
+    excludedUntil.put(node, nowNanos + EXCLUDED_NANOS / speedUp);
   }
 
   /// A writer goes on without a node that lives.
@@ -38,7 +48,7 @@ public final class DeprioritizedNodes {
   /// @param tookNothing whether it did not even take records slowly
   public synchronized void leftBehind(NodeId node, long nowNanos, boolean tookNothing) {
     if (tookNothing) {
-      excludedUntil.put(node, nowNanos + EXCLUDED_NANOS);
+      excludedUntil.put(node, nowNanos + EXCLUDED_NANOS / speedUp);
     }
     Pause last = pauses.get(node);
     long sinceReturn = last == null ? Long.MAX_VALUE : nowNanos - last.untilNanos;
@@ -47,8 +57,8 @@ public final class DeprioritizedNodes {
     }
     long length =
         last == null || sinceReturn > last.lengthNanos
-            ? PAUSE_MIN_NANOS
-            : Math.min(2 * last.lengthNanos, PAUSE_MAX_NANOS);
+            ? PAUSE_MIN_NANOS / speedUp
+            : Math.min(2 * last.lengthNanos, PAUSE_MAX_NANOS / speedUp);
     pauses.put(node, new Pause(nowNanos + length, length));
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataMachine;
+import io.floe.consensus.placement.DeprioritizedNodes;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.StoreIncarnation;
@@ -19,7 +20,8 @@ class LivenessTrackerTest {
   private static final long GONE_AFTER = 600_000_000_000L;
   private static final long SECOND = 1_000_000_000L;
 
-  private final LivenessTracker liveness = new LivenessTracker(SELF, Set.of(PEER), GONE_AFTER);
+  private final LivenessTracker liveness =
+      new LivenessTracker(SELF, Set.of(PEER), GONE_AFTER, new DeprioritizedNodes(), NodeRules.SAFE);
   private MetadataState state = MetadataState.EMPTY;
 
   LivenessTrackerTest() {
@@ -47,17 +49,19 @@ class LivenessTrackerTest {
 
   @Test
   void aNodeThatIsNotMetYetIsGivenTime() {
-    LivenessTracker early = new LivenessTracker(SELF, Set.of(), GONE_AFTER);
+    LivenessTracker early =
+        new LivenessTracker(SELF, Set.of(), GONE_AFTER, new DeprioritizedNodes(), NodeRules.SAFE);
     assertThat(early.isLive(PEER, 0)).isTrue();
     assertThat(early.isLive(PEER, 14 * SECOND)).isTrue();
     assertThat(early.isLive(PEER, 15 * SECOND)).isFalse();
-    assertThat(early.isWhole(state)).as("nobody talks to it").isFalse();
+    assertThat(early.isFullyConnected(state)).as("nobody talks to it").isFalse();
   }
 
   /// Its data session may come before Pekko's cluster has taken it in.
   @Test
   void aNodeIsGivenTimeUntilBothHaveMetIt() {
-    LivenessTracker early = new LivenessTracker(SELF, Set.of(), GONE_AFTER);
+    LivenessTracker early =
+        new LivenessTracker(SELF, Set.of(), GONE_AFTER, new DeprioritizedNodes(), NodeRules.SAFE);
     early.session(PEER, true, 0);
     assertThat(early.isLive(PEER, SECOND)).as("Pekko has not met it yet").isTrue();
     assertThat(early.isLive(PEER, 15 * SECOND)).as("Pekko never met it").isFalse();
@@ -77,7 +81,7 @@ class LivenessTrackerTest {
   void eitherDetectorIsEnoughToCountANodeAsDown() {
     liveness.session(PEER, true, 0);
     assertThat(liveness.isLive(PEER, 0)).isTrue();
-    assertThat(liveness.isWhole(state)).isTrue();
+    assertThat(liveness.isFullyConnected(state)).isTrue();
     liveness.session(PEER, false, SECOND);
     assertThat(liveness.isLive(PEER, SECOND)).as("no session").isFalse();
     liveness.session(PEER, true, 2 * SECOND);
@@ -92,14 +96,14 @@ class LivenessTrackerTest {
     liveness.session(PEER, true, 0);
     liveness.session(PEER, false, 0);
     long timeout = GONE_AFTER;
-    assertThat(liveness.with(state, 0).gone()).isEmpty();
-    assertThat(liveness.with(state, timeout).gone()).isEmpty();
-    assertThat(liveness.with(state, timeout + 1).gone()).containsExactly(PEER);
+    assertThat(liveness.view(state, 0).gone()).isEmpty();
+    assertThat(liveness.view(state, timeout).gone()).isEmpty();
+    assertThat(liveness.view(state, timeout + 1).gone()).containsExactly(PEER);
     liveness.session(PEER, true, timeout + 2);
-    assertThat(liveness.with(state, timeout + 2).live()).containsExactly(SELF, PEER);
+    assertThat(liveness.view(state, timeout + 2).live()).containsExactly(SELF, PEER);
     liveness.session(PEER, false, timeout + 3);
-    assertThat(liveness.with(state, timeout + 3).gone()).isEmpty();
-    assertThat(liveness.with(state, 2 * timeout).gone()).isEmpty();
+    assertThat(liveness.view(state, timeout + 3).gone()).isEmpty();
+    assertThat(liveness.view(state, 2 * timeout).gone()).isEmpty();
   }
 
   @Test

@@ -33,5 +33,11 @@ public enum ClusterBug {
   /// A writer that proposed a roll goes on to answer for the end of the partition.
   ASKED_WHILE_PROPOSED,
   /// A registration replaces whatever store the node has.
-  FORMER_STORE_REGISTERED_LATE
+  FORMER_STORE_REGISTERED_LATE,
+
+  /// The liveness tracker ignores a session that replaces a lost one.
+  LOST_SESSION_NEVER_RESTORED,
+
+  /// The seal coordinator tells a sealer that a replica which is only down will never answer.
+  DOWN_REPLICA_COUNTED_AS_LOST
 }

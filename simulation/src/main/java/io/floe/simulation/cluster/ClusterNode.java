@@ -2,6 +2,7 @@ package io.floe.simulation.cluster;
 
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.node.SealEvent;
 import io.floe.consensus.replication.core.AppendRefusal;
 import io.floe.consensus.replication.core.FollowerEvent;
 import io.floe.consensus.replication.core.ProducerState;
@@ -15,7 +16,6 @@ import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
 import io.floe.consensus.replication.core.replica.ReplicaState;
 import io.floe.consensus.replication.core.replica.SegmentKnowledge;
-import io.floe.consensus.replication.core.sealer.SealerEvent;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
 import io.floe.consensus.replication.message.SegmentDescription;
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A node: its disk outlives it, its process holds a shell for each core. It routes messages to
 /// cores and drives them by what it applies of the metadata log. Who seals, who repairs and where
-/// segments go is up to the real planners ([NodeSeals], [NodeRepairs]).
+/// segments go is up to the real planners ([SealShell], [NodeRepairs]).
 final class ClusterNode implements ClusterStore.Listener {
   static final int REPLICATION_FACTOR = 3;
   private static final long TICK_NANOS = 8 * World.MILLISECOND;
@@ -84,8 +84,6 @@ final class ClusterNode implements ClusterStore.Listener {
   private final ClusterNetwork network;
   private final MetadataLog log;
   private final ClusterStore store;
-  private final SimulatedDetectors livenessView;
-  private final NodeSeals seals;
   private final NodeRepairs repairs;
 
   /// Nobody starts it before.
@@ -102,6 +100,8 @@ final class ClusterNode implements ClusterStore.Listener {
   private int applied;
   private int appliedAtCrash;
   private long ticks;
+  private SimulatedDetectors livenessView;
+  private SealShell seals;
   private boolean isMetadataAnswering = true;
   private final Map<SegmentId, ReplicaShell> replicas = new TreeMap<>();
   private final Map<PartitionId, WriterShell> writers = new TreeMap<>();
@@ -167,8 +167,8 @@ final class ClusterNode implements ClusterStore.Listener {
     store = new ClusterStore(world, history, id, bug);
     store.listen(this);
     livenessView = new SimulatedDetectors(this, nodes, network);
-    seals = new NodeSeals(this, livenessView);
-    repairs = new NodeRepairs(this, livenessView);
+    seals = new SealShell(this);
+    repairs = new NodeRepairs(this);
   }
 
   // ---- who
@@ -197,7 +197,7 @@ final class ClusterNode implements ClusterStore.Listener {
     return livenessView;
   }
 
-  NodeSeals seals() {
+  SealShell seals() {
     return seals;
   }
 
@@ -235,7 +235,7 @@ final class ClusterNode implements ClusterStore.Listener {
   }
 
   boolean isQuiet() {
-    return seals.isEmpty() && repairs.isEmpty() && applied == log.newestIndex();
+    return seals.core.isIdle() && repairs.isEmpty() && applied == log.newestIndex();
   }
 
   @Override
@@ -249,7 +249,7 @@ final class ClusterNode implements ClusterStore.Listener {
     state.append(isUp ? " up, applied " : " down, applied ").append(applied);
     writers.values().forEach(writer -> state.append("\n  ").append(writer));
     replicas.values().forEach(copy -> state.append("\n  ").append(copy.core));
-    seals.all().forEach(sealer -> state.append("\n  ").append(sealer.core));
+    seals.core.sealers().forEach(sealer -> state.append("\n  ").append(sealer));
     repairs.all().forEach(repair -> state.append("\n  ").append(repair.core));
     return state.toString();
   }
@@ -314,6 +314,7 @@ final class ClusterNode implements ClusterStore.Listener {
     if (applied < appliedAtCrash) {
       world.count(ClusterFault.OLDER_METADATA_AT_START);
     }
+    seals = new SealShell(this);
     run(this::recover);
     register();
     world.after(1, inThisLife(this::tick));
@@ -385,9 +386,8 @@ final class ClusterNode implements ClusterStore.Listener {
     appliedAtCrash = applied;
     replicas.clear();
     writers.clear();
-    seals.forget();
     repairs.forget();
-    livenessView.forget();
+    livenessView = new SimulatedDetectors(this, nodes, network);
     begun.clear();
     sessions.clear();
     awaitedTables.clear();
@@ -543,14 +543,11 @@ final class ClusterNode implements ClusterStore.Listener {
       }
       case ReplicationMessage.Fence m -> fence(peer, m);
       case ReplicationMessage.Recover m -> recover(peer, m);
-      case ReplicationMessage.FenceReport m ->
-          seals.tell(m.segment(), new SealerEvent.Reported(peer, m));
-      case ReplicationMessage.FenceRefused m ->
-          seals.tell(m.segment(), new SealerEvent.Refused(peer, m));
-      case ReplicationMessage.Recovered m ->
-          seals.tell(m.segment(), new SealerEvent.CopyRecovered(peer, m));
-      case ReplicationMessage.RecoverFailed m ->
-          seals.tell(m.segment(), new SealerEvent.CopyFailed(peer, m));
+      case ReplicationMessage.FenceReport _,
+          ReplicationMessage.FenceRefused _,
+          ReplicationMessage.Recovered _,
+          ReplicationMessage.RecoverFailed _ ->
+          seals.step(new SealEvent.FromPeer(peer, (ReplicationMessage.OfSegment) message));
       case ReplicationMessage.Fetch m -> serve(from, m);
       case ReplicationMessage.Fetched m -> fetched(m, payload.batches());
       case ReplicationMessage.FetchRefused m -> {
@@ -888,6 +885,18 @@ final class ClusterNode implements ClusterStore.Listener {
             inLife(begunIn, () -> onOutcome.accept(isUninformed() ? null : decision)).run());
   }
 
+  /// Proposes a command. As on a real node, its entry is applied here before the answer arrives.
+  void propose(MetadataCommand command, Consumer<@Nullable Decision> onOutcome) {
+    submit(
+        command,
+        decision -> {
+          if (decision != null) {
+            applyTo(log.newestIndex());
+          }
+          onOutcome.accept(decision);
+        });
+  }
+
   /// Applies all that is committed now, then runs.
   void readMetadata(Runnable then) {
     readMetadata(then, () -> {});
@@ -931,6 +940,7 @@ final class ClusterNode implements ClusterStore.Listener {
     while (applied < index) {
       MetadataState before = metadata();
       applied++;
+      seals.step(new SealEvent.Applied(metadata(), List.of(log.eventAt(applied))));
       apply(before, metadata());
     }
   }
@@ -971,7 +981,6 @@ final class ClusterNode implements ClusterStore.Listener {
   private void gone(SegmentId segment) {
     onReplica(segment, new ReplicaEvent.Removed());
     store.delete(segment);
-    seals.tell(segment, new SealerEvent.Gone());
     RepairShell repair = repairs.get(segment);
     if (repair != null) {
       repair.step(new RepairEvent.Gone());
@@ -1002,7 +1011,6 @@ final class ClusterNode implements ClusterStore.Listener {
       case SegmentState.Sealing sealing -> applyUnsealed(pid, segment, description, false);
       case SegmentState.Sealed sealed -> applySealed(segment, sealed);
     }
-    seals.stateApplied(segment.id());
     RepairShell repair = repairs.get(segment.id());
     if (repair != null) {
       repair.stateApplied();
@@ -1406,17 +1414,22 @@ final class ClusterNode implements ClusterStore.Listener {
     long now = world.nowNanos();
     isMetadataAnswering = !log.isAway();
     List.copyOf(writers.values()).forEach(writer -> writer.tick(now));
-    seals.tick(now, world.below(Integer.MAX_VALUE));
-    if (ticks % PLAN_EVERY_TICKS == 0 || bug == ClusterBug.SEALERS_PREEMPT_EACH_OTHER) {
+    if (ticks % PLAN_EVERY_TICKS == 0) {
       plan();
+    }
+    if (isRegistered()) {
+      seals.step(new SealEvent.Tick(world.below(Integer.MAX_VALUE), livenessView.heard()));
     }
   }
 
-  private void plan() {
-    livenessView.look();
+  private boolean isRegistered() {
     NodeRecord self = metadata().node(nodeId());
-    if (self != null && self.replica().equals(replica()) && self.writer().equals(writerId())) {
-      seals.plan();
+    return self != null && self.replica().equals(replica()) && self.writer().equals(writerId());
+  }
+
+  private void plan() {
+    livenessView.check(seals::step);
+    if (isRegistered()) {
       repairs.plan();
     }
     if (bug == ClusterBug.ORPHANS_CLEANED_BY_OLDER_METADATA) {

@@ -37,6 +37,7 @@ final class MetadataLog {
   /// The state after each event; the first one is empty.
   private final List<MetadataState> states = new ArrayList<>(List.of(MetadataState.EMPTY));
 
+  private final List<MetadataEvent> events = new ArrayList<>();
   private boolean isAway;
 
   MetadataLog(
@@ -60,6 +61,11 @@ final class MetadataLog {
 
   MetadataState at(int index) {
     return states.get(index);
+  }
+
+  /// The event that led to the state at `index`.
+  MetadataEvent eventAt(int index) {
+    return events.get(index - 1);
   }
 
   boolean isAway() {
@@ -133,6 +139,7 @@ final class MetadataLog {
         checkAttempts(command, event, before);
         MetadataInvariants.checkState(after);
         states.add(after);
+        events.add(event);
         world.tell(() -> "metadata: " + event);
         history.metadataChanged(event, before, after, nodes);
       }

@@ -32,16 +32,14 @@ import org.jspecify.annotations.Nullable;
 /// for its own copies: the simulator's `Repairer`.
 final class NodeRepairs {
   private final ClusterNode node;
-  private final SimulatedDetectors livenessView;
   private final Map<SegmentId, RepairShell> repairs = new TreeMap<>();
   private int removalsUnderWay;
 
   /// Of which the planners wanted nothing here. They would say the same again.
   private @Nullable LivenessView settled;
 
-  NodeRepairs(ClusterNode node, SimulatedDetectors livenessView) {
+  NodeRepairs(ClusterNode node) {
     this.node = node;
-    this.livenessView = livenessView;
   }
 
   /// The process ends.
@@ -78,7 +76,7 @@ final class NodeRepairs {
         }
       }
     }
-    LivenessView now = livenessView.now();
+    LivenessView now = node.livenessView().now();
     if (!repairs.isEmpty() || !Objects.equals(now, settled)) {
       plan(now);
     }
@@ -147,7 +145,7 @@ final class NodeRepairs {
 
   /// Nodes that a copy can be read from now.
   List<NodeId> sources(List<ReplicaId> listed) {
-    LivenessView now = livenessView.now();
+    LivenessView now = node.livenessView().now();
     List<NodeId> sources = new ArrayList<>();
     for (ReplicaId replica : listed) {
       if (!replica.equals(node.replica()) && now.isGood(replica)) {

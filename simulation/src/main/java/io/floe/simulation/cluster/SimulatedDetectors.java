@@ -1,84 +1,76 @@
 package io.floe.simulation.cluster;
 
-import io.floe.consensus.node.LivenessTracker;
+import io.floe.consensus.node.SealEvent;
 import io.floe.consensus.placement.DeprioritizedNodes;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.model.NodeId;
-import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.simulation.World;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
-/// What a simulated node believes of the others: the real [LivenessTracker], told what data plane
-/// and Pekko would tell it.
+/// The failure detectors of one incarnation of a simulated node: the data plane's sessions and
+/// Pekko's reachability. It also holds the liveness view that the node last published.
 final class SimulatedDetectors {
-  /// So many looks without a word end a session.
-  private static final int SILENT_LOOKS_MAX = 2;
+  /// This many checks without a message end a session.
+  private static final int SILENT_CHECKS_MAX = 2;
 
-  /// In one look of so many Pekko takes a node for unreachable that is heard all the same.
+  /// In one check of this many, Pekko reports a node as unreachable that the data plane hears.
   private static final int MISJUDGED_ONE_IN = 150;
 
-  private static final long GONE_AFTER_NANOS = 150 * World.MILLISECOND;
   private static final long ROUND_TRIP_NANOS_MAX = 4 * World.MILLISECOND;
 
-  /// The minute for which a node is spared is over after 120 ms.
-  private static final long SPARED_HASTE = 500;
+  /// A node is deprioritized for 120 ms, not for a minute.
+  private static final long SPEED_UP = 500;
 
   private final ClusterNode node;
   private final List<ClusterNode> nodes;
   private final ClusterNetwork network;
-  private LivenessTracker liveness;
-  private DeprioritizedNodes deprioritized = new DeprioritizedNodes();
+  private final DeprioritizedNodes deprioritized = new DeprioritizedNodes(SPEED_UP);
 
-  /// What was believed at the last look, with the metadata of then.
-  private @Nullable LivenessView seen;
+  /// Checks since each node was last heard, for the nodes that were ever heard.
+  private final Map<NodeId, Integer> silentChecks = new TreeMap<>();
 
-  /// Looks since a node was heard last; of those that were ever heard in this life.
-  private final Map<NodeId, Integer> silentLooks = new TreeMap<>();
+  private Set<NodeId> reachable = Set.of();
+  private LivenessView published = LivenessView.of(MetadataState.EMPTY, List.of());
 
   SimulatedDetectors(ClusterNode node, List<ClusterNode> nodes, ClusterNetwork network) {
     this.node = node;
     this.nodes = nodes;
     this.network = network;
-    liveness = new LivenessTracker(node.nodeId(), Set.of(), GONE_AFTER_NANOS);
   }
 
-  /// The process ends.
-  void forget() {
-    liveness = new LivenessTracker(node.nodeId(), Set.of(), GONE_AFTER_NANOS);
-    deprioritized = new DeprioritizedNodes();
-    silentLooks.clear();
-    seen = null;
-  }
-
-  /// Looks who is there.
-  void look() {
-    long now = node.world.nowNanos();
-    Set<NodeId> reachable = new TreeSet<>();
+  /// Checks every peer and reports what changed.
+  void check(Consumer<SealEvent> onChange) {
+    Set<NodeId> reachableNow = new TreeSet<>();
     for (ClusterNode other : nodes) {
       if (other == node) {
         continue;
       }
       NodeId id = other.nodeId();
+      boolean wasHeard = isHeard(id);
       if (hears(other)) {
-        silentLooks.put(id, 0);
+        silentChecks.put(id, 0);
       } else {
-        silentLooks.computeIfPresent(id, (_, looks) -> looks + 1);
+        silentChecks.computeIfPresent(id, (_, checks) -> checks + 1);
       }
-      liveness.session(id, isHeard(id), now);
+      if (isHeard(id) != wasHeard) {
+        onChange.accept(new SealEvent.Session(id, !wasHeard));
+      }
       if (isHeard(id) && !node.world.strikes(MISJUDGED_ONE_IN)) {
-        reachable.add(id);
+        reachableNow.add(id);
       }
     }
-    liveness.reachable(reachable);
-    seen = null;
+    if (!reachableNow.equals(reachable)) {
+      reachable = reachableNow;
+      onChange.accept(new SealEvent.Reachable(reachableNow));
+    }
   }
 
   private boolean hears(ClusterNode other) {
@@ -88,17 +80,17 @@ final class SimulatedDetectors {
   }
 
   private boolean isHeard(NodeId other) {
-    return silentLooks.getOrDefault(other, SILENT_LOOKS_MAX) < SILENT_LOOKS_MAX;
+    return silentChecks.getOrDefault(other, SILENT_CHECKS_MAX) < SILENT_CHECKS_MAX;
   }
 
-  /// Whom it hears on the data plane.
+  /// The nodes that this node hears on the data plane.
   Set<NodeId> heard() {
-    Set<NodeId> heard = new TreeSet<>(silentLooks.keySet());
+    Set<NodeId> heard = new TreeSet<>(silentChecks.keySet());
     heard.removeIf(other -> !isHeard(other));
     return heard;
   }
 
-  /// Asks the others whom they hear.
+  /// Asks the peers which nodes they hear.
   void askHeard(BiConsumer<NodeId, Set<NodeId>> onHeard) {
     for (ClusterNode other : nodes) {
       if (other != node && hears(other) && other.livenessView().hears(node)) {
@@ -110,50 +102,26 @@ final class SimulatedDetectors {
     }
   }
 
-  /// For the planners.
+  DeprioritizedNodes deprioritized() {
+    return deprioritized;
+  }
+
+  void publish(LivenessView view) {
+    published = view;
+  }
+
   LivenessView now() {
-    LivenessView last = seen;
-    if (last == null || !last.metadata().equals(node.metadata())) {
-      long now = node.world.nowNanos();
-      last =
-          liveness
-              .with(node.metadata(), now)
-              .sparing(deprioritized.at(SPARED_HASTE * now))
-              .withExcluded(deprioritized.excluded(SPARED_HASTE * now));
-      seen = last;
-    }
-    return last;
+    return published;
   }
 
-  /// A writer here goes on without these copies.
+  /// A writer on this node continues without these replicas.
   ///
-  /// @param idle copies that take nothing
+  /// @param idle those that acknowledge nothing at all
   void spare(List<ReplicaId> replicas, List<ReplicaId> idle) {
-    LivenessView now = now();
     for (ReplicaId replica : replicas) {
-      if (now.isLive(replica.node())) {
-        deprioritized.leftBehind(
-            replica.node(), SPARED_HASTE * node.world.nowNanos(), idle.contains(replica));
-        seen = null;
+      if (published.isLive(replica.node())) {
+        deprioritized.leftBehind(replica.node(), node.world.nowNanos(), idle.contains(replica));
       }
     }
-  }
-
-  /// Stores of the nodes that seem to be up.
-  List<ReplicaId> aliveStores() {
-    LivenessView now = now();
-    List<ReplicaId> alive = new ArrayList<>();
-    for (NodeRecord registered : now.metadata().nodes()) {
-      if (now.isLive(registered.id())) {
-        alive.add(registered.replica());
-      }
-    }
-    return alive;
-  }
-
-  /// Those whose store is another one by now.
-  List<ReplicaId> lostOf(List<ReplicaId> replicas) {
-    LivenessView now = now();
-    return replicas.stream().filter(replica -> !now.isRegistered(replica)).toList();
   }
 }

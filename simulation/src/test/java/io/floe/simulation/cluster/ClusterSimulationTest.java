@@ -61,7 +61,12 @@ class ClusterSimulationTest {
   @Test
   void keepsEveryPromiseWhileOldRecordsGo() {
     Map<ClusterFault, Long> faults = new EnumMap<>(ClusterFault.class);
-    for (long seed = 1; seed <= SEEDS_WITH_TRIMS; seed++) {
+    // A trim that leaves only an empty segment is rare: more seeds run until one has it.
+    for (long seed = 1;
+        seed <= SEEDS_WITH_TRIMS
+            || (seed <= 10L * SEEDS_WITH_TRIMS
+                && !faults.containsKey(ClusterFault.TRIMMED_TO_AN_EMPTY_SEGMENT));
+        seed++) {
       ClusterSimulation.Plan plan =
           new ClusterSimulation.Plan(seed, STEPS, null, ClusterSimulation.Special.TRIMS);
       try {
@@ -130,21 +135,27 @@ class ClusterSimulationTest {
     assertThat(run(seed).steps()).isGreaterThan(STEPS);
   }
 
-  /// A second batch reaches the writer before the first (42), and over two connections (2379).
-  @ParameterizedTest
-  @ValueSource(longs = {42, 2379})
-  void noBatchOvertakesAProducersFirst(long seed) {
-    ClusterSimulation.Plan plan =
-        new ClusterSimulation.Plan(seed, 100, null, ClusterSimulation.Special.MOVING_PRODUCERS);
-    assertThat(ClusterSimulation.run(plan, null).faults().get(ClusterFault.FIRST_BATCH_OVERTAKEN))
-        .isPositive();
+  /// A producer's second batch reaches a new writer before its first.
+  @Test
+  void noBatchOvertakesAProducersFirst() {
+    int runsWithOvertaking = 0;
+    for (long seed = 1; seed <= 100; seed++) {
+      ClusterSimulation.Plan plan =
+          new ClusterSimulation.Plan(seed, 100, null, ClusterSimulation.Special.MOVING_PRODUCERS);
+      if (ClusterSimulation.run(plan, null)
+          .faults()
+          .containsKey(ClusterFault.FIRST_BATCH_OVERTAKEN)) {
+        runsWithOvertaking++;
+      }
+    }
+    assertThat(runsWithOvertaking).isGreaterThanOrEqualTo(2);
   }
 
   @Test
   void tellsTheSameStoryForTheSameSeed() {
     List<String> first = new ArrayList<>();
     List<String> second = new ArrayList<>();
-    ClusterSimulation.Plan plan = new ClusterSimulation.Plan(11, 1_000, null);
+    ClusterSimulation.Plan plan = new ClusterSimulation.Plan(11, STEPS, null);
     ClusterSimulation.run(plan, first::add);
     ClusterSimulation.run(plan, second::add);
     assertThat(first).hasSizeGreaterThan(100).isEqualTo(second);

@@ -35,7 +35,7 @@ class PlantedClusterBugsSimulationTest {
       // The counterexample that TLC found needs replicas that hear late of a roll to others.
       case LEADERSHIP_NOT_CHECKED, ASKED_WHILE_PROPOSED ->
           ClusterSimulation.Special.UNINFORMED_WRITERS;
-      case UNSYNCED_NOT_IN_DOUBT -> ClusterSimulation.Special.WRITTEN;
+      case UNSYNCED_NOT_IN_DOUBT, DOWN_REPLICA_COUNTED_AS_LOST -> ClusterSimulation.Special.WRITTEN;
       default -> ClusterSimulation.Special.NONE;
     };
   }
@@ -70,7 +70,8 @@ class PlantedClusterBugsSimulationTest {
     return switch (bug) {
       case FENCE_NOT_PERSISTED, TAIL_READ_BEFORE_THE_FENCE, FENCE_WITHOUT_CREATING ->
           List.of("I4", "I5");
-      case RECOVERY_QUORUM_ONE_LESS, DAMAGED_COUNTED_AS_SHORT -> List.of("I4");
+      case RECOVERY_QUORUM_ONE_LESS, DAMAGED_COUNTED_AS_SHORT, DOWN_REPLICA_COUNTED_AS_LOST ->
+          List.of("I4");
       case WIPED_STORE_COUNTS -> List.of("I4", "I5", "I7", "I13");
       case NO_ATTEMPT_CHECK_AT_THE_COMMIT -> List.of("I4", "I6", "I7");
       case RECOVERY_WRITE_OF_AN_OLDER_ATTEMPT -> List.of("I7");
@@ -88,7 +89,7 @@ class PlantedClusterBugsSimulationTest {
       case PRODUCER_STATE_MISSING -> List.of("I18");
       // What one copy holds under a wrong digest no other one takes: a seal may never end.
       case DIGEST_NOT_CHECKED -> List.of("I1", "I6", "I9", "liveness");
-      case SEALERS_PREEMPT_EACH_OTHER -> List.of("liveness");
+      case SEALERS_PREEMPT_EACH_OTHER, LOST_SESSION_NEVER_RESTORED -> List.of("liveness");
       case LEADERSHIP_NOT_CHECKED, ASKED_WHILE_PROPOSED -> List.of("I20");
       case FORMER_STORE_REGISTERED_LATE -> List.of("I13");
     };
