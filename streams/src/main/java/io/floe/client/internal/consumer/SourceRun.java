@@ -94,7 +94,7 @@ public record SourceRun<T>(
       control.ended(reads);
       return;
     }
-    Set<TopicPartition> left = session.reading();
+    Set<TopicPartition> left = session.assignment();
     try {
       if (handler != null && !left.isEmpty()) {
         handler.onStop(left);

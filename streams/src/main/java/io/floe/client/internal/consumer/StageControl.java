@@ -34,7 +34,7 @@ final class StageControl implements Consumer.Control {
   public CompletionStage<Done> shutdown() {
     end.run();
     if (session != null) {
-      session.leaveInTime();
+      session.shutdownAfterStopTimeout();
     }
     return isShutdown();
   }

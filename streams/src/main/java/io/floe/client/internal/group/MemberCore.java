@@ -17,41 +17,40 @@ import java.util.TreeSet;
 ///   (outside) -----> (joining) --------> (member) ---------------> (leaving) --> (left)
 ///                        ^                  |  ^ |
 ///                        |   fenced, unknown|  | | assignment: revoke what is not in it,
-///                        +---- lost --------+  +-+ begin what is new; say so in the next beat
+///                        +---- lost --------+  +-+ assign what is new, report it in a heartbeat
 /// ```
 ///
-/// At most one heartbeat is under way. A partition that is being given up counts as owned until the
-/// reader has let go of it; when it comes back meanwhile, it is begun anew after that.
+/// At most one heartbeat is in flight. A revoked partition counts as owned until the reader has
+/// released it. If it is assigned again in the meantime, reading restarts after the release.
 ///
 /// Thread-safety: none.
 final class MemberCore {
-  /// After a refusal that may pass.
+  /// Backoff after a retriable error.
   static final int RETRY_MILLIS = 200;
 
-  /// How long another session may have the instance id: a little more than the session timeout of
-  /// 45 s, which a member that was killed before it came back leaves behind.
+  /// How long to wait for an instance id that is in use. Slightly above the session timeout of 45
+  /// s, for which a killed member's session lives on.
   static final int IN_USE_MILLIS_MAX = 50_000;
 
-  /// What is to be done.
   sealed interface Effect {}
 
   record Send(GroupHeartbeat heartbeat) implements Effect {}
 
-  /// Beat again then, unless a beat was sent before.
-  record BeatAfter(int millis) implements Effect {}
+  /// Call [#heartbeat] after this delay, unless a heartbeat completes first.
+  record HeartbeatAfter(int millis) implements Effect {}
 
-  /// Begin to read.
+  /// Start reading.
   record Assign(SortedSet<GroupPartition> partitions) implements Effect {}
 
-  /// Stop reading, then say [#released].
+  /// Stop reading, then call [#released].
   record Revoke(SortedSet<GroupPartition> partitions) implements Effect {}
 
-  /// Stop reading; they belong to others.
+  /// Stop reading; other members own these partitions already.
   record Lost(SortedSet<GroupPartition> partitions) implements Effect {}
 
   record Fail(GroupError error, String message) implements Effect {}
 
-  /// The last: nothing more comes.
+  /// The final effect.
   record Left() implements Effect {}
 
   private final GroupOptions options;
@@ -63,15 +62,14 @@ final class MemberCore {
   private int epoch;
   private boolean isInFlight;
 
-  /// Sum of the pauses since the instance id was found in use.
+  /// Total backoff since the instance id was found in use.
   private int inUseMillis;
 
-  /// What is owned has changed since the group was told.
-  private boolean hasNews;
+  private boolean hasOwnershipChanged;
 
-  /// The next beat says everything: the topics are others, or an answer may have been lost, and an
-  /// assignment with it, which the group repeats only then.
-  private boolean mustSayAll;
+  /// Set when the subscription changed or a response may have been lost. The coordinator repeats an
+  /// assignment only in response to a heartbeat with all fields.
+  private boolean needsFullHeartbeat;
 
   private boolean isLeaving;
   private boolean hasSentLeave;
@@ -87,7 +85,7 @@ final class MemberCore {
     return memberId;
   }
 
-  /// As the group has answered last; 0 before it is a member.
+  /// The epoch from the latest response; 0 before the member has joined.
   int epoch() {
     return epoch;
   }
@@ -96,16 +94,16 @@ final class MemberCore {
     return hasLeft;
   }
 
-  /// What the member reads by its next beat.
+  /// Sets the subscription for the next heartbeat.
   void subscribe(SortedSet<String> names) {
     if (!topics.equals(names)) {
       topics = new TreeSet<>(names);
-      mustSayAll = true;
+      needsFullHeartbeat = true;
     }
   }
 
-  /// The first beat, or the next one that is due.
-  List<Effect> beat() {
+  /// Sends the first heartbeat, or the next one that is due.
+  List<Effect> heartbeat() {
     List<Effect> effects = new ArrayList<>();
     send(effects);
     return effects;
@@ -118,7 +116,7 @@ final class MemberCore {
     if (isLeaving) {
       isInFlight = true;
       hasSentLeave = true;
-      effects.add(new Send(leaveBeat()));
+      effects.add(new Send(leaveHeartbeat()));
       return;
     }
     GroupHeartbeat heartbeat;
@@ -136,7 +134,7 @@ final class MemberCore {
       TreeSet<GroupPartition> owned = new TreeSet<>(reading);
       owned.addAll(revoking);
       heartbeat =
-          mustSayAll
+          needsFullHeartbeat
               ? new GroupHeartbeat(
                   options.groupId(),
                   memberId,
@@ -147,26 +145,27 @@ final class MemberCore {
                   topics,
                   options.assignor(),
                   owned)
-              : GroupHeartbeat.beat(options.groupId(), memberId, epoch, hasNews ? owned : null);
+              : GroupHeartbeat.beat(
+                  options.groupId(), memberId, epoch, hasOwnershipChanged ? owned : null);
     }
     isInFlight = true;
-    hasNews = false;
-    mustSayAll = false;
-    effects.add(new Send(named(heartbeat)));
+    hasOwnershipChanged = false;
+    needsFullHeartbeat = false;
+    effects.add(new Send(withInstanceId(heartbeat)));
   }
 
-  private GroupHeartbeat leaveBeat() {
+  private GroupHeartbeat leaveHeartbeat() {
     String instance = options.instanceId();
     return instance == null
         ? GroupHeartbeat.leave(options.groupId(), memberId)
         : GroupHeartbeat.leaveForAWhile(options.groupId(), memberId, instance);
   }
 
-  private GroupHeartbeat named(GroupHeartbeat heartbeat) {
+  private GroupHeartbeat withInstanceId(GroupHeartbeat heartbeat) {
     return options.instanceId() == null ? heartbeat : heartbeat.as(options.instanceId());
   }
 
-  List<Effect> answered(Membership answer) {
+  List<Effect> answered(Membership response) {
     List<Effect> effects = new ArrayList<>();
     isInFlight = false;
     inUseMillis = 0;
@@ -174,35 +173,35 @@ final class MemberCore {
       left(effects);
       return effects;
     }
-    epoch = answer.memberEpoch();
-    SortedSet<GroupPartition> assignment = answer.assignment();
+    epoch = response.memberEpoch();
+    SortedSet<GroupPartition> assignment = response.assignment();
     if (assignment != null) {
       target = assignment;
-      TreeSet<GroupPartition> given = new TreeSet<>(reading);
-      given.removeAll(target);
-      if (!given.isEmpty()) {
-        reading.removeAll(given);
-        revoking.addAll(given);
-        effects.add(new Revoke(given));
+      TreeSet<GroupPartition> revoked = new TreeSet<>(reading);
+      revoked.removeAll(target);
+      if (!revoked.isEmpty()) {
+        reading.removeAll(revoked);
+        revoking.addAll(revoked);
+        effects.add(new Revoke(revoked));
       }
-      begin(effects);
+      assignAdded(effects);
     }
-    if (isLeaving || hasNews) {
+    if (isLeaving || hasOwnershipChanged) {
       send(effects);
     } else {
-      effects.add(new BeatAfter(answer.heartbeatIntervalMillis()));
+      effects.add(new HeartbeatAfter(response.heartbeatIntervalMillis()));
     }
     return effects;
   }
 
-  private void begin(List<Effect> effects) {
-    TreeSet<GroupPartition> fresh = new TreeSet<>(target);
-    fresh.removeAll(reading);
-    fresh.removeAll(revoking);
-    if (!fresh.isEmpty() && !isLeaving) {
-      reading.addAll(fresh);
-      hasNews = true;
-      effects.add(new Assign(fresh));
+  private void assignAdded(List<Effect> effects) {
+    TreeSet<GroupPartition> added = new TreeSet<>(target);
+    added.removeAll(reading);
+    added.removeAll(revoking);
+    if (!added.isEmpty() && !isLeaving) {
+      reading.addAll(added);
+      hasOwnershipChanged = true;
+      effects.add(new Assign(added));
     }
   }
 
@@ -210,22 +209,22 @@ final class MemberCore {
     List<Effect> effects = new ArrayList<>();
     isInFlight = false;
     if (hasSentLeave) {
-      // Gone already, or the session timeout will see to it.
+      // The member was removed already, or its session will time out.
       left(effects);
       return effects;
     }
-    boolean isNoPlace = epoch == 0 && error == GroupError.GROUP_NOT_FOUND;
-    if (isForgotten(error) && !isNoPlace) {
+    boolean isJoinRefused = epoch == 0 && error == GroupError.GROUP_NOT_FOUND;
+    if (requiresRejoin(error) && !isJoinRefused) {
       lose(effects);
       epoch = 0;
       send(effects);
-    } else if (error.isRetriable() || mayComeFree(error)) {
-      // Nor may the group have heard what was said.
-      mustSayAll = true;
+    } else if (error.isRetriable() || waitsForInstanceId(error)) {
+      // The request may have been lost too.
+      needsFullHeartbeat = true;
       if (isLeaving) {
         send(effects);
       } else {
-        effects.add(new BeatAfter(RETRY_MILLIS));
+        effects.add(new HeartbeatAfter(RETRY_MILLIS));
       }
     } else {
       lose(effects);
@@ -236,9 +235,9 @@ final class MemberCore {
     return effects;
   }
 
-  /// Whether it is the instance id that is in use, most likely by this member's own session before
-  /// a restart.
-  private boolean mayComeFree(GroupError error) {
+  /// Whether to retry because the instance id is in use, most likely by this member's session from
+  /// before a restart.
+  private boolean waitsForInstanceId(GroupError error) {
     if (error == GroupError.INSTANCE_ID_IN_USE) {
       inUseMillis += RETRY_MILLIS;
       return inUseMillis <= IN_USE_MILLIS_MAX;
@@ -246,15 +245,15 @@ final class MemberCore {
     return false;
   }
 
-  /// Whether a member that hears this must join anew. After `GROUP_NOT_FOUND` too: Kafka's classic
-  /// consumers have turned the group into one of theirs, and a join turns it back.
-  static boolean isForgotten(GroupError error) {
+  /// Whether a member must rejoin after this error. `GROUP_NOT_FOUND` means that classic Kafka
+  /// consumers have converted the group; a join converts it back.
+  static boolean requiresRejoin(GroupError error) {
     return error == GroupError.FENCED_EPOCH
         || error == GroupError.UNKNOWN_MEMBER
         || error == GroupError.GROUP_NOT_FOUND;
   }
 
-  /// The group does not know the member any more, as a commit has heard.
+  /// A commit found that the coordinator no longer knows this member.
   List<Effect> fenced() {
     List<Effect> effects = new ArrayList<>();
     if (epoch != 0 && !isLeaving && !hasLeft) {
@@ -271,18 +270,18 @@ final class MemberCore {
     reading.clear();
     revoking.clear();
     target = new TreeSet<>();
-    hasNews = false;
+    hasOwnershipChanged = false;
     if (!lost.isEmpty()) {
       effects.add(new Lost(lost));
     }
   }
 
-  /// The reader has let go of them.
+  /// The reader has stopped reading these revoked partitions.
   List<Effect> released(SortedSet<GroupPartition> partitions) {
     List<Effect> effects = new ArrayList<>();
     if (revoking.removeAll(partitions) && !hasLeft) {
-      hasNews = true;
-      begin(effects);
+      hasOwnershipChanged = true;
+      assignAdded(effects);
       send(effects);
     }
     return effects;

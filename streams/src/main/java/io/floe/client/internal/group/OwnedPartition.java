@@ -3,8 +3,8 @@ package io.floe.client.internal.group;
 import io.floe.api.group.GroupPartition;
 import io.floe.client.TopicPartition;
 
-/// A partition during the time for which a group gave it to a source. Given again later, it is
-/// another object: offsets of the time before are not committed any more.
+/// One period of a source's ownership of a partition. A later assignment gets a new object, so
+/// offsets from an earlier period are never committed.
 ///
 /// Thread-safety: any thread.
 public final class OwnedPartition {
@@ -24,23 +24,28 @@ public final class OwnedPartition {
     return isOwned;
   }
 
-  void gone() {
+  void disown() {
     isOwned = false;
   }
 
-  /// The stage has to stop reading it. Still owned for the commits that are under way.
+  /// Whether the stage must stop reading. The partition stays owned for its pending commits.
   boolean isRevoked() {
     return isRevoked;
   }
 
-  void revoked() {
+  /// False once the partition was revoked or lost, even if it has been assigned again since.
+  boolean isReadable() {
+    return isOwned && !isRevoked;
+  }
+
+  void revoke() {
     isRevoked = true;
   }
 
   /// Records that everything before `end` was emitted downstream.
   public void emitted(long end) {
     if (end <= emittedEnd) {
-      // The committed offset is not in the log any more, and reading began before it.
+      // The committed offset is no longer in the log, and reading restarted below it.
       committedEnd = -1;
     }
     emittedEnd = end;
@@ -54,13 +59,12 @@ public final class OwnedPartition {
     return committedEnd > offset;
   }
 
-  /// Whether a commit that ends there is of use: of several committers one may be behind.
-  boolean isNews(long end) {
+  /// Whether to commit `end`. With several committers, one may lag behind the others.
+  boolean shouldCommit(long end) {
     return isOwned && end >= committedEnd;
   }
 
-  /// Whether something was emitted that is not committed.
-  boolean isBehind() {
+  boolean hasUncommitted() {
     return isOwned && emittedEnd > committedEnd;
   }
 }

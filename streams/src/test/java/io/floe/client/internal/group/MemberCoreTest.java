@@ -49,35 +49,36 @@ final class MemberCoreTest {
 
   /// As a member that reads the partitions and has told the group so.
   private void joined(Integer... assignment) {
-    assertThat(core.beat()).containsExactly(join());
+    assertThat(core.heartbeat()).containsExactly(join());
     assertThat(core.answered(answer(1, assignment)))
         .containsExactly(
             new MemberCore.Assign(partitions(assignment)), beat(1, partitions(assignment)));
-    assertThat(core.answered(asBefore(1))).containsExactly(new MemberCore.BeatAfter(1_000));
+    assertThat(core.answered(asBefore(1))).containsExactly(new MemberCore.HeartbeatAfter(1_000));
   }
 
   @Test
   void joinsBeginsWhatItIsGivenAndSaysSo() {
     joined(0, 1);
-    assertThat(core.beat()).containsExactly(beat(1, null));
-    assertThat(core.beat()).as("one beat at a time").isEmpty();
+    assertThat(core.heartbeat()).containsExactly(beat(1, null));
+    assertThat(core.heartbeat()).as("one beat at a time").isEmpty();
   }
 
   @Test
   void keepsAPartitionInItsBeatsUntilTheReaderHasLetGo() {
     joined(0, 1);
-    var _ = core.beat();
+    var _ = core.heartbeat();
     assertThat(core.answered(answer(2, 1)))
-        .containsExactly(new MemberCore.Revoke(partitions(0)), new MemberCore.BeatAfter(1_000));
-    assertThat(core.beat()).containsExactly(beat(2, null));
-    assertThat(core.answered(asBefore(2))).containsExactly(new MemberCore.BeatAfter(1_000));
+        .containsExactly(
+            new MemberCore.Revoke(partitions(0)), new MemberCore.HeartbeatAfter(1_000));
+    assertThat(core.heartbeat()).containsExactly(beat(2, null));
+    assertThat(core.answered(asBefore(2))).containsExactly(new MemberCore.HeartbeatAfter(1_000));
     assertThat(core.released(partitions(0))).containsExactly(beat(2, partitions(1)));
   }
 
   @Test
   void countsWhatIsBeingGivenUpAmongWhatItOwns() {
     joined(0, 1);
-    var _ = core.beat();
+    var _ = core.heartbeat();
     assertThat(core.answered(answer(2, 1, 2)))
         .containsExactly(
             new MemberCore.Revoke(partitions(0)),
@@ -88,12 +89,12 @@ final class MemberCoreTest {
   @Test
   void beginsAPartitionAnewThatComesBackWhileItIsGivenUp() {
     joined(0, 1);
-    var _ = core.beat();
+    var _ = core.heartbeat();
     var _ = core.answered(answer(2, 1));
-    var _ = core.beat();
+    var _ = core.heartbeat();
     assertThat(core.answered(answer(3, 0, 1)))
         .as("not while the reader still has it")
-        .containsExactly(new MemberCore.BeatAfter(1_000));
+        .containsExactly(new MemberCore.HeartbeatAfter(1_000));
     assertThat(core.released(partitions(0)))
         .containsExactly(new MemberCore.Assign(partitions(0)), beat(3, partitions(0, 1)));
   }
@@ -104,7 +105,7 @@ final class MemberCoreTest {
         List.of(GroupError.FENCED_EPOCH, GroupError.UNKNOWN_MEMBER, GroupError.GROUP_NOT_FOUND)) {
       MemberCoreTest fresh = new MemberCoreTest();
       fresh.joined(0, 1);
-      var _ = fresh.core.beat();
+      var _ = fresh.core.heartbeat();
       assertThat(fresh.core.refused(error, "out"))
           .containsExactly(new MemberCore.Lost(partitions(0, 1)), join());
       assertThat(fresh.core.epoch()).isZero();
@@ -123,10 +124,10 @@ final class MemberCoreTest {
   @Test
   void saysEverythingAgainAfterAnAnswerThatMayHaveHeldAnAssignment() {
     joined(0);
-    var _ = core.beat();
+    var _ = core.heartbeat();
     assertThat(core.refused(GroupError.COORDINATOR_UNAVAILABLE, "away"))
-        .containsExactly(new MemberCore.BeatAfter(MemberCore.RETRY_MILLIS));
-    assertThat(core.beat())
+        .containsExactly(new MemberCore.HeartbeatAfter(MemberCore.RETRY_MILLIS));
+    assertThat(core.heartbeat())
         .containsExactly(
             new MemberCore.Send(
                 new GroupHeartbeat(
@@ -147,17 +148,17 @@ final class MemberCoreTest {
   void endsWhenTheGroupRefusesForGood() {
     for (GroupError error : List.of(GroupError.UNSUPPORTED_ASSIGNOR, GroupError.GROUP_NOT_FOUND)) {
       MemberCore joining = new MemberCoreTest().core;
-      var _ = joining.beat();
+      var _ = joining.heartbeat();
       assertThat(joining.refused(error, "no"))
           .containsExactly(new MemberCore.Fail(error, "no"), new MemberCore.Left());
-      assertThat(joining.beat()).isEmpty();
+      assertThat(joining.heartbeat()).isEmpty();
     }
   }
 
   @Test
   void leavesBehindTheBeatThatIsUnderWay() {
     joined(0);
-    var _ = core.beat();
+    var _ = core.heartbeat();
     assertThat(core.leave()).isEmpty();
     assertThat(core.answered(asBefore(1)))
         .containsExactly(new MemberCore.Send(GroupHeartbeat.leave("g", "m")));
@@ -168,7 +169,7 @@ final class MemberCoreTest {
 
   @Test
   void takesNothingNewWhileItLeaves() {
-    var _ = core.beat();
+    var _ = core.heartbeat();
     var _ = core.leave();
     assertThat(core.answered(answer(1, 0)))
         .containsExactly(new MemberCore.Send(GroupHeartbeat.leave("g", "m")));
@@ -178,10 +179,10 @@ final class MemberCoreTest {
   void saysEverythingWhenItsTopicsChangeAndNothingWhenTheyDoNot() {
     joined(0);
     core.subscribe(new TreeSet<>(Set.of("t")));
-    assertThat(core.beat()).containsExactly(beat(1, null));
-    assertThat(core.answered(asBefore(1))).containsExactly(new MemberCore.BeatAfter(1_000));
+    assertThat(core.heartbeat()).containsExactly(beat(1, null));
+    assertThat(core.answered(asBefore(1))).containsExactly(new MemberCore.HeartbeatAfter(1_000));
     core.subscribe(new TreeSet<>(Set.of("t", "u")));
-    assertThat(core.beat())
+    assertThat(core.heartbeat())
         .containsExactly(
             new MemberCore.Send(
                 new GroupHeartbeat(
@@ -199,7 +200,7 @@ final class MemberCoreTest {
   @Test
   void aStaticMemberNamesItselfAndLeavesForAWhile() {
     MemberCore named = new MemberCore(OPTIONS.withInstanceId("i"), "m", new TreeSet<>(Set.of("t")));
-    assertThat(named.beat())
+    assertThat(named.heartbeat())
         .containsExactly(
             new MemberCore.Send(GroupHeartbeat.join("g", "m", Set.of("t"), 60_000).as("i")));
     var _ = named.answered(asBefore(1));
@@ -213,10 +214,10 @@ final class MemberCoreTest {
     int waitedMillis = 0;
     List<MemberCore.Effect> effects;
     do {
-      assertThat(named.beat()).hasSize(1);
+      assertThat(named.heartbeat()).hasSize(1);
       effects = named.refused(GroupError.INSTANCE_ID_IN_USE, "in use");
       waitedMillis += MemberCore.RETRY_MILLIS;
-    } while (effects.equals(List.of(new MemberCore.BeatAfter(MemberCore.RETRY_MILLIS))));
+    } while (effects.equals(List.of(new MemberCore.HeartbeatAfter(MemberCore.RETRY_MILLIS))));
     assertThat(waitedMillis).isBetween(45_000, 60_000);
     assertThat(effects)
         .containsExactly(

@@ -1,0 +1,23 @@
+package io.floe.client.internal.group;
+
+import io.floe.api.group.GroupError;
+import io.floe.api.group.GroupException;
+import io.floe.client.internal.ClientErrors;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// How heartbeats, offset lookups and commits treat a failed request.
+final class GroupRequests {
+  static final Duration RETRY_BACKOFF = Duration.ofMillis(100);
+
+  private GroupRequests() {}
+
+  /// The coordinator's refusal. Any other failure counts as an unavailable coordinator.
+  static GroupException refusal(@Nullable Throwable failure) {
+    Throwable cause = ClientErrors.unwrap(failure);
+    return cause instanceof GroupException refusal
+        ? refusal
+        : new GroupException(
+            GroupError.COORDINATOR_UNAVAILABLE, String.valueOf(cause.getMessage()));
+  }
+}
