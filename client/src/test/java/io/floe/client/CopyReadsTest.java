@@ -6,13 +6,22 @@ import io.floe.actors.log.LogService;
 import io.floe.api.admin.Admin;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
+import io.floe.client.internal.connection.AssignedPartition;
+import io.floe.client.internal.connection.InNodeLog;
+import io.floe.client.internal.connection.PartitionReader;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.server.listener.NativeServer;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +79,41 @@ final class CopyReadsTest extends StreamFixture {
     InMemoryPartition copy = new InMemoryPartition(log, log.partition(TOPIC, 0).id());
     client = ClientLog.of(new Neighbour(log, copy));
     return copy;
+  }
+
+  @Test
+  void servesALocalReadWhileMoreReadsThanThreadsWaitForAPeer() throws Exception {
+    log.createTopic(TOPIC, 2);
+    log.partition(TOPIC, 0).fill(10, 10);
+    log.partition(TOPIC, 1).fill(10, 10);
+    CompletableFuture<Boolean> peer = log.partition(TOPIC, 0).waitForPeer();
+    ExecutorService blocking = Executors.newSingleThreadExecutor();
+    try {
+      var byOffset = readOnce(0, StartAt.offset(0), blocking);
+      var byTime = readOnce(0, new StartAt.Timestamp(1_000_003), blocking);
+      assertThat(readOnce(1, StartAt.offset(0), blocking).get(20, TimeUnit.SECONDS))
+          .isInstanceOf(PartitionReader.Data.class);
+      assertThat(List.of(byOffset, byTime)).noneMatch(Future::isDone);
+      peer.complete(true);
+      assertThat(byOffset.get(20, TimeUnit.SECONDS)).isInstanceOf(PartitionReader.Data.class);
+      assertThat(
+              ((PartitionReader.Data) byTime.get(20, TimeUnit.SECONDS))
+                  .batches()
+                  .getFirst()
+                  .fromOffset())
+          .isEqualTo(3);
+    } finally {
+      peer.complete(true);
+      blocking.shutdown();
+    }
+  }
+
+  private CompletableFuture<PartitionReader.Outcome> readOnce(
+      int index, StartAt from, Executor blocking) {
+    AssignedPartition assigned =
+        new AssignedPartition(
+            new TopicPartition(TOPIC, index), log.partition(TOPIC, index).id(), from);
+    return new InNodeLog(log).read(assigned, from, 1 << 10, blocking).toCompletableFuture();
   }
 
   @Test

@@ -21,6 +21,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -54,6 +56,7 @@ final class InMemoryPartition implements PartitionLog {
 
   private final InMemoryLog log;
   private final PartitionId id;
+  private volatile CompletableFuture<Boolean> peer = CompletableFuture.completedFuture(true);
   private final List<Stored> batches = new ArrayList<>();
   private final Map<Long, ArrayDeque<Remembered>> producers = new HashMap<>();
   private final List<Waiting> waiting = new ArrayList<>();
@@ -344,8 +347,24 @@ final class InMemoryPartition implements PartitionLog {
     return new AppendResult.Acked(base, logStartOffset, false);
   }
 
+  /// From now on reads and lookups wait, as for a silent peer, until the result is completed.
+  public CompletableFuture<Boolean> waitForPeer() {
+    peer = new CompletableFuture<>();
+    return peer;
+  }
+
+  private <T> CompletableFuture<T> afterPeer(Supplier<T> result) {
+    return peer.isDone()
+        ? CompletableFuture.completedFuture(result.get())
+        : peer.thenApply(answered -> result.get());
+  }
+
   @Override
-  public LogRead read(long offset, int maxBytes) {
+  public CompletableFuture<LogRead> read(long offset, int maxBytes) {
+    return afterPeer(() -> readNow(offset, maxBytes));
+  }
+
+  private LogRead readNow(long offset, int maxBytes) {
     reads.incrementAndGet();
     beforeRead.run();
     LogRead fault = readFault.get();
@@ -438,7 +457,11 @@ final class InMemoryPartition implements PartitionLog {
   }
 
   @Override
-  public synchronized @Nullable RecordPosition firstAtOrAfter(long timestamp) {
+  public CompletableFuture<Optional<RecordPosition>> firstAtOrAfter(long timestamp) {
+    return afterPeer(() -> Optional.ofNullable(find(timestamp)));
+  }
+
+  private synchronized @Nullable RecordPosition find(long timestamp) {
     BatchReader reader = new BatchReader(1 << 20);
     for (Stored stored : batches) {
       RecordCursor cursor = reader.open(stored.bytes(), 0);
@@ -452,7 +475,7 @@ final class InMemoryPartition implements PartitionLog {
   }
 
   @Override
-  public @Nullable RecordPosition maxTimestamp() {
+  public CompletableFuture<Optional<RecordPosition>> maxTimestamp() {
     throw new AssertionError("not used by the client");
   }
 

@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -116,6 +117,49 @@ final class NativeServerTest {
 
   private PartitionId partition() {
     return log.partition(TOPIC, 0).id();
+  }
+
+  /// The topic's partition 0 waits for a peer, and partition 1 is local.
+  private CompletableFuture<Boolean> silentPeer() {
+    log.createTopic(TOPIC, 2);
+    log.partition(TOPIC, 0).fill(10, 10);
+    log.partition(TOPIC, 1).fill(10, 10);
+    return log.partition(TOPIC, 0).waitForPeer();
+  }
+
+  @Test
+  @Timeout(60)
+  void servesALocalReadWhileReadsOfTheSameConnectionWaitForAPeer() throws Exception {
+    CompletableFuture<Boolean> peer = silentPeer();
+    try (Raw raw = new Raw(serve("")).greeted()) {
+      raw.send(1, new Request.Fetch(partition(), 0, -1, 1 << 10));
+      raw.send(2, new Request.Locate(partition(), Request.Place.TIMESTAMP, 1_000_003));
+      raw.send(3, new Request.Fetch(log.partition(TOPIC, 1).id(), 0, -1, 1 << 10));
+      assertThat(raw.receive().correlation()).isEqualTo(3);
+      peer.complete(true);
+      assertThat(List.of(raw.receive().reply(), raw.receive().reply()))
+          .contains(new Reply.Located(3, 1))
+          .hasAtLeastOneElementOfType(Reply.Batches.class);
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void boundsReadsFromPeersAndReleasesThemAfterTheConnectionCloses() throws Exception {
+    CompletableFuture<Boolean> peer = silentPeer();
+    NativeServer serving = serve("");
+    try (Raw raw = new Raw(serving).greeted()) {
+      for (int correlation = 1; correlation <= 20; correlation++) {
+        raw.send(correlation, new Request.Fetch(partition(), 0, -1, 1 << 10));
+      }
+      StreamFixture.eventually(() -> peer.getNumberOfDependents() >= 17);
+      // A reset: after a plain close the node would still answer what is in flight.
+      raw.channel.setOption(java.net.StandardSocketOptions.SO_LINGER, 0);
+    }
+    StreamFixture.eventually(() -> serving.connections() == 0);
+    assertThat(peer.getNumberOfDependents()).isEqualTo(17);
+    peer.complete(true);
+    StreamFixture.eventually(() -> log.openSlices.get() == 0);
   }
 
   @Test
@@ -371,7 +415,7 @@ final class NativeServerTest {
       BatchHeader.setMaxTimestamp(batch, 0, -1);
       raw.send(1, new Request.Produce(partition(), batch));
       assertThat(raw.receive().reply()).isEqualTo(new Reply.Appended(0, 0, false));
-      LogRead read = Objects.requireNonNull(log.partition(partition())).read(0, 1 << 10);
+      LogRead read = Objects.requireNonNull(log.partition(partition())).read(0, 1 << 10).join();
       try (var slice = ((LogRead.Batches) read).slice()) {
         ByteBuffer stored = slice.asBuffer();
         assertThat(BatchHeader.maxTimestamp(stored, stored.position())).isEqualTo(7);

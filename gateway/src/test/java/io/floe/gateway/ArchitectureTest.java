@@ -54,7 +54,7 @@ final class ArchitectureTest {
   void requestHandlersContinueOnlyThroughTheirCall() {
     noClasses()
         .that()
-        .haveNameMatching("io\\.floe\\.gateway\\.kafka\\.\\w+Requests(\\$.*)?")
+        .haveNameMatching("io\\.floe\\.gateway\\.kafka\\.(\\w+\\.)?\\w+Requests(\\$.*)?")
         .should()
         .callMethodWhere(
             DescribedPredicate.describe(

@@ -17,10 +17,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A partition in memory that keeps the contract of [PartitionLog]: stamps and keeps the batches as
@@ -28,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// producer sequences, epochs.
 public final class MemoryPartition implements PartitionLog {
   private final PartitionId id;
+  private volatile CompletableFuture<Boolean> peer = CompletableFuture.completedFuture(true);
   private final Executor committer;
   private final List<ByteBuffer> batches = new ArrayList<>();
   private final TreeMap<Integer, Long> epochStarts = new TreeMap<>();
@@ -287,8 +291,24 @@ public final class MemoryPartition implements PartitionLog {
     }
   }
 
+  /// From now on reads and lookups wait, as for a silent peer, until the result is completed.
+  public CompletableFuture<Boolean> waitForPeer() {
+    peer = new CompletableFuture<>();
+    return peer;
+  }
+
+  private <T> CompletableFuture<T> afterPeer(Supplier<T> result) {
+    return peer.isDone()
+        ? CompletableFuture.completedFuture(result.get())
+        : peer.thenApply(answered -> result.get());
+  }
+
   @Override
-  public synchronized LogRead read(long offset, int maxBytes) {
+  public CompletableFuture<LogRead> read(long offset, int maxBytes) {
+    return afterPeer(() -> readNow(offset, maxBytes));
+  }
+
+  private synchronized LogRead readNow(long offset, int maxBytes) {
     if (readError != null) {
       throw readError;
     }
@@ -368,20 +388,24 @@ public final class MemoryPartition implements PartitionLog {
   }
 
   @Override
-  public synchronized @Nullable RecordPosition firstAtOrAfter(long timestamp) {
-    return find((best, offset, time) -> time >= timestamp && best == null);
+  public CompletableFuture<Optional<RecordPosition>> firstAtOrAfter(long timestamp) {
+    return afterPeer(
+        () -> Optional.ofNullable(find((best, offset, time) -> time >= timestamp && best == null)));
   }
 
   @Override
-  public synchronized @Nullable RecordPosition maxTimestamp() {
-    return find((best, offset, time) -> best == null || time > best.timestamp());
+  public CompletableFuture<Optional<RecordPosition>> maxTimestamp() {
+    return afterPeer(
+        () ->
+            Optional.ofNullable(
+                find((best, offset, time) -> best == null || time > best.timestamp())));
   }
 
   private interface Better {
     boolean than(@Nullable RecordPosition best, long offset, long timestamp);
   }
 
-  private @Nullable RecordPosition find(Better better) {
+  private synchronized @Nullable RecordPosition find(Better better) {
     RecordPosition best = null;
     BatchReader reader = new BatchReader(1 << 24);
     for (ByteBuffer batch : batches) {

@@ -2,7 +2,6 @@ package io.floe.actors.partition;
 
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
-import io.floe.api.log.LogReadException;
 import io.floe.api.log.PartitionLog;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -11,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -141,8 +139,8 @@ final class ServedPartition implements PartitionLog {
   }
 
   @Override
-  public LogRead read(long offset, int maxBytes) {
-    return reader.read(offset, maxBytes).join();
+  public CompletableFuture<LogRead> read(long offset, int maxBytes) {
+    return reader.read(offset, maxBytes);
   }
 
   @Override
@@ -151,21 +149,12 @@ final class ServedPartition implements PartitionLog {
   }
 
   @Override
-  public @Nullable RecordPosition firstAtOrAfter(long timestamp) {
-    return await(OffsetLookup.firstAtOrAfter(state, source, timestamp));
+  public CompletableFuture<Optional<RecordPosition>> firstAtOrAfter(long timestamp) {
+    return OffsetLookup.firstAtOrAfter(state, source, timestamp);
   }
 
   @Override
-  public @Nullable RecordPosition maxTimestamp() {
-    return await(OffsetLookup.maxTimestamp(state, source));
-  }
-
-  private static @Nullable RecordPosition await(
-      CompletableFuture<Optional<RecordPosition>> lookup) {
-    try {
-      return lookup.join().orElse(null);
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof LogReadException cause ? cause : e;
-    }
+  public CompletableFuture<Optional<RecordPosition>> maxTimestamp() {
+    return OffsetLookup.maxTimestamp(state, source);
   }
 }

@@ -382,7 +382,7 @@ class FloeNodeTest {
         PartitionLog partition = partition(node, "t", 0);
         long firstBad = recordsOf(partition, 0).lastKey() + 1;
         assertThat(firstBad).isBetween(5L, 15L);
-        LogRead read = partition.read(firstBad, 1 << 20);
+        LogRead read = partition.read(firstBad, 1 << 20).join();
         assertThat(read).isInstanceOf(LogRead.Damaged.class);
         long next = ((LogRead.Damaged) read).nextOffset();
         assertThat(next).isEqualTo(firstBad + 1);

@@ -230,7 +230,7 @@ class HealingNodesTest {
     var log =
         Objects.requireNonNull(
             Objects.requireNonNull(cluster.nodes.get(leader)).log().partition(partition));
-    assertThat(log.read(0, 1 << 20)).isInstanceOf(LogRead.Batches.class);
+    assertThat(log.read(0, 1 << 20).join()).isInstanceOf(LogRead.Batches.class);
     assertThat(TestNode.recordsOf(log, 0)).hasSize(60);
   }
 
@@ -264,7 +264,9 @@ class HealingNodesTest {
     }
     eventually(() -> cluster.last(partition).writer().node().value() == victim ? first : null);
     PartitionLog log = eventually(() -> cluster.leader(partition));
-    assertThat(log.firstAtOrAfter(0)).extracting(PartitionLog.RecordPosition::offset).isEqualTo(0L);
+    assertThat(log.firstAtOrAfter(0).join().orElse(null))
+        .extracting(PartitionLog.RecordPosition::offset)
+        .isEqualTo(0L);
     assertThat(TestNode.recordsOf(log, 0)).hasSize(60).isEqualTo(written);
     eventually(() -> cluster.areEqual(victim, sound, first.id()) ? first : null);
   }
@@ -289,7 +291,7 @@ class HealingNodesTest {
         eventually(
             () -> {
               PartitionLog log = cluster.leader(partition);
-              return log != null && log.read(0, 1 << 20) instanceof LogRead.Damaged found
+              return log != null && log.read(0, 1 << 20).join() instanceof LogRead.Damaged found
                   ? found
                   : null;
             });

@@ -80,10 +80,10 @@ class RemoteSegmentTimeTest {
       awaitExpiry(cluster, future);
 
       PartitionLog log = eventually(() -> cluster.leader(fresh));
-      assertThat(log.firstAtOrAfter(NOW - HOUR))
+      assertThat(log.firstAtOrAfter(NOW - HOUR).join().orElse(null))
           .extracting(PartitionLog.RecordPosition::offset, PartitionLog.RecordPosition::timestamp)
           .containsExactly(0L, NOW);
-      assertThat(log.maxTimestamp())
+      assertThat(log.maxTimestamp().join().orElse(null))
           .extracting(PartitionLog.RecordPosition::timestamp)
           .isEqualTo(NOW);
     }

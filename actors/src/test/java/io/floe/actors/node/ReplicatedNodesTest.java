@@ -461,7 +461,7 @@ class ReplicatedNodesTest {
     assertThat(submit(any(), new MetadataCommand.DeleteTopic(topic.id())))
         .isInstanceOf(CommandResult.Applied.class);
     eventually(() -> node(others.getFirst()).log().copy(partition) == null ? partition : null);
-    assertThat(copy.read(0, 1 << 20)).isInstanceOf(LogRead.Failed.class);
+    assertThat(copy.read(0, 1 << 20).join()).isInstanceOf(LogRead.Failed.class);
     everyNodeHearsWhichCopyIsBehind();
   }
 

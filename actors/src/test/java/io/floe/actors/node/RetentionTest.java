@@ -112,7 +112,7 @@ class RetentionTest {
       eventually(() -> record(node).chain().size() == 1);
       start = partition.logStartOffset();
       assertThat(start).isGreaterThan(80).isLessThanOrEqualTo(young);
-      assertThat(partition.read(0, 1 << 20))
+      assertThat(partition.read(0, 1 << 20).join())
           .isInstanceOfSatisfying(
               LogRead.OutOfRange.class,
               outside -> assertThat(outside.logStartOffset()).isEqualTo(start));
@@ -272,7 +272,7 @@ class RetentionTest {
       assertThat(partition.logStartOffset()).as("inside a segment").isEqualTo(7);
       assertThat(record(node).chain().get(0).baseOffset()).isZero();
       assertThat(recordsOf(partition, 7)).hasSize(33);
-      assertThat(partition.read(6, 100)).isInstanceOf(LogRead.OutOfRange.class);
+      assertThat(partition.read(6, 100).join()).isInstanceOf(LogRead.OutOfRange.class);
       assertThat(delete(node, partition, 3)).as("no way back").isEqualTo(new TrimResult.Trimmed(7));
       assertThat(delete(node, partition, Admin.HIGH_WATERMARK))
           .isEqualTo(new TrimResult.Trimmed(40));
@@ -295,10 +295,10 @@ class RetentionTest {
       for (int i = 0; i < 10; i++) {
         acked(append(partition, TestBatches.old(7, i, "r", i * 1_000L)));
       }
-      assertThat(Objects.requireNonNull(partition.maxTimestamp()).offset()).isZero();
+      assertThat(partition.maxTimestamp().join().orElseThrow().offset()).isZero();
       assertThat(delete(node, partition, 4)).isEqualTo(new TrimResult.Trimmed(4));
-      assertThat(Objects.requireNonNull(partition.firstAtOrAfter(0)).offset()).isEqualTo(4);
-      assertThat(Objects.requireNonNull(partition.maxTimestamp()).offset()).isEqualTo(4);
+      assertThat(partition.firstAtOrAfter(0).join().orElseThrow().offset()).isEqualTo(4);
+      assertThat(partition.maxTimestamp().join().orElseThrow().offset()).isEqualTo(4);
     }
   }
 
@@ -324,12 +324,13 @@ class RetentionTest {
       for (int i = 0; i < 40; i++) {
         acked(append(partition, "x".repeat(1_000)));
       }
-      LogRead.Batches held = (LogRead.Batches) partition.read(0, 8_000);
+      LogRead.Batches held = (LogRead.Batches) partition.read(0, 8_000).join();
       assertThat(delete(node, partition, 40)).isEqualTo(new TrimResult.Trimmed(40));
       try (var slice = held.slice()) {
         assertThat(slice.asBuffer().remaining()).isEqualTo(slice.sizeBytes());
       }
-      assertThat(partition.read(held.nextOffset(), 8_000)).isInstanceOf(LogRead.OutOfRange.class);
+      assertThat(partition.read(held.nextOffset(), 8_000).join())
+          .isInstanceOf(LogRead.OutOfRange.class);
     }
   }
 

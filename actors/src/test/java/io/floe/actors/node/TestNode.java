@@ -88,7 +88,7 @@ final class TestNode {
     long offset = from;
     long end = System.nanoTime() + ThreeNodes.TIMEOUT.toNanos();
     while (true) {
-      LogRead read = partition.read(offset, 1 << 20);
+      LogRead read = partition.read(offset, 1 << 20).join();
       if (read instanceof LogRead.AtEnd
           && offset < partition.highWatermark()
           && System.nanoTime() < end) {

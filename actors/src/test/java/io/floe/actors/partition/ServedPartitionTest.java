@@ -146,7 +146,7 @@ class ServedPartitionTest {
     served.stopped();
     assertThat(before.get()).isInstanceOf(AppendResult.Unknown.class);
     assertThat(append(served, 10).get()).isInstanceOf(AppendResult.Unknown.class);
-    assertThat(served.read(0, 100)).isInstanceOf(LogRead.Failed.class);
+    assertThat(served.read(0, 100).join()).isInstanceOf(LogRead.Failed.class);
   }
 
   @Test
@@ -162,10 +162,10 @@ class ServedPartitionTest {
     ServedPartition served = served();
     served.state().durableHere(25);
     served.state().highWatermarkAdvanced(25);
-    assertThat(served.read(0, 100)).isInstanceOf(LogRead.Batches.class);
-    assertThat(served.read(9, 100)).isInstanceOf(LogRead.Batches.class);
-    assertThat(served.read(10, 100)).isInstanceOf(LogRead.Batches.class);
-    assertThat(served.read(24, 100)).isInstanceOf(LogRead.Batches.class);
+    assertThat(served.read(0, 100).join()).isInstanceOf(LogRead.Batches.class);
+    assertThat(served.read(9, 100).join()).isInstanceOf(LogRead.Batches.class);
+    assertThat(served.read(10, 100).join()).isInstanceOf(LogRead.Batches.class);
+    assertThat(served.read(24, 100).join()).isInstanceOf(LogRead.Batches.class);
     assertThat(reads.calls).containsExactly("1 [0, 10)", "1 [9, 10)", "2 [10, 20)", "3 [24, 25)");
   }
 
@@ -176,15 +176,15 @@ class ServedPartitionTest {
     var _ = served.awaitBeyond(22, wakes::incrementAndGet);
     served.state().highWatermarkAdvanced(25);
     assertThat(served.highWatermark()).isEqualTo(25);
-    assertThat(served.read(22, 100)).isEqualTo(new LogRead.AtEnd(20));
+    assertThat(served.read(22, 100).join()).isEqualTo(new LogRead.AtEnd(20));
     assertThat(served.readableBytes(22, 100)).isZero();
     assertThat(wakes).hasValue(0);
     served.state().durableHere(24);
     assertThat(wakes).hasValue(1);
-    assertThat(served.read(22, 100)).isInstanceOf(LogRead.Batches.class);
+    assertThat(served.read(22, 100).join()).isInstanceOf(LogRead.Batches.class);
     assertThat(reads.calls).containsExactly("3 [22, 24)");
     served.state().durableHere(23);
-    assertThat(served.read(24, 100)).as("never goes back").isEqualTo(new LogRead.AtEnd(24));
+    assertThat(served.read(24, 100).join()).as("never goes back").isEqualTo(new LogRead.AtEnd(24));
   }
 
   /// An operator sealed segment 1 by force: it ends at 10, and the next one begins far behind.
@@ -192,8 +192,8 @@ class ServedPartitionTest {
   void readersStepOverTheGapOfAForcedSeal() {
     ServedPartition served =
         served(chain(segment(1, 1, 0, 10), segment(2, 2, 1_000, -1)), segment -> {});
-    assertThat(served.read(9, 100)).isInstanceOf(LogRead.Batches.class);
-    assertThat(served.read(10, 100)).as("nothing yet").isEqualTo(new LogRead.AtEnd(1_000));
+    assertThat(served.read(9, 100).join()).isInstanceOf(LogRead.Batches.class);
+    assertThat(served.read(10, 100).join()).as("nothing yet").isEqualTo(new LogRead.AtEnd(1_000));
     assertThat(served.readableBytes(10, 100)).isZero();
     AtomicInteger wakes = new AtomicInteger();
     var _ = served.awaitBeyond(10, wakes::incrementAndGet);
@@ -203,8 +203,8 @@ class ServedPartitionTest {
     served.state().highWatermarkAdvanced(1_003);
     assertThat(wakes).hasValue(1);
     assertThat(served.readableBytes(10, 100)).isEqualTo(3);
-    assertThat(served.read(10, 100)).isInstanceOf(LogRead.Batches.class);
-    assertThat(served.read(500, 100)).isInstanceOf(LogRead.Batches.class);
+    assertThat(served.read(10, 100).join()).isInstanceOf(LogRead.Batches.class);
+    assertThat(served.read(500, 100).join()).isInstanceOf(LogRead.Batches.class);
     assertThat(reads.calls).containsExactly("1 [9, 10)", "2 [1000, 1003)", "2 [1000, 1003)");
   }
 
@@ -226,26 +226,27 @@ class ServedPartitionTest {
   void tellsTheEndFromWhatIsOutOfRange() throws Exception {
     ServedPartition served = served();
     served.state().logEndAdvanced(23);
-    assertThat(served.read(20, 100)).isEqualTo(new LogRead.AtEnd(20));
-    assertThat(served.read(23, 100)).isEqualTo(new LogRead.AtEnd(20));
-    CompletableFuture<LogRead> beyond = CompletableFuture.supplyAsync(() -> served.read(24, 100));
+    assertThat(served.read(20, 100).join()).isEqualTo(new LogRead.AtEnd(20));
+    assertThat(served.read(23, 100).join()).isEqualTo(new LogRead.AtEnd(20));
+    CompletableFuture<LogRead> beyond = served.read(24, 100);
+    assertThat(beyond).as("no thread waits for the confirmation").isNotDone();
     actor.expectMessageClass(PartitionCommand.Confirm.class).answer().complete(true);
     assertThat(beyond.get(60, TimeUnit.SECONDS)).isEqualTo(new LogRead.OutOfRange(0, 23));
-    assertThat(served.read(-1, 100)).isEqualTo(new LogRead.OutOfRange(0, 23));
+    assertThat(served.read(-1, 100).join()).isEqualTo(new LogRead.OutOfRange(0, 23));
   }
 
   @Test
   void saysSoWhenCommittedRecordsAreMissing() {
     reads.isShort = true;
-    assertThat(served().read(5, 100)).isInstanceOf(LogRead.Failed.class);
+    assertThat(served().read(5, 100).join()).isInstanceOf(LogRead.Failed.class);
   }
 
   @Test
   void namesTheEndOfDamageThatIsNotKnownExactly() {
     reads.failure = new StoreException(StoreException.Category.DAMAGED, "bad");
-    assertThat(served().read(5, 100)).isEqualTo(new LogRead.Damaged(10, "bad"));
+    assertThat(served().read(5, 100).join()).isEqualTo(new LogRead.Damaged(10, "bad"));
     reads.failure = new StoreException(StoreException.Category.IO, "gone");
-    assertThat(served().read(5, 100)).isEqualTo(new LogRead.Failed("gone"));
+    assertThat(served().read(5, 100).join()).isEqualTo(new LogRead.Failed("gone"));
   }
 
   @Test
@@ -254,7 +255,7 @@ class ServedPartitionTest {
     reads.failure = new StoreException(StoreException.Category.UNREADABLE, "EIO");
     ServedPartition served = served(suspects::add);
     // Not damaged: a reader that went on behind it would miss records if the error passes.
-    assertThat(served.read(5, 100)).isEqualTo(new LogRead.Failed("EIO"));
+    assertThat(served.read(5, 100).join()).isEqualTo(new LogRead.Failed("EIO"));
     assertThat(suspects).containsExactly(new SegmentId(1));
   }
 
@@ -351,8 +352,8 @@ class ServedPartitionTest {
     ServedPartition served = served();
     served.state().trimmed(12);
     assertThat(served.logStartOffset()).isEqualTo(12);
-    assertThat(served.read(11, 100)).isEqualTo(new LogRead.OutOfRange(12, 20));
-    assertThat(served.read(12, 100)).isInstanceOf(LogRead.Batches.class);
+    assertThat(served.read(11, 100).join()).isEqualTo(new LogRead.OutOfRange(12, 20));
+    assertThat(served.read(12, 100).join()).isInstanceOf(LogRead.Batches.class);
     assertThat(served.readableBytes(11, 100)).isZero();
     served.state().trimmed(5);
     assertThat(served.logStartOffset()).as("never back").isEqualTo(12);
@@ -363,9 +364,11 @@ class ServedPartitionTest {
     ServedPartition served = served();
     reads.beforeRead = () -> served.state().trimmed(10);
     reads.failure = new StoreException(StoreException.Category.IO, "segment 1 is not in the store");
-    assertThat(served.read(3, 100)).isEqualTo(new LogRead.OutOfRange(10, 20));
+    assertThat(served.read(3, 100).join()).isEqualTo(new LogRead.OutOfRange(10, 20));
     reads.beforeRead = () -> {};
-    assertThat(served.read(13, 100)).as("a failure, not a trim").isInstanceOf(LogRead.Failed.class);
+    assertThat(served.read(13, 100).join())
+        .as("a failure, not a trim")
+        .isInstanceOf(LogRead.Failed.class);
   }
 
   @Test
@@ -373,14 +376,14 @@ class ServedPartitionTest {
     ServedPartition served = served();
     reads.beforeRead = () -> served.state().trimmed(10);
     reads.isShort = true;
-    assertThat(served.read(3, 100)).isEqualTo(new LogRead.OutOfRange(10, 20));
+    assertThat(served.read(3, 100).join()).isEqualTo(new LogRead.OutOfRange(10, 20));
   }
 
   @Test
   void looksUpByTimeFromTheLogStartOn() {
     ServedPartition served = served();
     served.state().trimmed(12);
-    assertThat(served.firstAtOrAfter(5)).isNull();
+    assertThat(served.firstAtOrAfter(5).join().orElse(null)).isNull();
     assertThat(reads.calls).containsExactly("2 from 12 to 20");
   }
 

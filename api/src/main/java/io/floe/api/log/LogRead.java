@@ -5,6 +5,13 @@ import io.floe.model.LogSlice;
 /// What a read found.
 public sealed interface LogRead {
 
+  /// Releases a result that will not be used.
+  default void discard() {
+    if (this instanceof Batches batches) {
+      batches.slice().close();
+    }
+  }
+
   /// Whole batches, the first of which holds the wanted offset (it may begin before it). The
   /// receiver closes the slice.
   ///

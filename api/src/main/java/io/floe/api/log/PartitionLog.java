@@ -5,6 +5,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchInfo;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -12,8 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /// One partition as this node serves it.
 ///
-/// Thread-safety: every method may be called from any thread. Errors: [#read] answers with a value;
-/// the look-ups by timestamp throw [LogReadException].
+/// Thread-safety: every method may be called from any thread, and none waits for another node.
+///
+/// [#read], [#firstAtOrAfter] and [#maxTimestamp] read the local disk on the calling thread, so
+/// call them on a thread that may block. They return a completed future unless they need another
+/// node. An incomplete future completes on a thread of the node, which its callbacks must not
+/// block.
 public interface PartitionLog {
 
   PartitionId id();
@@ -80,16 +85,14 @@ public interface PartitionLog {
     onTold.run();
   }
 
-  /// Reads committed batches from the one that holds `offset`. May read the disk: call it on a
-  /// thread that may block.
+  /// Reads committed batches from the one that contains `offset`. Errors are values of [LogRead].
   ///
   /// @param maxBytes bound on the slice; the first batch is returned whole even if it is larger
-  LogRead read(long offset, int maxBytes);
+  CompletableFuture<LogRead> read(long offset, int maxBytes);
 
-  /// Committed bytes from `offset` to the high watermark, at most `limitBytes`, and just that when
-  /// a later segment has some of them: who is so far behind need not wait for more. Cheap, an
-  /// estimate by the sparse index within one index interval, exact near the end. For min-bytes
-  /// waits.
+  /// Committed bytes from `offset` to the high watermark, for min-bytes waits. The result is capped
+  /// at `limitBytes`. If the range spans segments, returns `limitBytes`, so a lagging reader does
+  /// not wait. Exact near the log end, and otherwise within one interval of the sparse index.
   long readableBytes(long offset, long limitBytes);
 
   /// Calls `wake` once when the high watermark is above `offset`, or the partition changes its
@@ -97,22 +100,21 @@ public interface PartitionLog {
   /// must not block. Close it to give up waiting.
   Wait awaitBeyond(long offset, Runnable wake);
 
-  /// The first committed record with a timestamp ≥ `timestamp`, or null. May read the disk.
-  @Nullable RecordPosition firstAtOrAfter(long timestamp);
+  /// The first committed record with a timestamp ≥ `timestamp`. Fails with [LogReadException].
+  CompletableFuture<Optional<RecordPosition>> firstAtOrAfter(long timestamp);
 
-  /// The committed record with the largest timestamp (the first of equals), or null when empty. May
-  /// read the disk.
-  @Nullable RecordPosition maxTimestamp();
+  /// The first committed record with the largest timestamp. Fails with [LogReadException].
+  CompletableFuture<Optional<RecordPosition>> maxTimestamp();
 
-  /// Where the tenure `epoch` ends: the largest known epoch ≤ `epoch` and the first offset after
-  /// it, or null when none is that old.
+  /// Where `epoch` ends: the largest known epoch ≤ `epoch` and the first offset after it, or null
+  /// when none is that old.
   @Nullable EpochEnd endOf(int epoch);
 
-  /// How far the log still has what a reader has read: up to `offset`, or up to where the tenure
-  /// ended that it read last, if that is below. What was behind that end is lost
-  /// (`floe.durability=written`), and others get its offsets.
+  /// How much of what a reader has read is still in the log: `offset`, or the end of the reader's
+  /// last epoch if that is lower. Records after that end were lost (`floe.durability=written`), and
+  /// their offsets are reused.
   ///
-  /// Ask behind a read: what it found can then not be of a tenure that is unknown here.
+  /// Call this after the read, so that the epoch of what the read found is known.
   ///
   /// @param epoch of the record before `offset`; -1 when unknown: then nothing counts as lost
   default long keptEnd(long offset, int epoch) {
@@ -127,10 +129,10 @@ public interface PartitionLog {
 
   /// A record's place and time.
   ///
-  /// @param epoch the tenure that wrote it
+  /// @param epoch the leader epoch in which it was written
   record RecordPosition(long offset, long timestamp, int epoch) {}
 
-  /// The end of a tenure.
+  /// The end of a leader epoch.
   record EpochEnd(int epoch, long endOffset) {}
 
   /// A wait that can be given up.

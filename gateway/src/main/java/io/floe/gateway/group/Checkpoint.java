@@ -7,11 +7,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.jspecify.annotations.Nullable;
 
 /// A checkpoint of a partition of the internal topic: the last value of each key, written again,
 /// without anything between, and behind it a *marker* with the offset where that begins. Whoever
@@ -81,23 +84,29 @@ final class Checkpoint {
     return key.remaining() >= Short.BYTES && key.getShort(key.position()) == MARKER_TYPE;
   }
 
-  /// Where to begin loading: at the newest checkpoint that is whole, else at the log's start. May
-  /// read the disk.
+  /// Where to begin loading: at the newest complete checkpoint, or else at the log start. Reads the
+  /// disk. Fails with an `IOException` if there is a marker that cannot be read.
   ///
-  /// Errors: `IOException` when the marker is there and cannot be read.
-  static long startOf(PartitionLog log) throws IOException {
+  /// @param executor continues after a wait for a peer
+  static CompletableFuture<Long> startOf(PartitionLog log, Executor executor) {
     long first = log.logStartOffset();
-    PartitionLog.RecordPosition last = log.maxTimestamp();
-    if (last == null || last.timestamp() < MARKER_TIME) {
-      return first;
-    }
-    Long start = markedAt(log, last.offset());
-    return start == null ? first : Math.max(first, start);
+    CompletableFuture<Optional<PartitionLog.RecordPosition>> lookup = log.maxTimestamp();
+    return lookup.thenComposeAsync(
+        last -> {
+          if (last.isEmpty() || last.get().timestamp() < MARKER_TIME) {
+            return CompletableFuture.completedFuture(first);
+          }
+          long offset = last.get().offset();
+          return log.read(offset, 1).thenApply(read -> Math.max(first, markedAt(read, offset)));
+        },
+        lookup.isDone() ? Runnable::run : executor);
   }
 
-  private static @Nullable Long markedAt(PartitionLog log, long offset) throws IOException {
-    if (!(log.read(offset, 1) instanceof LogRead.Batches found)) {
-      throw new IOException("the checkpoint's marker at offset " + offset + " cannot be read");
+  /// The offset that the marker at `offset` names, or -1 if that record is not a valid marker.
+  private static long markedAt(LogRead read, long offset) {
+    if (!(read instanceof LogRead.Batches found)) {
+      throw new CompletionException(
+          new IOException("the checkpoint's marker at offset " + offset + " cannot be read"));
     }
     try (var slice = found.slice()) {
       for (Record record : MemoryRecords.readableRecords(slice.asBuffer()).records()) {
@@ -105,10 +114,12 @@ final class Checkpoint {
           ByteBuffer value = record.value();
           return value != null && value.remaining() >= VALUE_BYTES && value.get() == VERSION
               ? value.getLong()
-              : null;
+              : -1;
         }
       }
+    } catch (IOException e) {
+      throw new CompletionException(e);
     }
-    return null;
+    return -1;
   }
 }

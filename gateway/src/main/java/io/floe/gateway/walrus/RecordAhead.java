@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Reads single records, and keeps those of the same batches that come next: a batch of thousands
 /// is decoded once, not once for each of its records.
 ///
-/// Thread-safety: none; [#at] may read the disk.
+/// Thread-safety: none. Call [#at] on a virtual thread: it reads the disk, and parks while a peer
+/// is read.
 final class RecordAhead {
   private static final int READ_BYTES = 256 << 10;
   private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -37,7 +38,7 @@ final class RecordAhead {
     ahead.clear();
     long from = offset;
     while (from < endOffset) {
-      switch (log.read(from, READ_BYTES)) {
+      switch (log.read(from, READ_BYTES).join()) {
         case LogRead.AtEnd _ -> {
           return new WriterReply.Nothing();
         }

@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
@@ -39,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Writing and loading a partition of the internal topic, on a partition in memory.
 @Timeout(30)
@@ -161,6 +165,31 @@ final class OffsetsLogTest {
     return offsets;
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLoadThatWaitsForAPeerHoldsNoLoaderThread(boolean skipsCheckpointLookup) throws Exception {
+    append(active(1 << 20), "a=1", "b=2");
+    until(() -> partition.highWatermark() == 2);
+    CompletableFuture<Boolean> peer = partition.waitForPeer();
+    ExecutorService loader = Executors.newSingleThreadExecutor();
+    try {
+      OffsetsLog offsets =
+          new OffsetsLog(
+              log, loader, 1 << 20, skipsCheckpointLookup, (as, why) -> troubles.add(why));
+      offsets.elect(0, election());
+      Replayed replayed = new Replayed();
+      var load = offsets.load(NAME, replayed);
+      until(() -> peer.getNumberOfDependents() == 1);
+      assertThat(loader.submit(load::isDone).get(20, TimeUnit.SECONDS)).isFalse();
+      peer.complete(true);
+      assertThat(load.get(60, TimeUnit.SECONDS).numRecords()).isEqualTo(2);
+      assertThat(replayed.records).containsExactly("a=1", "b=2");
+    } finally {
+      peer.complete(true);
+      loader.shutdown();
+    }
+  }
+
   @Test
   void passesOverDamageOnlyWhenAnOperatorSaysSo() throws Exception {
     OffsetsLog offsets = active(1 << 20);
@@ -197,12 +226,14 @@ final class OffsetsLogTest {
   /// As when the event of an election comes so late that the next one has taken place.
   @Test
   void onlyTheNewestOfTwoLoadsCounts() throws Exception {
-    List<Runnable> loads = new ArrayList<>();
+    List<Runnable> loads = new CopyOnWriteArrayList<>();
     OffsetsLog offsets =
         new OffsetsLog(log, loads::add, 1 << 20, false, (as, why) -> troubles.add(why));
     offsets.elect(0, election());
     var former = offsets.load(NAME, new Replayed());
+    until(() -> loads.size() == 1);
     var newest = offsets.load(NAME, new Replayed());
+    until(() -> loads.size() == 2);
     loads.get(1).run();
     assertThat(newest).isDone();
     offsets.registerListener(NAME, (name, offset) -> committed.add(offset));
@@ -437,7 +468,7 @@ final class OffsetsLogTest {
     until(() -> committed.size() == 2_001);
     long start = partition.logStartOffset();
     assertThat(start).isGreaterThan(1_500);
-    assertThat(start).isEqualTo(Checkpoint.startOf(partition));
+    assertThat(start).isEqualTo(Checkpoint.startOf(partition, Runnable::run).join());
     Replayed replayed = new Replayed();
     load(offsets(2_000), replayed);
     assertThat(replayed.records).contains("old=5");
@@ -492,9 +523,9 @@ final class OffsetsLogTest {
     latest.put("k".getBytes(UTF_8), "v".getBytes(UTF_8));
     List<MemoryRecords> batches = Checkpoint.batches(latest, 3, 1_000);
     assertThat(batches).hasSize(2);
-    assertThat(Checkpoint.startOf(partition)).isZero();
+    assertThat(Checkpoint.startOf(partition, Runnable::run).join()).isZero();
     raw(batches.get(1));
-    assertThat(Checkpoint.startOf(partition)).isEqualTo(3);
+    assertThat(Checkpoint.startOf(partition, Runnable::run).join()).isEqualTo(3);
   }
 
   private void raw(MemoryRecords records) throws InterruptedException {

@@ -16,7 +16,11 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,6 +73,37 @@ class WalrusCursorTest {
       Thread.sleep(10);
     }
     assertThat(nodes.cursors.saved).containsEntry("t", offset);
+  }
+
+  /// More connections wait than there are threads to carry them.
+  @Test
+  void servesALocalReadWhileReadsWaitForAPeer() throws Exception {
+    List<CompletableFuture<Boolean>> peers = new ArrayList<>();
+    List<Future<String>> waiting = new ArrayList<>();
+    try (ExecutorService clients = Executors.newCachedThreadPool();
+        WalrusClient local = nodes.client()) {
+      for (int i = 0; i <= Runtime.getRuntime().availableProcessors(); i++) {
+        String topic = "remote" + i;
+        local.ask("REGISTER " + topic);
+        assertThat(local.ask("PUT " + topic + " far")).isEqualTo("OK");
+        peers.add(nodes.log.memory(topic, 0).waitForPeer());
+        waiting.add(
+            clients.submit(
+                () -> {
+                  try (WalrusClient client = nodes.client()) {
+                    return client.ask("GET " + topic);
+                  }
+                }));
+        while (peers.getLast().getNumberOfDependents() == 0) {
+          Thread.sleep(1);
+        }
+      }
+      assertThat(local.ask("GET t")).isEqualTo("OK 0");
+      peers.forEach(peer -> peer.complete(true));
+      for (Future<String> reply : waiting) {
+        assertThat(reply.get()).isEqualTo("OK far");
+      }
+    }
   }
 
   @Test

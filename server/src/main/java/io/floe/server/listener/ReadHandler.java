@@ -12,29 +12,54 @@ import io.floe.model.LogSlice;
 import io.floe.model.PartitionId;
 import java.io.IOException;
 import java.nio.channels.WritableByteChannel;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
-/// Reads for one connection, on its writing thread: nothing is read before the bytes before it are
-/// on their way, so that a client that does not take its answers holds one slice and no memory.
+/// Reads for one connection, on its writing thread. A local read starts only after the previous
+/// response has been written, so a client that stops reading pins one slice. A request that waits
+/// for a peer is set aside, and the connection's other requests are served meanwhile.
 ///
-/// Thread-safety: one thread. May block on the disk and on the channel.
+/// Thread-safety: the writing thread only.
 final class ReadHandler {
   /// Below this, bytes are copied and leave together with other answers.
   private static final int COPIED_BYTES_MAX = 32 << 10;
+
+  /// Bounds the memory of results from peers. Beyond it, the connection's own thread waits.
+  private static final int DEFERRED_MAX = 16;
+
+  /// A step for the writing thread.
+  @FunctionalInterface
+  interface Job {
+    void run() throws IOException;
+  }
 
   private final LogService log;
   private final int fetchBytesMax;
   private final WritableByteChannel channel;
   private final FrameWriter out;
   private final IntConsumer onLarge;
+  private final Consumer<Job> writer;
+  private final Runnable onAnswered;
+  private final Set<CompletableFuture<?>> deferred =
+      Collections.newSetFromMap(new IdentityHashMap<>());
 
   /// @param onLarge hears how many bytes are about to be sent at once
+  /// @param writer queues a job for the writing thread, from any thread
+  /// @param onAnswered called after each response
   ReadHandler(
       LogService log,
       int fetchBytesMax,
       WritableByteChannel channel,
       FrameWriter out,
-      IntConsumer onLarge) {
+      IntConsumer onLarge,
+      Consumer<Job> writer,
+      Runnable onAnswered) {
+    this.writer = writer;
+    this.onAnswered = onAnswered;
     this.onLarge = onLarge;
     this.log = log;
     this.fetchBytesMax = fetchBytesMax;
@@ -46,15 +71,52 @@ final class ReadHandler {
     PartitionLog partition = log.partition(fetch.partition());
     if (partition == null) {
       out.put(ReplyCodec.encode(correlation, notServed(log, fetch.partition())));
+      onAnswered.run();
       return;
     }
     int bytesMax = Math.max(1, Math.min(fetch.bytesMax(), fetchBytesMax));
-    LogRead read = partition.read(fetch.offset(), bytesMax);
+    CompletableFuture<LogRead> read = partition.read(fetch.offset(), bytesMax);
+    answerWhen(read, () -> answer(correlation, fetch, partition, read.join()));
+  }
+
+  private void answerWhen(CompletableFuture<?> result, Job answer) throws IOException {
+    if (!result.isDone()) {
+      if (deferred.size() < DEFERRED_MAX) {
+        deferred.add(result);
+        var _ =
+            result.whenComplete(
+                (_, _) ->
+                    writer.accept(
+                        () -> {
+                          deferred.remove(result);
+                          answerWhen(result, answer);
+                        }));
+        return;
+      }
+      out.flush();
+    }
+    answer.run();
+    onAnswered.run();
+  }
+
+  /// Releases the results that will not be sent because the connection has closed.
+  void close() {
+    for (CompletableFuture<?> result : deferred) {
+      var _ =
+          result.thenAccept(
+              value -> {
+                if (value instanceof LogRead read) {
+                  read.discard();
+                }
+              });
+    }
+  }
+
+  private void answer(int correlation, Request.Fetch fetch, PartitionLog partition, LogRead read)
+      throws IOException {
     long kept = partition.keptEnd(fetch.offset(), fetch.epoch());
     if (kept < fetch.offset()) {
-      if (read instanceof LogRead.Batches others) {
-        others.slice().close();
-      }
+      read.discard();
       out.put(
           ReplyCodec.encode(
               correlation, new Reply.NotRead(Reply.Trouble.EPOCH_ENDED, 0, 0, kept, "")));
@@ -103,28 +165,35 @@ final class ReadHandler {
   }
 
   void locate(int correlation, Request.Locate locate) throws IOException {
-    out.put(ReplyCodec.encode(correlation, located(locate)));
+    CompletableFuture<Reply> reply = located(locate);
+    answerWhen(reply, () -> out.put(ReplyCodec.encode(correlation, reply.join())));
   }
 
-  private Reply located(Request.Locate locate) {
+  private CompletableFuture<Reply> located(Request.Locate locate) {
     PartitionLog partition = log.partition(locate.partition());
     if (partition == null) {
-      return notServed(log, locate.partition());
+      return CompletableFuture.completedFuture(notServed(log, locate.partition()));
     }
-    try {
-      return switch (locate.place()) {
-        case EARLIEST -> new Reply.Located(partition.logStartOffset(), -1);
-        case LATEST -> latest(partition);
-        case TIMESTAMP -> {
-          // Taken before the search: a record that is committed during it must not be passed over.
-          Reply.Located end = latest(partition);
-          PartitionLog.RecordPosition found = partition.firstAtOrAfter(locate.timestamp());
-          yield found == null ? end : new Reply.Located(found.offset(), found.epoch());
-        }
-      };
-    } catch (LogReadException e) {
-      return Reply.NotRead.of(Reply.Trouble.FAILED, "cannot look up the place: " + e.getMessage());
-    }
+    return switch (locate.place()) {
+      case EARLIEST ->
+          CompletableFuture.completedFuture(new Reply.Located(partition.logStartOffset(), -1));
+      case LATEST -> CompletableFuture.completedFuture(latest(partition));
+      case TIMESTAMP -> {
+        // Taken before the search, so that a record committed during it is not skipped.
+        Reply end = latest(partition);
+        yield partition
+            .firstAtOrAfter(locate.timestamp())
+            .thenApply(
+                found ->
+                    found.<Reply>map(at -> new Reply.Located(at.offset(), at.epoch())).orElse(end))
+            .exceptionally(
+                failure ->
+                    Reply.NotRead.of(
+                        Reply.Trouble.FAILED,
+                        "cannot look up the offset: "
+                            + LogReadException.from(failure).getMessage()));
+      }
+    };
   }
 
   private static Reply.Located latest(PartitionLog partition) {

@@ -10,6 +10,7 @@ import io.floe.api.wire.Request;
 import io.floe.api.wire.RequestCodec;
 import io.floe.api.wire.Wire;
 import io.floe.api.wire.WireException;
+import io.floe.server.listener.ReadHandler.Job;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -34,12 +35,6 @@ final class ServerConnection {
 
   /// Of a client that keeps up: 16 KiB a second.
   private static final long NANOS_PER_BYTE_MAX = TimeUnit.SECONDS.toNanos(1) / (16 << 10);
-
-  /// One answer on its way out.
-  @FunctionalInterface
-  private interface Job {
-    void run() throws IOException;
-  }
 
   private final LogService log;
   private final NativeServerSettings settings;
@@ -93,11 +88,19 @@ final class ServerConnection {
     this.appends = new AppendHandler(log, settings.batchBytesMax());
     this.in = new FrameReader(this::receive, settings.frameBytesMax(), this::admit);
     this.out = new FrameWriter(channel);
-    this.reads = new ReadHandler(log, settings.fetchBytesMax(), channel, out, this::sending);
+    this.requests = new Semaphore(settings.requestsMax());
+    this.reads =
+        new ReadHandler(
+            log,
+            settings.fetchBytesMax(),
+            channel,
+            out,
+            this::sending,
+            jobs::add,
+            requests::release);
     this.awaits = new Awaits(settings.awaitsMax(), this::woken);
     this.topics = new TopicTeller(log);
     this.groups = new GroupHandler(log);
-    this.requests = new Semaphore(settings.requestsMax());
     this.reading = thread(this::read, "floe-native-" + number + "-in");
     this.writing = thread(this::write, "floe-native-" + number + "-out");
   }
@@ -223,7 +226,7 @@ final class ServerConnection {
         unfinishedBytes = 0;
       }
       case Request.Locate locate -> locate(correlation, locate);
-      case Request.Fetch fetch -> finish(() -> reads.fetch(correlation, fetch));
+      case Request.Fetch fetch -> jobs.add(() -> reads.fetch(correlation, fetch));
       case Request.Await await -> await(correlation, await);
       case Request.Commit commit -> groups.commit(commit, answer -> reply(correlation, answer));
       case Request.Committed committed ->
@@ -266,7 +269,7 @@ final class ServerConnection {
   private void locate(int correlation, Request.Locate locate) {
     PartitionLog partition = log.partition(locate.partition());
     if (partition == null || locate.place() != Request.Place.LATEST) {
-      finish(() -> reads.locate(correlation, locate));
+      jobs.add(() -> reads.locate(correlation, locate));
       return;
     }
     // The end is only worth something if no other node can have committed behind it.
@@ -275,7 +278,7 @@ final class ServerConnection {
         .whenComplete(
             (isConfirmed, failure) -> {
               if (Boolean.TRUE.equals(isConfirmed)) {
-                finish(() -> reads.locate(correlation, locate));
+                jobs.add(() -> reads.locate(correlation, locate));
               } else {
                 reply(
                     correlation,
@@ -357,17 +360,12 @@ final class ServerConnection {
     }
   }
 
-  /// The last word on a request.
-  private void finish(Job job) {
+  private void reply(int correlation, Reply reply) {
     jobs.add(
         () -> {
-          job.run();
+          out.put(ReplyCodec.encode(correlation, reply));
           requests.release();
         });
-  }
-
-  private void reply(int correlation, Reply reply) {
-    finish(() -> out.put(ReplyCodec.encode(correlation, reply)));
   }
 
   private void write() {
@@ -392,6 +390,7 @@ final class ServerConnection {
     } finally {
       // Whatever ended this thread: a client must not wait for what nobody sends.
       close("no longer written");
+      reads.close();
     }
   }
 

@@ -3,6 +3,7 @@ package io.floe.gateway.kafka.fetch;
 import io.floe.actors.log.LogService;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
+import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Partitions;
 import io.floe.gateway.kafka.protocol.Partitions.Lookup;
 import io.floe.gateway.kafka.protocol.Topology;
@@ -15,27 +16,30 @@ import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.jspecify.annotations.Nullable;
 
-/// Where one part of a fetch is read: from the writer here, from a copy here, or on another node
-/// that is nearer to the client (KIP-392).
+/// Decides where one part of a fetch is read: from the local writer, from a local follower, or on a
+/// node that is nearer to the client (KIP-392).
 ///
-/// A client that names its rack is sent to a live node of that rack whose copy has the record that
-/// it wants, when the writer is in another rack. There a copy is read as far as it knows what is
-/// committed. A copy that cannot go on (it is behind what the client has seen, its writer is away,
-/// or it heard nothing for a while) answers OFFSET_OUT_OF_RANGE, which sends a client back to the
-/// writer that chose the copy, and only such a one: to another client it would mean that its
-/// position is lost. One that knows the present leader epoch asks a node that is not the leader on
-/// purpose; one that checks no epoch hears "not leader" instead.
+/// If the writer is in another rack than the client, the client is sent to a live follower in its
+/// rack that has the requested record. A follower serves what it knows to be committed. A follower
+/// that is behind the client, has no leader, or has not advanced for a while returns
+/// OFFSET_OUT_OF_RANGE, which sends a redirected client back to the leader. Any other client would
+/// reset its position, so only a client that knows the current leader epoch gets that error. A
+/// client that checks no epoch gets NOT_LEADER_OR_FOLLOWER.
 ///
 /// Thread-safety: stateless.
 final class FetchTargets {
-  /// First version in which a client can be sent to a copy.
-  static final short COPY_SINCE = 11;
+  /// First version with topic ids instead of names.
+  private static final short TOPIC_ID_SINCE = 13;
+
+  /// First version in which a client can be sent to a replica.
+  static final short FOLLOWER_SINCE = 11;
 
   private static final int UNCHECKED_EPOCH = -1;
 
-  /// A copy whose end does not move may be cut off from its writer without knowing.
+  /// A replica whose end does not move may be cut off from its writer without knowing.
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final LogService log;
@@ -52,10 +56,10 @@ final class FetchTargets {
     /// The writer is here.
     record Writer(PartitionLog log) implements Target {}
 
-    /// A copy is here.
+    /// A replica is here.
     ///
-    /// @param whenStuck what the client hears at the end of a copy that cannot go on
-    record Copy(PartitionLog log, boolean isStuck, Refused whenStuck) implements Target {}
+    /// @param whenStuck what the client hears at the end of a replica that cannot go on
+    record Follower(PartitionLog log, boolean isStuck, Refused whenStuck) implements Target {}
 
     /// The client should ask that node.
     record Nearer(PartitionLog log, NodeId node) implements Target {}
@@ -63,9 +67,10 @@ final class FetchTargets {
     record Refused(Errors error, Lookup.@Nullable NotServed hint) implements Target {}
   }
 
-  /// @param isById whether the part names its topic by id
-  /// @param rack of the client; empty when it did not say
-  Target of(FetchPart part, short version, boolean isById, String rack) {
+  Target of(Call<FetchRequest> call, FetchPart part) {
+    short version = call.version();
+    boolean isById = version >= TOPIC_ID_SINCE;
+    String rack = call.request().data().rackId();
     Lookup lookup =
         isById
             ? partitions.find(part.topicId(), part.index())
@@ -77,15 +82,17 @@ final class FetchTargets {
           yield new Target.Refused(error, null);
         }
         NodeId nearer =
-            version < COPY_SINCE || rack.isEmpty() ? null : nearer(served, partition, part, rack);
+            version < FOLLOWER_SINCE || rack.isEmpty()
+                ? null
+                : nearer(served, partition, part, rack);
         yield nearer == null ? new Target.Writer(served) : new Target.Nearer(served, nearer);
       }
       case Lookup.NotServed not -> {
-        Target.Copy copy =
-            not.error() == Errors.NOT_LEADER_OR_FOLLOWER && version >= COPY_SINCE
-                ? copy(part, isById, rack, not)
+        Target.Follower replica =
+            not.error() == Errors.NOT_LEADER_OR_FOLLOWER && version >= FOLLOWER_SINCE
+                ? follower(part, isById, rack, not)
                 : null;
-        yield copy == null ? new Target.Refused(not.error(), not) : copy;
+        yield replica == null ? new Target.Refused(not.error(), not) : replica;
       }
     };
   }
@@ -109,23 +116,23 @@ final class FetchTargets {
     return null;
   }
 
-  private Target.@Nullable Copy copy(
+  private Target.@Nullable Follower follower(
       FetchPart part, boolean isById, String rack, Lookup.NotServed not) {
     MetadataState state = log.metadata();
     TopicRecord topic =
         isById ? state.topic(Topology.topicId(part.topicId())) : state.topic(part.topicName());
-    PartitionReplica copy =
+    PartitionReplica replica =
         topic == null ? null : log.copy(new PartitionId(topic.id(), part.index()));
-    if (copy == null) {
+    if (replica == null) {
       return null;
     }
-    boolean knowsLeader = part.clientEpoch() == copy.log().epoch();
+    boolean knowsLeader = part.clientEpoch() == replica.log().epoch();
     if (!knowsLeader && (part.clientEpoch() != UNCHECKED_EPOCH || rack.isEmpty())) {
       return null;
     }
-    boolean isStuck = not.leader() == null || copy.quietNanos() > QUIET_NANOS;
-    return new Target.Copy(
-        copy.log(),
+    boolean isStuck = not.leader() == null || replica.quietNanos() > QUIET_NANOS;
+    return new Target.Follower(
+        replica.log(),
         isStuck,
         knowsLeader
             ? new Target.Refused(Errors.OFFSET_OUT_OF_RANGE, null)

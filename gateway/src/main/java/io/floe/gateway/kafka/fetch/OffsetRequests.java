@@ -1,5 +1,7 @@
 package io.floe.gateway.kafka.fetch;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.floe.actors.log.LogService;
 import io.floe.api.log.LogReadException;
 import io.floe.api.log.PartitionLog;
@@ -9,13 +11,12 @@ import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Partitions;
 import io.floe.gateway.kafka.protocol.Partitions.Lookup;
 import io.floe.gateway.kafka.protocol.Topology;
-import io.floe.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -32,7 +33,6 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,32 +76,10 @@ public final class OffsetRequests {
         call.request().topics().stream()
             .flatMap(topic -> topic.partitions().stream())
             .anyMatch(OffsetRequests::mayReadDisk);
-    List<CompletableFuture<Boolean>> asked = new ArrayList<>();
-    Set<PartitionId> unsure = ConcurrentHashMap.newKeySet();
-    for (ListOffsetsTopic topic : call.request().topics()) {
-      for (ListOffsetsPartition partition : topic.partitions()) {
-        if (partition.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP
-            && partitions.find(topic.name(), partition.partitionIndex())
-                instanceof Lookup.Served(PartitionLog log, var _, var _)) {
-          asked.add(
-              log.confirmLeadership()
-                  .exceptionally(_ -> false)
-                  .thenApply(
-                      isSure -> {
-                        if (!isSure) {
-                          unsure.add(log.id());
-                        }
-                        return isSure;
-                      })
-                  .toCompletableFuture());
-        }
-      }
-    }
-    CompletableFuture<Void> all = CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new));
-    if (mayBlock || !all.isDone()) {
-      call.whenComplete(all, (_, _) -> call.runOn(readers, () -> answer(call, unsure)));
+    if (mayBlock) {
+      call.runOn(readers, () -> answer(call));
     } else {
-      answer(call, unsure);
+      answer(call);
     }
   }
 
@@ -109,84 +87,106 @@ public final class OffsetRequests {
     return partition.timestamp() >= 0 || partition.timestamp() == ListOffsetsRequest.MAX_TIMESTAMP;
   }
 
-  /// @param unsure partitions whose end may be known by another node by now
-  private void answer(Call<ListOffsetsRequest> call, Set<PartitionId> unsure) {
+  private void answer(Call<ListOffsetsRequest> call) {
     ListOffsetsResponseData data = new ListOffsetsResponseData();
+    List<CompletableFuture<?>> lookups = new ArrayList<>();
     for (ListOffsetsTopic topic : call.request().topics()) {
       ListOffsetsTopicResponse answered = new ListOffsetsTopicResponse().setName(topic.name());
       for (ListOffsetsPartition partition : topic.partitions()) {
-        answered.partitions().add(find(call.version(), topic.name(), partition, unsure));
+        ListOffsetsPartitionResponse answer =
+            new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
+        answered.partitions().add(answer);
+        lookups.add(
+            fill(answer, call.version(), topic.name(), partition)
+                .thenApply(error -> answer.setErrorCode(error.code()))
+                .toCompletableFuture());
       }
       data.topics().add(answered);
     }
-    call.answer(new ListOffsetsResponse(data));
+    call.answerWhen(
+        CompletableFuture.allOf(lookups.toArray(CompletableFuture[]::new)),
+        _ -> new ListOffsetsResponse(data));
   }
 
-  private ListOffsetsPartitionResponse find(
-      short version, String topic, ListOffsetsPartition wanted, Set<PartitionId> unsure) {
-    ListOffsetsPartitionResponse answer =
-        new ListOffsetsPartitionResponse().setPartitionIndex(wanted.partitionIndex());
+  /// Sets the offset, timestamp and epoch of `answer`, and returns its error code.
+  private CompletionStage<Errors> fill(
+      ListOffsetsPartitionResponse answer,
+      short version,
+      String topic,
+      ListOffsetsPartition wanted) {
     if (wanted.timestamp() < 0
         && SPECIAL_SINCE.getOrDefault(wanted.timestamp(), Integer.MAX_VALUE) > version) {
-      return answer.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
+      return completedFuture(Errors.UNSUPPORTED_VERSION);
     }
     return switch (partitions.find(topic, wanted.partitionIndex())) {
-      case Lookup.NotServed not -> answer.setErrorCode(not.error().code());
-      case Lookup.Served served ->
-          wanted.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP
-                  && unsure.contains(served.log().id())
-              ? answer.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code())
-              : find(version, served, wanted, answer);
+      case Lookup.NotServed not -> completedFuture(not.error());
+      case Lookup.Served served when wanted.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP ->
+          // A newer writer on another node may have committed more.
+          served
+              .log()
+              .confirmLeadership()
+              .exceptionally(_ -> false)
+              .thenCompose(
+                  isLeader ->
+                      isLeader
+                          ? fill(answer, version, served, wanted)
+                          : completedFuture(Errors.NOT_LEADER_OR_FOLLOWER));
+      case Lookup.Served served -> fill(answer, version, served, wanted);
     };
   }
 
-  private static ListOffsetsPartitionResponse find(
+  private static CompletionStage<Errors> fill(
+      ListOffsetsPartitionResponse answer,
       short version,
       Lookup.Served served,
-      ListOffsetsPartition wanted,
-      ListOffsetsPartitionResponse answer) {
+      ListOffsetsPartition wanted) {
     Errors error = Partitions.checkEpoch(wanted.currentLeaderEpoch(), served.log().epoch());
     if (error != Errors.NONE) {
-      return answer.setErrorCode(error.code());
+      return completedFuture(error);
     }
-    try {
-      RecordPosition found = find(served, wanted.timestamp());
-      if (found != null) {
-        answer.setOffset(found.offset()).setTimestamp(found.timestamp());
-        if (version >= EPOCH_SINCE) {
-          answer.setLeaderEpoch(found.epoch());
-        }
-      }
-      return answer;
-    } catch (LogReadException e) {
-      LOG.atWarn()
-          .addKeyValue("partition", served.log().id())
-          .addKeyValue("cause", e.getMessage())
-          .log("an offset could not be looked up by time");
-      return answer.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
-    }
+    return find(served, wanted.timestamp())
+        .handle(
+            (found, failure) -> {
+              if (failure != null) {
+                String cause = LogReadException.from(failure).getMessage();
+                LOG.atWarn()
+                    .addKeyValue("partition", served.log().id())
+                    .addKeyValue("cause", cause)
+                    .log("an offset could not be looked up by time");
+                return Errors.KAFKA_STORAGE_ERROR;
+              }
+              if (found.isPresent()) {
+                answer.setOffset(found.get().offset()).setTimestamp(found.get().timestamp());
+                if (version >= EPOCH_SINCE) {
+                  answer.setLeaderEpoch(found.get().epoch());
+                }
+              }
+              return Errors.NONE;
+            });
   }
 
-  private static @Nullable RecordPosition find(Lookup.Served served, long timestamp) {
+  private static CompletableFuture<Optional<RecordPosition>> find(
+      Lookup.Served served, long timestamp) {
     PartitionLog log = served.log();
     if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
       // Read committed ends here as well: without transactions everything committed is stable.
-      return new RecordPosition(
-          log.highWatermark(), ListOffsetsResponse.UNKNOWN_TIMESTAMP, log.epoch());
+      return position(log.highWatermark(), log.epoch());
     }
     if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
         || timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
       long start = log.logStartOffset();
-      return new RecordPosition(
-          start,
-          ListOffsetsResponse.UNKNOWN_TIMESTAMP,
-          Topology.epochAt(served.partition(), start));
+      return position(start, Topology.epochAt(served.partition(), start));
     }
     if (timestamp == ListOffsetsRequest.MAX_TIMESTAMP) {
       return log.maxTimestamp();
     }
-    // The rest of the special ones ask for a tiered log, of which there is nothing.
-    return timestamp < 0 ? null : log.firstAtOrAfter(timestamp);
+    // The other special timestamps refer to tiered storage, which does not exist.
+    return timestamp < 0 ? completedFuture(Optional.empty()) : log.firstAtOrAfter(timestamp);
+  }
+
+  private static CompletableFuture<Optional<RecordPosition>> position(long offset, int epoch) {
+    return completedFuture(
+        Optional.of(new RecordPosition(offset, ListOffsetsResponse.UNKNOWN_TIMESTAMP, epoch)));
   }
 
   public void offsetsForLeaderEpoch(Call<OffsetsForLeaderEpochRequest> call) {

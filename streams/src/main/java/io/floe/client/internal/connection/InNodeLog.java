@@ -185,8 +185,8 @@ public final class InNodeLog implements LogClient {
       StartAt from,
       int bytesMax,
       Executor blocking) {
-    return CompletableFuture.supplyAsync(
-        () -> reader.read(here, assigned, from, bytesMax), blocking);
+    return NOW.thenComposeAsync(
+        now -> reader.read(here, assigned, from, bytesMax, blocking), blocking);
   }
 
   private PartitionReader.Outcome explained(

@@ -15,16 +15,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One read of one partition: finds the place, reads, verifies, copies.
+/// Reads one partition of the local node: finds the offset, reads, verifies and copies.
 ///
-/// Batches are copied out of the slice and the slice is closed before [#read] returns: what an
-/// application holds, for however long, pins neither a file nor the tail cache, and no path of the
-/// stage can forget a slice. The copy is one pass over bytes that the checksum has just brought
-/// into the CPU's cache.
+/// Batches are copied out of the slice, and the slice is closed before the read completes. Records
+/// that an application keeps therefore pin neither a file nor the tail cache. The copy is one pass
+/// over bytes that the checksum has just brought into the CPU cache.
 ///
-/// Thread-safety: stateless. Blocks; runs on the blocking dispatcher.
+/// Thread-safety: stateless.
 public final class PartitionReader {
   private final LogService log;
 
@@ -72,29 +74,57 @@ public final class PartitionReader {
   /// Not worth one.
   public record Failed(ConsumerException failure) implements Outcome {}
 
-  /// @param partition as it is served or copied here, or null
-  Outcome read(
-      @Nullable PartitionLog partition, AssignedPartition assigned, StartAt from, int bytesMax) {
+  /// Called on a thread of `blocking`. A local read completes on that thread; a read that waits for
+  /// a peer gives it back.
+  ///
+  /// @param partition null if this node has no replica to read
+  CompletableFuture<Outcome> read(
+      @Nullable PartitionLog partition,
+      AssignedPartition assigned,
+      StartAt from,
+      int bytesMax,
+      Executor blocking) {
     if (partition == null) {
-      if (log.metadata().partition(assigned.id()) == null) {
-        long offset = from instanceof StartAt.Offset at ? at.value() : -1;
-        return new Failed(ClientErrors.FACTORY.topicDeleted(assigned.name(), offset));
-      }
-      return new TryAgain("this node does not serve the partition now");
+      long offset = from instanceof StartAt.Offset at ? at.value() : -1;
+      return CompletableFuture.completedFuture(
+          log.metadata().partition(assigned.id()) == null
+              ? new Failed(ClientErrors.FACTORY.topicDeleted(assigned.name(), offset))
+              : new TryAgain("this node does not serve the partition now"));
     }
-    StartAt.Offset place;
-    try {
-      place = place(partition, from);
-    } catch (LogReadException e) {
-      return new TryAgain("cannot look up the start: " + e.getMessage());
+    if (from instanceof StartAt.Timestamp time) {
+      // Taken before the search, so that a record committed during it is not skipped.
+      StartAt.Offset end = latest(partition);
+      return partition
+          .firstAtOrAfter(time.millis())
+          .handleAsync(
+              (found, failure) ->
+                  failure == null
+                      ? read(
+                          partition,
+                          assigned,
+                          found.map(at -> new StartAt.Offset(at.offset(), at.epoch())).orElse(end),
+                          bytesMax,
+                          blocking)
+                      : CompletableFuture.<Outcome>completedFuture(
+                          new TryAgain(
+                              "cannot look up the start: "
+                                  + LogReadException.from(failure).getMessage())),
+              blocking)
+          .thenCompose(Function.identity());
     }
+    StartAt.Offset place = place(partition, from);
+    CompletableFuture<LogRead> read = partition.read(place.value(), bytesMax);
+    return read.thenApplyAsync(
+        result -> outcome(partition, assigned, place, result),
+        read.isDone() ? Runnable::run : blocking);
+  }
+
+  private static Outcome outcome(
+      PartitionLog partition, AssignedPartition assigned, StartAt.Offset place, LogRead read) {
     long offset = place.value();
-    LogRead read = partition.read(offset, bytesMax);
     long kept = partition.keptEnd(offset, place.epoch());
     if (kept < offset) {
-      if (read instanceof LogRead.Batches others) {
-        others.slice().close();
-      }
+      read.discard();
       return new EpochEnded(offset, kept);
     }
     if (read instanceof LogRead.Batches found) {
@@ -126,15 +156,8 @@ public final class PartitionReader {
       return new StartAt.Offset(partition.logStartOffset(), -1);
     } else if (from instanceof StartAt.Latest) {
       return latest(partition);
-    } else if (from instanceof StartAt.Committed committed) {
-      throw new IllegalStateException("looked up before: " + committed);
-    } else if (from instanceof StartAt.Timestamp time) {
-      // Taken before the search: a record that is committed during it must not be passed over.
-      StartAt.Offset end = latest(partition);
-      PartitionLog.RecordPosition found = partition.firstAtOrAfter(time.millis());
-      return found == null ? end : new StartAt.Offset(found.offset(), found.epoch());
     }
-    throw Exhaustive.unhandled(StartAt.class, from);
+    throw new IllegalStateException("must be resolved first: " + from);
   }
 
   private static Outcome take(TopicPartition name, long offset, LogRead.Batches found) {

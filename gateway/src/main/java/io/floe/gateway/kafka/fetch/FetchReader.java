@@ -1,0 +1,165 @@
+package io.floe.gateway.kafka.fetch;
+
+import io.floe.api.log.LogRead;
+import io.floe.api.log.PartitionLog;
+import io.floe.gateway.kafka.fetch.FetchTargets.Target;
+import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.session.FetchPart;
+import io.floe.gateway.kafka.session.SessionFetch;
+import io.floe.gateway.network.ResponseMemory;
+import io.floe.model.NodeId;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reserves response memory for one fetch, reads its partitions in order, and sends the response.
+///
+/// All local partitions are read in one task on a read thread. If a read has to wait for a peer,
+/// the task ends, and a new one continues when the result arrives.
+///
+/// Thread-safety: one thread at a time; the executor orders the steps.
+final class FetchReader {
+  private static final Logger LOG = LoggerFactory.getLogger(FetchReader.class);
+
+  private final Call<FetchRequest> call;
+  private final List<FetchPart> parts;
+  private final int bytesMax;
+  private final FetchTargets targets;
+  private final ResponseMemory memory;
+  private final Executor executor;
+  private final FetchResponseBuilder response;
+  private long reservedBytes;
+  private int nextPart;
+  private boolean isAnswered;
+
+  FetchReader(
+      Call<FetchRequest> call,
+      SessionFetch session,
+      int bytesMax,
+      FetchTargets targets,
+      ResponseMemory memory,
+      Executor executor) {
+    this.call = call;
+    this.parts = session.parts();
+    this.bytesMax = bytesMax;
+    this.targets = targets;
+    this.memory = memory;
+    this.executor = executor;
+    this.response = new FetchResponseBuilder(call, session, bytesMax);
+  }
+
+  /// Called on the network thread, after all earlier responses have been sent.
+  void start() {
+    reservedBytes = wantedBytes();
+    Runnable granted = () -> call.runOn(executor, this::readParts);
+    call.exchange().onAbandoned(() -> memory.cancel(granted));
+    memory.reserve(reservedBytes, granted);
+  }
+
+  private long wantedBytes() {
+    long wanted = 0;
+    for (FetchPart part : parts) {
+      if (wanted < bytesMax) {
+        long limit = Math.min(part.bytesMax(), bytesMax - wanted);
+        wanted +=
+            switch (targets.of(call, part)) {
+              case Target.Writer writer -> writer.log().readableBytes(part.offset(), limit);
+              case Target.Follower follower -> follower.log().readableBytes(part.offset(), limit);
+              case Target.Nearer _, Target.Refused _ -> 0;
+            };
+      }
+    }
+    return wanted;
+  }
+
+  private void readParts() {
+    try {
+      while (nextPart < parts.size()) {
+        if (!tryRead(parts.get(nextPart++))) {
+          return;
+        }
+      }
+      answer();
+    } catch (RuntimeException | Error e) {
+      // Errors too: a failed direct allocation is one, and does not end the process.
+      fail(e);
+    }
+  }
+
+  /// Returns false if the part waits for a peer, and [#readParts] will be called again.
+  private boolean tryRead(FetchPart part) {
+    switch (targets.of(call, part)) {
+      case Target.Refused refused -> response.addError(part, refused);
+      case Target.Nearer(PartitionLog log, NodeId node) -> response.addRedirect(part, log, node);
+      case Target.Writer(PartitionLog log) -> {
+        return tryRead(part, log);
+      }
+      case Target.Follower(PartitionLog log, boolean isStuck, Target.Refused whenStuck) -> {
+        long end = log.highWatermark();
+        if (part.offset() < end || (part.offset() == end && !isStuck)) {
+          return tryRead(part, log);
+        }
+        response.addError(part, whenStuck);
+      }
+    }
+    return true;
+  }
+
+  private boolean tryRead(FetchPart part, PartitionLog log) {
+    int limit = response.limitBytes(part);
+    if (limit <= 0
+        && !response.isEmpty()
+        && part.offset() < log.highWatermark()
+        && part.offset() >= log.logStartOffset()) {
+      response.add(part, log, new LogRead.AtEnd(part.offset()));
+      return true;
+    }
+    CompletableFuture<LogRead> read = log.read(part.offset(), Math.max(0, limit));
+    if (read.isDone()) {
+      response.add(part, log, read.join());
+      return true;
+    }
+    call.whenComplete(
+        read.thenAcceptAsync(
+            result -> {
+              response.add(part, log, result);
+              readParts();
+            },
+            executor),
+        (_, failure) -> {
+          if (failure != null) {
+            fail(failure);
+          }
+        });
+    return false;
+  }
+
+  private void answer() {
+    FetchResponse built = response.build();
+    long heldBytes = response.memoryBytes();
+    call.answer(
+        built,
+        () -> {
+          response.close();
+          memory.release(heldBytes);
+        });
+    isAnswered = true;
+    // Settles the estimate. Records sent from a file hold no memory, so slow readers of old records
+    // delay no other reader.
+    memory.release(reservedBytes - heldBytes);
+  }
+
+  private void fail(Throwable failure) {
+    LOG.atError().setCause(failure).log("a fetch failed");
+    if (!isAnswered) {
+      response.close();
+      memory.release(reservedBytes);
+      call.refuse(Errors.UNKNOWN_SERVER_ERROR.exception());
+    }
+  }
+}

@@ -1,0 +1,258 @@
+package io.floe.gateway.kafka.fetch;
+
+import io.floe.api.log.LogRead;
+import io.floe.api.log.PartitionLog;
+import io.floe.gateway.kafka.fetch.FetchTargets.Target;
+import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.protocol.Partitions.Lookup;
+import io.floe.gateway.kafka.session.FetchPart;
+import io.floe.gateway.kafka.session.SessionFetch;
+import io.floe.model.LogSlice;
+import io.floe.model.NodeId;
+import io.floe.model.metadata.NodeRecord;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.LeaderIdAndEpoch;
+import org.apache.kafka.common.message.FetchResponseData.NodeEndpoint;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.BaseRecords;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.FetchMetadata;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Builds one Fetch response within its byte limit.
+///
+/// Ownership: keeps the slices that are added to it until [#close]. Thread-safety: none.
+final class FetchResponseBuilder implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(FetchResponseBuilder.class);
+
+  /// First versions with the current leader, and with its address beside it (KIP-951).
+  private static final short LEADER_SINCE = 12;
+
+  private static final short LEADER_ENDPOINT_SINCE = 16;
+
+  /// Records up to this size are sent in one write with the response header. For larger ones,
+  /// avoiding the copy is worth an extra system call.
+  private static final int GATHER_BYTES_MAX = 64 << 10;
+
+  /// Offsets that one batch can cover.
+  private static final long EMPTY_BATCH_OFFSETS = 1L << 31;
+
+  /// Enough for the gap of one forced seal; the client fetches again for more.
+  private static final int EMPTY_BATCHES_MAX = 4;
+
+  private final Call<FetchRequest> call;
+  private final SessionFetch session;
+  private final int bytesMax;
+  private final FetchResponseData data = new FetchResponseData();
+  private final List<LogSlice> slices = new ArrayList<>();
+  private @Nullable FetchableTopicResponse topic;
+  private long sizeBytes;
+
+  FetchResponseBuilder(Call<FetchRequest> call, SessionFetch session, int bytesMax) {
+    this.call = call;
+    this.session = session;
+    this.bytesMax = bytesMax;
+  }
+
+  static FetchResponse sessionError(Errors error) {
+    return FetchResponse.of(
+        new FetchResponseData()
+            .setErrorCode(error.code())
+            .setSessionId(FetchMetadata.INVALID_SESSION_ID));
+  }
+
+  /// Whether the response has no records yet. Its first batch may exceed every limit.
+  boolean isEmpty() {
+    return sizeBytes == 0;
+  }
+
+  /// The bytes that a part may still add; negative after an oversized first batch.
+  int limitBytes(FetchPart part) {
+    return (int) Math.min(part.bytesMax(), bytesMax - sizeBytes);
+  }
+
+  void addError(FetchPart part, Target.Refused refused) {
+    PartitionData answer = failure(part, refused.error());
+    if (refused.hint() != null) {
+      hint(answer, refused.hint());
+    }
+    append(part, answer);
+  }
+
+  /// Sends the client to another replica. Adds no records, because librdkafka would drop them.
+  void addRedirect(FetchPart part, PartitionLog log, NodeId node) {
+    append(part, success(part, log, MemoryRecords.EMPTY).setPreferredReadReplica(node.value()));
+  }
+
+  void add(FetchPart part, PartitionLog log, LogRead read) {
+    PartitionData answer =
+        switch (read) {
+          case LogRead.Batches(LogSlice slice, var _) -> success(part, log, take(part, slice));
+          case LogRead.AtEnd(long end) ->
+              success(part, log, emptyBatches(part.offset(), end, log.epoch()));
+          case LogRead.OutOfRange _ -> failure(part, Errors.OFFSET_OUT_OF_RANGE);
+          case LogRead.Damaged damaged -> {
+            LOG.atWarn()
+                .addKeyValue("partition", log.id())
+                .addKeyValue("offset", part.offset())
+                .addKeyValue("cause", damaged.message())
+                .log(
+                    "fetch of a damaged range; the next readable offset is {}",
+                    damaged.nextOffset());
+            yield failure(part, Errors.CORRUPT_MESSAGE);
+          }
+          case LogRead.Failed failed -> {
+            LOG.atWarn()
+                .addKeyValue("partition", log.id())
+                .addKeyValue("cause", failed.message())
+                .log("a read failed");
+            yield failure(part, Errors.KAFKA_STORAGE_ERROR);
+          }
+        };
+    append(part, answer);
+  }
+
+  FetchResponse build() {
+    SessionFetch.Head head = session.finish();
+    if (head.error() != Errors.NONE) {
+      close();
+      return sessionError(head.error());
+    }
+    return FetchResponse.of(data.setSessionId(head.sessionId()));
+  }
+
+  /// The memory that the response's slices pin.
+  long memoryBytes() {
+    return slices.stream().mapToLong(LogSlice::memoryBytes).sum();
+  }
+
+  @Override
+  public void close() {
+    slices.forEach(LogSlice::close);
+    slices.clear();
+  }
+
+  private void append(FetchPart part, PartitionData answer) {
+    int recordBytes = answer.records().sizeInBytes();
+    sizeBytes += recordBytes;
+    if (!session.isWanted(part, answer, recordBytes > 0)) {
+      return;
+    }
+    if (topic == null
+        || !topic.topicId().equals(part.topicId())
+        || !topic.topic().equals(part.topicName())) {
+      topic = new FetchableTopicResponse().setTopic(part.topicName()).setTopicId(part.topicId());
+      data.responses().add(topic);
+    }
+    topic.partitions().add(answer);
+  }
+
+  private BaseRecords take(FetchPart part, LogSlice slice) {
+    if (slice.sizeBytes() > limitBytes(part) && !isEmpty()) {
+      // The slice's first batch does not fit. A later response will start with it.
+      slice.close();
+      return MemoryRecords.EMPTY;
+    }
+    slices.add(slice);
+    if (slice.sizeBytes() <= GATHER_BYTES_MAX) {
+      try {
+        return MemoryRecords.readableRecords(slice.asBuffer());
+      } catch (IOException e) {
+        // Sending will fail in the same way, and close the connection.
+        LOG.atWarn().addKeyValue("cause", e.getMessage()).log("a read failed");
+      }
+    }
+    return new SliceRecords(slice);
+  }
+
+  /// Empty batches, like those that compaction leaves, that move a client across the gap of a
+  /// forced seal. Without them the client would fetch the gap forever.
+  private static MemoryRecords emptyBatches(long offset, long end, int epoch) {
+    long count = Math.ceilDiv(Math.max(0, end - offset), EMPTY_BATCH_OFFSETS);
+    ByteBuffer batches =
+        ByteBuffer.allocate(
+            (int) Math.min(count, EMPTY_BATCHES_MAX) * DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
+    for (long base = offset; batches.hasRemaining(); base += EMPTY_BATCH_OFFSETS) {
+      DefaultRecordBatch.writeEmptyHeader(
+          batches,
+          RecordBatch.CURRENT_MAGIC_VALUE,
+          RecordBatch.NO_PRODUCER_ID,
+          RecordBatch.NO_PRODUCER_EPOCH,
+          RecordBatch.NO_SEQUENCE,
+          base,
+          Math.min(base + EMPTY_BATCH_OFFSETS, end) - 1,
+          epoch,
+          TimestampType.CREATE_TIME,
+          RecordBatch.NO_TIMESTAMP,
+          false,
+          false);
+    }
+    return MemoryRecords.readableRecords(batches.flip());
+  }
+
+  /// Loads the high watermark after the read, so that it is never below the records' end.
+  private static PartitionData success(FetchPart part, PartitionLog log, BaseRecords records) {
+    long highWatermark = log.highWatermark();
+    return new PartitionData()
+        .setPartitionIndex(part.index())
+        .setRecords(records)
+        .setHighWatermark(highWatermark)
+        .setLastStableOffset(highWatermark)
+        .setLogStartOffset(log.logStartOffset())
+        // None, for any isolation level: nothing can be aborted without transactions.
+        .setAbortedTransactions(List.of());
+  }
+
+  private static PartitionData failure(FetchPart part, Errors error) {
+    return new PartitionData()
+        .setPartitionIndex(part.index())
+        .setRecords(MemoryRecords.EMPTY)
+        .setErrorCode(error.code())
+        .setHighWatermark(FetchResponse.INVALID_HIGH_WATERMARK)
+        .setLastStableOffset(FetchResponse.INVALID_LAST_STABLE_OFFSET)
+        .setLogStartOffset(FetchResponse.INVALID_LOG_START_OFFSET)
+        .setAbortedTransactions(null);
+  }
+
+  private void hint(PartitionData answer, Lookup.NotServed not) {
+    NodeRecord leader = not.leader();
+    if (leader == null) {
+      return;
+    }
+    if (call.version() < LEADER_SINCE) {
+      // librdkafka before 2.1 leaves a removed replica only when the leader changes, or after 5
+      // minutes. It does follow this field, despite the error.
+      if (call.version() >= FetchTargets.FOLLOWER_SINCE
+          && !call.request().data().rackId().isEmpty()
+          && !not.isLeaderNew()) {
+        answer.setPreferredReadReplica(leader.id().value());
+      }
+      return;
+    }
+    answer.setCurrentLeader(
+        new LeaderIdAndEpoch().setLeaderId(leader.id().value()).setLeaderEpoch(not.leaderEpoch()));
+    if (call.version() >= LEADER_ENDPOINT_SINCE
+        && data.nodeEndpoints().find(leader.id().value()) == null) {
+      data.nodeEndpoints()
+          .add(
+              new NodeEndpoint()
+                  .setNodeId(leader.id().value())
+                  .setHost(leader.kafkaHost())
+                  .setPort(leader.kafkaPort())
+                  .setRack(leader.rack()));
+    }
+  }
+}
