@@ -12,9 +12,8 @@ import io.floe.model.LogSlice;
 import io.floe.model.PartitionId;
 import java.io.IOException;
 import java.nio.channels.WritableByteChannel;
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -44,8 +43,9 @@ final class ReadHandler {
   private final IntConsumer onLarge;
   private final Consumer<Job> writer;
   private final Runnable onAnswered;
-  private final Set<CompletableFuture<?>> deferred =
-      Collections.newSetFromMap(new IdentityHashMap<>());
+
+  /// The results that deferred jobs wait for.
+  private final Map<Job, CompletableFuture<?>> deferred = new HashMap<>();
 
   /// @param onLarge hears how many bytes are about to be sent at once
   /// @param writer queues a job for the writing thread, from any thread
@@ -82,13 +82,13 @@ final class ReadHandler {
   private void answerWhen(CompletableFuture<?> result, Job answer) throws IOException {
     if (!result.isDone()) {
       if (deferred.size() < DEFERRED_MAX) {
-        deferred.add(result);
+        deferred.put(answer, result);
         var _ =
             result.whenComplete(
                 (_, _) ->
                     writer.accept(
                         () -> {
-                          deferred.remove(result);
+                          deferred.remove(answer);
                           answerWhen(result, answer);
                         }));
         return;
@@ -101,7 +101,7 @@ final class ReadHandler {
 
   /// Releases the results that will not be sent because the connection has closed.
   void close() {
-    for (CompletableFuture<?> result : deferred) {
+    for (CompletableFuture<?> result : deferred.values()) {
       var _ =
           result.thenAccept(
               value -> {

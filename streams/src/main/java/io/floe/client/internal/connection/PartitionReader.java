@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Reads one partition of the local node: finds the offset, reads, verifies and copies.
@@ -96,21 +95,19 @@ public final class PartitionReader {
       StartAt.Offset end = latest(partition);
       return partition
           .firstAtOrAfter(time.millis())
-          .handleAsync(
-              (found, failure) ->
-                  failure == null
-                      ? read(
-                          partition,
-                          assigned,
-                          found.map(at -> new StartAt.Offset(at.offset(), at.epoch())).orElse(end),
-                          bytesMax,
-                          blocking)
-                      : CompletableFuture.<Outcome>completedFuture(
-                          new TryAgain(
-                              "cannot look up the start: "
-                                  + LogReadException.from(failure).getMessage())),
+          .thenComposeAsync(
+              found ->
+                  read(
+                      partition,
+                      assigned,
+                      found.map(at -> new StartAt.Offset(at.offset(), at.epoch())).orElse(end),
+                      bytesMax,
+                      blocking),
               blocking)
-          .thenCompose(Function.identity());
+          .exceptionally(
+              failure ->
+                  new TryAgain(
+                      "cannot look up the start: " + LogReadException.from(failure).getMessage()));
     }
     StartAt.Offset place = place(partition, from);
     CompletableFuture<LogRead> read = partition.read(place.value(), bytesMax);
