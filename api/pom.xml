@@ -21,7 +21,6 @@
 
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-model</artifactId></dependency>
-    <dependency><groupId>io.floe</groupId><artifactId>floe-consensus</artifactId></dependency>
     <dependency><groupId>com.typesafe</groupId><artifactId>config</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>

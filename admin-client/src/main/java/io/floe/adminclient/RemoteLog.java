@@ -2,7 +2,8 @@ package io.floe.adminclient;
 
 import io.floe.actors.node.HostPort;
 import io.floe.adminclient.RemoteException.Kind;
-import io.floe.api.admin.AdminConfigs;
+import io.floe.api.admin.tunnel.AdminConfigs;
+import io.floe.api.admin.tunnel.NodeOperation;
 import io.floe.model.batch.NativeCodecs;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -241,7 +242,7 @@ public final class RemoteLog implements AutoCloseable {
         "verify the copies of node " + node,
         node,
         AdminConfigs.VERIFY,
-        token + ":" + (topic == null ? AdminConfigs.ALL_TOPICS : topic));
+        new NodeOperation.Verify(token, topic).encode());
   }
 
   /// How far a node is with that.
@@ -319,13 +320,9 @@ public final class RemoteLog implements AutoCloseable {
     Config config =
         RemoteFailures.await(
             action, admin.describeConfigs(List.of(resource)).values().get(resource));
-    StringBuilder value = new StringBuilder();
-    @Nullable ConfigEntry part = RemoteFailures.present(action, config.get(AdminConfigs.VALUE));
-    for (int i = 1; part != null; i++) {
-      value.append(part.value());
-      part = config.get(AdminConfigs.part(i));
-    }
-    return value.toString();
+    Map<String, String> values = new HashMap<>();
+    config.entries().forEach(entry -> values.put(entry.name(), entry.value()));
+    return RemoteFailures.present(action, AdminConfigs.join(values));
   }
 
   /// Names of all topics, sorted.

@@ -6,7 +6,8 @@ import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.FloeNode;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeSettings;
-import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.api.Caller;
+import io.floe.api.admin.TopicSpec;
 import io.floe.model.TopicId;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -41,9 +42,10 @@ final class NodeStreamTest {
     StreamFixture.get(
         node.log()
             .admin()
-            .submit(
-                new MetadataCommand.CreateTopic(
-                    new TopicId(UUID.randomUUID()), TOPIC, partitions, 1, new TreeMap<>(configs))));
+            .createTopic(
+                Caller.ANONYMOUS,
+                new TopicSpec(new TopicId(UUID.randomUUID()), TOPIC, partitions, 1, false, configs),
+                false));
   }
 
   private static void write(FloeNode node, int from, int to) {

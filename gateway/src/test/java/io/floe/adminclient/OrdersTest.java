@@ -6,24 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.floe.api.admin.ClusterReply;
 import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.ReplicaCheck;
-import io.floe.api.admin.Upkeep;
 import io.floe.api.admin.VerificationReport;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.MemoryLog;
-import io.floe.model.NodeId;
-import io.floe.model.PartitionId;
+import io.floe.gateway.RecordedReplication;
 import io.floe.model.SegmentId;
-import io.floe.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,12 +29,12 @@ final class OrdersTest {
 
   private GatewayFixture fixture;
   private RemoteLog remote;
-  private final FakeUpkeep upkeep = new FakeUpkeep();
+  private RecordedReplication upkeep;
 
   @BeforeEach
   void start() throws Exception {
     fixture = GatewayFixture.start();
-    fixture.log.admin.upkeep(upkeep);
+    upkeep = fixture.log.admin.replication;
     remote = RemoteLog.connect(fixture.bootstrap());
   }
 
@@ -49,57 +42,6 @@ final class OrdersTest {
   void stop() {
     remote.close();
     fixture.close();
-  }
-
-  private static final class FakeUpkeep implements Upkeep {
-    private final List<String> told = new CopyOnWriteArrayList<>();
-    private final List<VerificationReport> reports = new CopyOnWriteArrayList<>();
-    private volatile ClusterReply forceReply = new ClusterReply(true, "");
-
-    @Override
-    public CompletionStage<VerificationReport> verifyCopies(String token, @Nullable TopicId topic) {
-      told.add("verify " + token + (topic == null ? " all" : " one"));
-      return CompletableFuture.completedStage(
-          new VerificationReport(token, false, 0, 0, 0, 0, List.of(), 0));
-    }
-
-    @Override
-    public CompletionStage<List<VerificationReport>> copyReports() {
-      return CompletableFuture.completedStage(List.copyOf(reports));
-    }
-
-    @Override
-    public void move(
-        PartitionId partition,
-        SegmentId segment,
-        NodeId writer,
-        @Nullable NodeId copyFrom,
-        @Nullable NodeId copyTo) {
-      told.add(
-          "move "
-              + partition.index()
-              + " segment "
-              + segment
-              + " writer "
-              + writer
-              + " copy "
-              + copyFrom
-              + " to "
-              + copyTo);
-    }
-
-    @Override
-    public CompletionStage<ClusterReply> giveUp(
-        PartitionId partition, Set<NodeId> lost, String reason) {
-      told.add("give up " + partition.index() + " with " + lost + ": " + reason);
-      return CompletableFuture.completedStage(forceReply);
-    }
-
-    @Override
-    public CompletionStage<ClusterReply> forceSeal(PartitionId partition, String reason) {
-      told.add("force " + partition.index() + ": " + reason);
-      return CompletableFuture.completedStage(forceReply);
-    }
   }
 
   @Test
@@ -156,7 +98,7 @@ final class OrdersTest {
     remote.move(NODE, new PlannedMove("t", 1, 5, 2, 3, "COPIES"));
     assertThat(upkeep.told)
         .containsExactly(
-            "move 1 segment 5 writer 3 copy null to null", "move 1 segment 5 writer 7 copy 2 to 3");
+            "move 1 segment 5 writer 3 copy null to null", "move 1 segment 5 writer 3 copy 2 to 3");
   }
 
   @Test

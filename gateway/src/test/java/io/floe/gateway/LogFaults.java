@@ -1,6 +1,7 @@
 package io.floe.gateway;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.admin.Admin;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Map;
@@ -35,18 +36,24 @@ public final class LogFaults {
   }
 
   public LogService decorate(LogService log) {
-    return (LogService)
+    return decorate(LogService.class, log);
+  }
+
+  private <T> T decorate(Class<T> type, T real) {
+    return type.cast(
         Proxy.newProxyInstance(
-            LogService.class.getClassLoader(),
-            new Class<?>[] {LogService.class},
+            type.getClassLoader(),
+            new Class<?>[] {type},
             (_, method, arguments) -> {
               try {
-                return faults
-                    .getOrDefault(method.getName(), Callable::call)
-                    .invoke(() -> method.invoke(log, arguments));
+                Object result =
+                    faults
+                        .getOrDefault(method.getName(), Callable::call)
+                        .invoke(() -> method.invoke(real, arguments));
+                return result instanceof Admin admin ? decorate(Admin.class, admin) : result;
               } catch (InvocationTargetException e) {
                 throw e.getCause();
               }
-            });
+            }));
   }
 }

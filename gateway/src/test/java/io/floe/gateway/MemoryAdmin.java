@@ -1,12 +1,13 @@
 package io.floe.gateway;
 
+import io.floe.actors.admin.MetadataQuorum;
+import io.floe.actors.admin.NodeAdmin;
+import io.floe.actors.admin.NodeView;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterReply;
 import io.floe.api.admin.ClusterView;
 import io.floe.api.admin.StoreUsage;
-import io.floe.api.admin.TrimResult;
-import io.floe.api.admin.Upkeep;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.ClusterStatus;
@@ -17,11 +18,12 @@ import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,38 +32,56 @@ import java.util.concurrent.Phaser;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The admin operations of a [MemoryLog].
-public final class MemoryAdmin implements Admin {
+/// The node's real [Admin] over a [MemoryLog], with a metadata quorum that tests can steer.
+public final class MemoryAdmin implements MetadataQuorum {
+  public final RecordedReplication replication = new RecordedReplication();
+
   private final MemoryLog log;
   private final Function<PartitionId, @Nullable MemoryPartition> partitions;
   private final Executor thread;
+  private final Admin admin;
+  private volatile NodeStatus said = NodeStatus.IN_ORDER;
+  private volatile Phaser proposals = new Phaser(1);
 
   MemoryAdmin(
       MemoryLog log, Function<PartitionId, @Nullable MemoryPartition> partitions, Executor thread) {
     this.log = log;
     this.partitions = partitions;
     this.thread = thread;
+    NodeView node =
+        new NodeView(
+            log::metadata,
+            log::isLive,
+            partitions::apply,
+            () -> null,
+            this::status,
+            this::storeUsage);
+    admin = new NodeAdmin(node, this, replication);
   }
 
-  private volatile @Nullable Upkeep upkeep;
-
-  private volatile NodeStatus said = NodeStatus.IN_ORDER;
-
-  private volatile Phaser proposals = new Phaser(1);
-
-  /// What operators find here.
-  public void upkeep(Upkeep orders) {
-    upkeep = orders;
-  }
-
-  @Override
-  public Upkeep upkeep() {
-    Upkeep orders = upkeep;
-    return java.util.Objects.requireNonNull(orders);
+  Admin admin() {
+    return admin;
   }
 
   @Override
-  public CompletionStage<ClusterView> cluster() {
+  public CompletionStage<?> awaitApplied(long version, Set<NodeId> nodes) {
+    return CompletableFuture.completedStage(true);
+  }
+
+  private CommandResult apply(MetadataCommand command) {
+    CommandResult result = log.apply(command);
+    if (command instanceof MetadataCommand.TrimPartitions trim) {
+      for (var item : trim.items()) {
+        long start =
+            Objects.requireNonNull(log.metadata().partition(item.partition())).logStartOffset();
+        Objects.requireNonNull(partitions.apply(item.partition())).deleteBelow(start);
+      }
+    }
+    return result;
+  }
+
+  @Override
+  public CompletionStage<ClusterView> describe() {
     return CompletableFuture.completedStage(
         new ClusterView(
             log.nodeId(),
@@ -74,7 +94,7 @@ public final class MemoryAdmin implements Admin {
 
   /// Node 9 can be changed, others cannot.
   @Override
-  public CompletionStage<ClusterReply> changeCluster(ClusterChange change, NodeId node) {
+  public CompletionStage<ClusterReply> change(ClusterChange change, NodeId node) {
     return CompletableFuture.completedStage(
         new ClusterReply(node.value() == 9, change + " of node " + node));
   }
@@ -91,34 +111,9 @@ public final class MemoryAdmin implements Admin {
     return CompletableFuture.supplyAsync(
         () -> {
           others.awaitAdvance(0);
-          return log.apply(command);
+          return apply(command);
         },
         thread);
-  }
-
-  @Override
-  public CompletionStage<Map<PartitionId, TrimResult>> deleteRecords(Map<PartitionId, Long> below) {
-    Map<PartitionId, TrimResult> results = new TreeMap<>();
-    below.forEach((id, offset) -> results.put(id, delete(id, offset)));
-    return CompletableFuture.completedStage(results);
-  }
-
-  private TrimResult delete(PartitionId id, long offset) {
-    MemoryPartition partition = partitions.apply(id);
-    TopicRecord topic = log.metadata().topic(id.topic());
-    if (partition == null || topic == null) {
-      return new TrimResult.NotWriter();
-    }
-    if (!TopicNames.isInternal(topic.name())
-        && topic.configs().getOrDefault("cleanup.policy", "delete").equals("compact")) {
-      return new TrimResult.NotAllowed("compacted");
-    }
-    long highWatermark = partition.highWatermark();
-    if (offset > highWatermark) {
-      return new TrimResult.OutOfRange(highWatermark);
-    }
-    partition.deleteBelow(offset == HIGH_WATERMARK ? highWatermark : offset);
-    return new TrimResult.Trimmed(partition.logStartOffset());
   }
 
   /// What every node says of itself from now on.
@@ -126,8 +121,7 @@ public final class MemoryAdmin implements Admin {
     said = status;
   }
 
-  @Override
-  public ClusterStatus status() {
+  private ClusterStatus status() {
     ClusterStatus status = ClusterStatus.UNKNOWN;
     for (NodeRecord node : log.metadata().nodes()) {
       status = status.with(node.id(), said, 0);
@@ -135,8 +129,7 @@ public final class MemoryAdmin implements Admin {
     return status;
   }
 
-  @Override
-  public StoreUsage storeUsage() {
+  private StoreUsage storeUsage() {
     Map<SegmentId, Long> sizes = new TreeMap<>();
     for (TopicRecord topic : log.metadata().topics()) {
       for (PartitionRecord partition : topic.partitions()) {

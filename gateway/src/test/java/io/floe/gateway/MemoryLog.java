@@ -174,7 +174,7 @@ public final class MemoryLog implements LogService, AutoCloseable {
 
   @Override
   public Admin admin() {
-    return admin;
+    return admin.admin();
   }
 
   @Override

@@ -1,13 +1,28 @@
 package io.floe.actors.admin;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+import static java.util.concurrent.CompletableFuture.supplyAsync;
+
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
+import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.AdminResult.Reason;
 import io.floe.api.admin.ClusterChange;
+import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterReply;
 import io.floe.api.admin.ClusterView;
+import io.floe.api.admin.ConfigUpdate;
+import io.floe.api.admin.PartitionName;
+import io.floe.api.admin.PlannedMove;
+import io.floe.api.admin.Reassignment;
 import io.floe.api.admin.StoreUsage;
+import io.floe.api.admin.TopicChange;
+import io.floe.api.admin.TopicSegments;
+import io.floe.api.admin.TopicSpec;
 import io.floe.api.admin.TrimResult;
 import io.floe.api.admin.Upkeep;
+import io.floe.api.admin.VerificationReport;
 import io.floe.api.log.PartitionLog;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -15,42 +30,50 @@ import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.SegmentId;
+import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
-import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.TopicRecord;
 import io.floe.storage.SegmentStore;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
-import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Scheduler;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 
-/// The admin operations of a node.
+/// The implementation of [Admin]. It passes each operation to the part of the node that owns it.
 public final class NodeAdmin implements Admin {
-  private static final Duration SUBMIT_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(12);
+  /// For reports, which visit every segment or wait for the disk. Callers are network threads.
+  private static final Executor BACKGROUND =
+      task -> Thread.ofVirtual().name("floe-admin").start(task);
 
-  private final Supplier<MetadataState> metadata;
-  private final Predicate<NodeId> isLive;
-  private final SegmentStore store;
-  private final ActorRef<MetadataProtocol> metadataLog;
-  private final Scheduler scheduler;
-  private final Supplier<@Nullable LivenessView> livenessView;
-  private final Supplier<ClusterStatus> status;
-  private final Upkeep upkeep;
+  private final NodeView node;
+  private final MetadataQuorum quorum;
+  private final Upkeep replication;
+  private final MetadataChanges changes;
   private final RecordDeletions deletions;
 
+  public NodeAdmin(NodeView node, MetadataQuorum quorum, Upkeep replication) {
+    this.node = node;
+    this.quorum = quorum;
+    this.replication = replication;
+    changes = new MetadataChanges(node, quorum);
+    deletions = new RecordDeletions(node.metadata(), node.partitions(), quorum::submit);
+  }
+
+  /// For a node that has a store and a metadata actor.
   public NodeAdmin(
       Supplier<MetadataState> metadata,
       Predicate<NodeId> isLive,
@@ -58,131 +81,175 @@ public final class NodeAdmin implements Admin {
       SegmentStore store,
       ActorRef<MetadataProtocol> metadataLog,
       Scheduler scheduler,
-      Supplier<@Nullable LivenessView> livenessView,
+      Supplier<@Nullable LivenessView> placement,
       Supplier<ClusterStatus> status,
-      Upkeep upkeep) {
-    this.metadata = metadata;
-    this.isLive = isLive;
-    this.store = store;
-    this.metadataLog = metadataLog;
-    this.scheduler = scheduler;
-    this.livenessView = livenessView;
-    this.status = status;
-    this.upkeep = upkeep;
-    this.deletions = new RecordDeletions(metadata, partitions, this::submit);
+      Upkeep replication) {
+    this(
+        new NodeView(metadata, isLive, partitions, placement, status, () -> measure(store)),
+        new ActorQuorum(metadataLog, scheduler),
+        replication);
   }
 
-  @Override
-  public ClusterStatus status() {
-    return status.get();
+  private static StoreUsage measure(SegmentStore store) {
+    try {
+      FileStore disk = Files.getFileStore(store.directory());
+      return new StoreUsage(
+          store.directory(), disk.getTotalSpace(), disk.getUsableSpace(), store.sizes());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
-  @Override
+  /// Proposes any command, without the checks of the typed operations. Tests use it to reach states
+  /// that no operation leads to; front ends cannot see it.
   public CompletionStage<CommandResult> submit(MetadataCommand command) {
-    CompletionStage<CommandResult> reply =
-        propose(avoidingTheUnfit(command)).thenApply(MetadataProtocol.Outcome::reply);
-    return isSeenByClients(command) ? reply.thenCompose(this::everywhere) : reply;
+    return changes.submit(command);
   }
 
-  /// First segments go to nodes that are up and have room, as far as their number allows.
-  private MetadataCommand avoidingTheUnfit(MetadataCommand command) {
-    LivenessView seen = livenessView.get();
-    List<NodeId> down =
-        metadata.get().nodes().stream()
-            .map(NodeRecord::id)
-            .filter(node -> !isLive.test(node))
-            .toList();
-    // While some are down the others are needed, whatever they have room for.
-    List<NodeId> unfit = down.isEmpty() && seen != null ? List.copyOf(seen.deprioritized()) : down;
-    if (unfit.isEmpty()) {
-      return command;
+  @Override
+  public CompletionStage<AdminResult> createTopic(
+      Caller caller, TopicSpec topic, boolean validateOnly) {
+    return changes.createTopic(caller, topic, validateOnly);
+  }
+
+  @Override
+  public CompletionStage<AdminResult> deleteTopic(Caller caller, TopicId topic) {
+    return changes.deleteTopic(topic);
+  }
+
+  @Override
+  public CompletionStage<AdminResult> addPartitions(
+      Caller caller, TopicId topic, int total, boolean validateOnly) {
+    return changes.addPartitions(topic, total, validateOnly);
+  }
+
+  @Override
+  public CompletionStage<AdminResult> alterTopic(
+      Caller caller, TopicChange change, boolean validateOnly) {
+    return changes.alterTopic(change, validateOnly);
+  }
+
+  @Override
+  public CompletionStage<AdminResult> alterGroupConfigs(
+      Caller caller, String group, List<ConfigUpdate> updates, boolean validateOnly) {
+    return changes.alterGroupConfigs(group, updates, validateOnly);
+  }
+
+  @Override
+  public CompletionStage<Map<PartitionId, TrimResult>> deleteRecords(
+      Caller caller, Map<PartitionId, Long> below) {
+    return deletions.delete(caller, below);
+  }
+
+  @Override
+  public CompletionStage<ClusterView> cluster(Caller caller) {
+    return quorum.describe();
+  }
+
+  @Override
+  public CompletionStage<AdminResult> changeCluster(
+      Caller caller, ClusterChange change, NodeId target) {
+    return quorum.change(change, target).thenApply(NodeAdmin::result);
+  }
+
+  @Override
+  public CompletionStage<AdminResult> setDraining(
+      Caller caller, NodeId target, boolean isDraining) {
+    return changes.setDraining(target, isDraining);
+  }
+
+  @Override
+  public CompletionStage<ClusterHealth> health(Caller caller) {
+    return quorum
+        .describe()
+        .handleAsync(
+            (view, _) -> Reports.health(node.liveness(), view, node.status().get()), BACKGROUND);
+  }
+
+  @Override
+  public CompletionStage<StoreUsage> storeUsage(Caller caller) {
+    return supplyAsync(node.storeUsage(), BACKGROUND);
+  }
+
+  @Override
+  public CompletionStage<Optional<TopicSegments>> segments(Caller caller, String topic) {
+    return supplyAsync(() -> Reports.segments(node.liveness(), topic), BACKGROUND);
+  }
+
+  @Override
+  public boolean isLagging(Caller caller, SegmentRecord open, NodeId replica) {
+    return node.status().get().isLate(open, replica);
+  }
+
+  @Override
+  public CompletionStage<List<Reassignment>> reassignments(Caller caller) {
+    return supplyAsync(() -> Reports.reassignments(node.liveness()), BACKGROUND);
+  }
+
+  @Override
+  public CompletionStage<List<PlannedMove>> planRebalance(Caller caller) {
+    return supplyAsync(() -> Reports.rebalance(node.liveness()), BACKGROUND);
+  }
+
+  @Override
+  public CompletionStage<AdminResult> moveLeader(
+      Caller caller, PartitionId partition, SegmentId open, NodeId to, boolean validateOnly) {
+    return atWriter(
+        partition, validateOnly, () -> replication.move(partition, open, to, null, null));
+  }
+
+  @Override
+  public CompletionStage<AdminResult> moveReplica(
+      Caller caller,
+      PartitionId partition,
+      SegmentId open,
+      NodeId from,
+      NodeId to,
+      boolean validateOnly) {
+    return atWriter(partition, validateOnly, () -> replication.move(partition, open, to, from, to));
+  }
+
+  private CompletionStage<AdminResult> atWriter(
+      PartitionId partition, boolean validateOnly, Runnable move) {
+    if (node.partitions().apply(partition) == null) {
+      TopicRecord topic = node.metadata().get().topic(partition.topic());
+      Object name = topic == null ? partition : new PartitionName(topic.name(), partition.index());
+      return completedStage(
+          new AdminResult.Refused(
+              Reason.INVALID_REQUEST, "this node does not write " + name + " any more"));
     }
-    return switch (command) {
-      case MetadataCommand.CreateTopic create ->
-          new MetadataCommand.CreateTopic(
-              create.id(),
-              create.name(),
-              create.partitions(),
-              create.replicationFactor(),
-              create.configs(),
-              MetadataCommand.Placing.avoiding(unfit));
-      case MetadataCommand.CreatePartitions create ->
-          new MetadataCommand.CreatePartitions(
-              create.id(),
-              create.expectedPartitions(),
-              create.partitions(),
-              MetadataCommand.Placing.avoiding(unfit));
-      default -> command;
-    };
-  }
-
-  private static boolean isSeenByClients(MetadataCommand command) {
-    return command instanceof MetadataCommand.CreateTopic
-        || command instanceof MetadataCommand.DeleteTopic
-        || command instanceof MetadataCommand.CreatePartitions;
-  }
-
-  /// A client may ask another node next.
-  private CompletionStage<CommandResult> everywhere(CommandResult reply) {
-    if (!(reply instanceof CommandResult.Applied applied)) {
-      return CompletableFuture.completedStage(reply);
+    if (!validateOnly) {
+      move.run();
     }
-    return AskPattern.<MetadataProtocol, Boolean>ask(
-            metadataLog,
-            replyTo ->
-                new MetadataProtocol.AwaitEverywhere(
-                    applied.version(), registeredAndLive(), replyTo),
-            SUBMIT_TIMEOUT,
-            scheduler)
-        .handle((isEverywhere, failure) -> reply);
-  }
-
-  private Set<NodeId> registeredAndLive() {
-    Set<NodeId> nodes = new HashSet<>();
-    for (NodeRecord node : metadata.get().nodes()) {
-      if (isLive.test(node.id())) {
-        nodes.add(node.id());
-      }
-    }
-    return nodes;
+    return completedStage(AdminResult.DONE);
   }
 
   @Override
-  public CompletionStage<ClusterView> cluster() {
-    return AskPattern.ask(metadataLog, MetadataProtocol.GetStatus::new, SUBMIT_TIMEOUT, scheduler);
+  public CompletionStage<VerificationReport> verifyReplicas(
+      Caller caller, String token, @Nullable TopicId topic) {
+    return replication.verifyCopies(token, topic);
   }
 
   @Override
-  public CompletionStage<ClusterReply> changeCluster(ClusterChange change, NodeId node) {
-    return AskPattern.ask(
-        metadataLog,
-        replyTo -> new MetadataProtocol.ChangeMembership(change, node, replyTo),
-        CHANGE_TIMEOUT,
-        scheduler);
+  public CompletionStage<List<VerificationReport>> verifications(Caller caller) {
+    return replication.copyReports();
   }
 
   @Override
-  public CompletionStage<Map<PartitionId, TrimResult>> deleteRecords(Map<PartitionId, Long> below) {
-    return deletions.delete(below);
+  public CompletionStage<AdminResult> forceSeal(
+      Caller caller, PartitionId partition, String reason) {
+    return replication.forceSeal(partition, reason).thenApply(NodeAdmin::result);
   }
 
   @Override
-  public Upkeep upkeep() {
-    return upkeep;
+  public CompletionStage<AdminResult> giveUp(
+      Caller caller, PartitionId partition, Set<NodeId> lost, String reason) {
+    return replication.giveUp(partition, lost, reason).thenApply(NodeAdmin::result);
   }
 
-  @Override
-  public StoreUsage storeUsage() throws IOException {
-    FileStore disk = Files.getFileStore(store.directory());
-    return new StoreUsage(
-        store.directory(), disk.getTotalSpace(), disk.getUsableSpace(), store.sizes());
-  }
-
-  private CompletionStage<MetadataProtocol.Outcome> propose(MetadataCommand command) {
-    return AskPattern.ask(
-        metadataLog,
-        replyTo -> new MetadataProtocol.Submit(command, replyTo),
-        SUBMIT_TIMEOUT,
-        scheduler);
+  private static AdminResult result(ClusterReply reply) {
+    return reply.isDone()
+        ? new AdminResult.Done(reply.message())
+        : new AdminResult.Refused(Reason.INVALID_REQUEST, reply.message());
   }
 }

@@ -1,5 +1,6 @@
 package io.floe.actors.admin;
 
+import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.TrimResult;
 import io.floe.api.log.PartitionLog;
@@ -26,14 +27,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Records that somebody wants deleted: one entry of the metadata for all partitions of a request.
+/// Deletes the oldest records of partitions, with one metadata entry for all partitions of a
+/// request.
 ///
-/// Only the writer of a partition knows its high watermark, and only after it has asked the
-/// replicas whether it still is the writer may it say that an offset lies above it.
+/// Only the writer of a partition knows its high watermark. It confirms its leadership with the
+/// replicas first; a deposed writer would refuse offsets that are valid.
 ///
 /// Thread-safety: any thread.
 final class RecordDeletions {
-  /// A roll may come in between; two of them hardly ever.
+  /// A concurrent roll makes an attempt fail; several in a row are rare.
   private static final int TRIES = 4;
 
   private static final String NO_ANSWER = "the metadata did not answer; it may still happen";
@@ -51,7 +53,8 @@ final class RecordDeletions {
     this.submit = submit;
   }
 
-  CompletionStage<Map<PartitionId, TrimResult>> delete(Map<PartitionId, Long> below) {
+  CompletionStage<Map<PartitionId, TrimResult>> delete(
+      Caller caller, Map<PartitionId, Long> below) {
     SortedMap<PartitionId, TrimResult> results = new TreeMap<>();
     SortedMap<PartitionId, Long> wanted = new TreeMap<>(below);
     List<CompletableFuture<Boolean>> leaderships = new ArrayList<>();
@@ -75,12 +78,14 @@ final class RecordDeletions {
               }
               return results;
             })
-        .thenCompose(known -> resolve(wanted, known));
+        .thenCompose(known -> resolve(caller, wanted, known));
   }
 
-  /// Says which offsets are meant, and refuses those that cannot be.
+  /// Resolves the requested offsets, and refuses invalid ones.
   private CompletionStage<Map<PartitionId, TrimResult>> resolve(
-      SortedMap<PartitionId, Long> wanted, SortedMap<PartitionId, TrimResult> results) {
+      Caller caller,
+      SortedMap<PartitionId, Long> wanted,
+      SortedMap<PartitionId, TrimResult> results) {
     SortedMap<PartitionId, Long> targets = new TreeMap<>();
     wanted.forEach(
         (id, offset) -> {
@@ -91,9 +96,11 @@ final class RecordDeletions {
           }
           if (log == null || topic == null) {
             results.put(id, new TrimResult.NotWriter());
+          } else if (TopicNames.isInternal(topic.name()) && !caller.equals(Caller.NODE)) {
+            results.put(id, new TrimResult.NotAllowed("topic " + topic.name() + " is internal"));
           } else if (!TopicNames.isInternal(topic.name()) && !RetentionPolicy.isDeleting(topic)) {
-            // Not so where only the cluster writes: that writer knows what nobody needs any more,
-            // and the edges refuse clients.
+            // The cleanup policy does not bind the node, which knows what its own topics still
+            // need.
             results.put(
                 id,
                 new TrimResult.NotAllowed(
@@ -155,8 +162,8 @@ final class RecordDeletions {
             });
   }
 
-  /// Whoever asks has compared the offset with the high watermark: so in the open segment it lies
-  /// among what is committed.
+  /// The offset is at most the high watermark, so the records below it in an open segment are
+  /// committed.
   private static TrimItem item(PartitionId id, PartitionRecord partition, long offset) {
     SegmentRecord last = partition.last();
     return new TrimItem(

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import io.floe.actors.admin.NodeAdmin;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.RaftActor;
 import io.floe.api.log.AppendResult;
@@ -216,8 +217,7 @@ class FloeNodeTest {
       }
       PartitionLog held = partition(node, "t", 0);
       CompletableFuture<CommandResult> deletion =
-          node.log()
-              .admin()
+          ((NodeAdmin) node.log().admin())
               .submit(new MetadataCommand.DeleteTopic(topic.id()))
               .toCompletableFuture();
       while (!deletion.isDone()) {

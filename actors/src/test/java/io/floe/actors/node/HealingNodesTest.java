@@ -3,9 +3,10 @@ package io.floe.actors.node;
 import static io.floe.actors.node.ThreeNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.api.admin.ClusterReply;
+import io.floe.api.Caller;
+import io.floe.api.admin.Admin;
+import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ReplicaCheck;
-import io.floe.api.admin.Upkeep;
 import io.floe.api.admin.VerificationReport;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
@@ -58,15 +59,18 @@ class HealingNodesTest {
     return segment.writer().node().value() % 3 + 1;
   }
 
-  private Upkeep upkeep(int node) {
-    return Objects.requireNonNull(cluster.nodes.get(node)).log().admin().upkeep();
+  private Admin admin(int node) {
+    return Objects.requireNonNull(cluster.nodes.get(node)).log().admin();
   }
 
   private VerificationReport verified(int node, String token) throws Exception {
-    upkeep(node).verifyCopies(token, null).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    admin(node)
+        .verifyReplicas(Caller.ANONYMOUS, token, null)
+        .toCompletableFuture()
+        .get(60, TimeUnit.SECONDS);
     return eventually(
         () ->
-            upkeep(node).copyReports().toCompletableFuture().join().stream()
+            admin(node).verifications(Caller.ANONYMOUS).toCompletableFuture().join().stream()
                 .filter(report -> report.token().equals(token) && report.isDone())
                 .findFirst()
                 .orElse(null));
@@ -221,10 +225,19 @@ class HealingNodesTest {
     int sound = leader % 3 + 1;
     eventually(() -> cluster.areEqual(leader, sound, first.id()) ? first : null);
     cluster.flip(leader, first.id());
-    upkeep(leader).verifyCopies("x", null).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    admin(leader)
+        .verifyReplicas(Caller.ANONYMOUS, "x", null)
+        .toCompletableFuture()
+        .get(60, TimeUnit.SECONDS);
     eventually(
         () ->
-            upkeep(leader).copyReports().toCompletableFuture().join().getFirst().foundCount() > 0
+            admin(leader)
+                        .verifications(Caller.ANONYMOUS)
+                        .toCompletableFuture()
+                        .join()
+                        .getFirst()
+                        .foundCount()
+                    > 0
                 ? first
                 : null);
     var log =
@@ -260,7 +273,7 @@ class HealingNodesTest {
             });
     int writer = last.writer().node().value();
     if (writer != victim) {
-      upkeep(writer).move(partition, last.id(), new NodeId(victim), null, null);
+      admin(writer).moveLeader(Caller.ANONYMOUS, partition, last.id(), new NodeId(victim), false);
     }
     eventually(() -> cluster.last(partition).writer().node().value() == victim ? first : null);
     PartitionLog log = eventually(() -> cluster.leader(partition));
@@ -310,24 +323,35 @@ class HealingNodesTest {
     SegmentRecord first = cluster.last(partition);
     int kept = first.writer().node().value();
     int lost = other(first);
-    ClusterReply early = forced(kept, partition, "why not");
-    assertThat(early.isDone()).as("a live writer needs no force").isFalse();
-    assertThat(early.message()).contains("nothing has to be given up");
-    upkeep(kept).move(partition, first.id(), new NodeId(lost), null, null);
+    AdminResult early = forced(kept, partition, "why not");
+    assertThat(early)
+        .as("a live writer needs no force")
+        .isInstanceOfSatisfying(
+            AdminResult.Refused.class,
+            refused -> assertThat(refused.message()).contains("nothing has to be given up"));
+    admin(kept).moveLeader(Caller.ANONYMOUS, partition, first.id(), new NodeId(lost), false);
     eventually(() -> cluster.last(partition).writer().node().value() == lost ? first : null);
     for (int i = 1; cluster.record(partition).chain().size() < 4; i++) {
       cluster.append(partition, 7, i, "lost".repeat(200));
     }
     Set<NodeId> gone = Set.of(new NodeId(lost));
-    assertThat(givenUp(kept, partition, gone).isDone()).as("of a live node").isFalse();
+    assertThat(givenUp(kept, partition, gone))
+        .as("of a live node")
+        .isInstanceOf(AdminResult.Refused.class);
     cluster.stop(lost);
     cluster.wipe(lost);
     CompletableFuture<FloeNode> returning = cluster.startLater(lost, impatient);
-    assertThat(forced(kept, partition, " ").isDone()).as("without a reason").isFalse();
-    eventually(() -> givenUp(kept, partition, gone).isDone() ? partition : null);
+    assertThat(forced(kept, partition, " "))
+        .as("without a reason")
+        .isInstanceOf(AdminResult.Refused.class);
+    eventually(() -> givenUp(kept, partition, gone) instanceof AdminResult.Done ? partition : null);
     SegmentRecord open = cluster.last(partition);
     assertThat(returning).as("its old disk may still be found").isNotDone();
-    eventually(() -> forced(kept, partition, "its disk broke").isDone() ? partition : null);
+    eventually(
+        () ->
+            forced(kept, partition, "its disk broke") instanceof AdminResult.Done
+                ? partition
+                : null);
     eventually(() -> cluster.last(partition).id().equals(open.id()) ? null : partition);
     assertThat(cluster.record(partition).gaps())
         .extracting(ForcedGap::reason)
@@ -340,12 +364,15 @@ class HealingNodesTest {
     cluster.nodes.put(lost, returning.join());
   }
 
-  private ClusterReply givenUp(int node, PartitionId partition, Set<NodeId> lost) {
-    return upkeep(node).giveUp(partition, lost, "burnt").toCompletableFuture().join();
+  private AdminResult givenUp(int node, PartitionId partition, Set<NodeId> lost) {
+    return admin(node)
+        .giveUp(Caller.ANONYMOUS, partition, lost, "burnt")
+        .toCompletableFuture()
+        .join();
   }
 
-  private ClusterReply forced(int node, PartitionId partition, String reason) {
-    return upkeep(node).forceSeal(partition, reason).toCompletableFuture().join();
+  private AdminResult forced(int node, PartitionId partition, String reason) {
+    return admin(node).forceSeal(Caller.ANONYMOUS, partition, reason).toCompletableFuture().join();
   }
 
   @Test
@@ -362,8 +389,9 @@ class HealingNodesTest {
             .findFirst()
             .orElseThrow();
     int empty = 6 - writer - copy;
-    upkeep(writer)
-        .move(partition, before.id(), new NodeId(writer), new NodeId(copy), new NodeId(empty));
+    admin(writer)
+        .moveReplica(
+            Caller.ANONYMOUS, partition, before.id(), new NodeId(copy), new NodeId(empty), false);
     SegmentRecord moved =
         eventually(
             () -> {
@@ -375,7 +403,7 @@ class HealingNodesTest {
         .containsExactlyInAnyOrder(writer, empty);
     assertThat(moved.epoch()).as("the same writer").isEqualTo(before.epoch());
     cluster.append(partition, 7, 1, "b");
-    upkeep(writer).move(partition, moved.id(), new NodeId(empty), null, null);
+    admin(writer).moveLeader(Caller.ANONYMOUS, partition, moved.id(), new NodeId(empty), false);
     SegmentRecord led =
         eventually(
             () -> {
@@ -400,11 +428,12 @@ class HealingNodesTest {
     int writer = first.writer().node().value();
     int copy = first.replicas().stream().mapToInt(r -> r.node().value()).sum() - writer;
     int empty = 6 - writer - copy;
-    upkeep(writer)
-        .move(partition, first.id(), new NodeId(writer), new NodeId(copy), new NodeId(empty));
+    admin(writer)
+        .moveReplica(
+            Caller.ANONYMOUS, partition, first.id(), new NodeId(copy), new NodeId(empty), false);
     SegmentRecord moved = successorOf(partition, first);
     assertThat(moved.replicas()).extracting(r -> r.node().value()).contains(empty);
-    upkeep(writer).move(partition, moved.id(), new NodeId(empty), null, null);
+    admin(writer).moveLeader(Caller.ANONYMOUS, partition, moved.id(), new NodeId(empty), false);
     SegmentRecord led = successorOf(partition, moved);
     assertThat(led.writer().node()).isEqualTo(new NodeId(empty));
     assertThat(cluster.record(partition).chain())

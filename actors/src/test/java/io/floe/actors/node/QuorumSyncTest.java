@@ -4,12 +4,12 @@ import static io.floe.actors.node.ThreeNodes.eventually;
 import static io.floe.actors.node.ThreeNodes.othersThan;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.Caller;
+import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.TopicSpec;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
-import io.floe.consensus.metadata.core.CommandResult;
-import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.PartitionId;
-import io.floe.model.TopicId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.storage.ReplicaStatus;
 import io.floe.storage.SegmentStore;
@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -119,14 +118,12 @@ class QuorumSyncTest {
     String topic = marker + marker;
     List<Integer> held = holdOthersThan(syncing);
 
-    CompletableFuture<CommandResult> result =
+    CompletableFuture<AdminResult> result =
         cluster
             .node(syncing)
             .log()
             .admin()
-            .submit(
-                new MetadataCommand.CreateTopic(
-                    new TopicId(UUID.randomUUID()), topic, 1, 3, new TreeMap<>()))
+            .createTopic(Caller.ANONYMOUS, TopicSpec.of(topic, 1, 3, Map.of()), false)
             .toCompletableFuture();
     awaitHeld(held);
     cluster.exchangeWithMetadataLeader();
@@ -136,7 +133,7 @@ class QuorumSyncTest {
         .allSatisfy(node -> assertThat(node.log().metadata().topic(topic)).isNull());
 
     disks.of(held.getFirst()).syncs().release();
-    assertThat(result.get(60, TimeUnit.SECONDS)).isInstanceOf(CommandResult.Applied.class);
+    assertThat(result.get(60, TimeUnit.SECONDS)).isInstanceOf(AdminResult.Done.class);
   }
 
   /// A partition whose first record is synced on all three nodes.
@@ -176,7 +173,15 @@ class QuorumSyncTest {
 
   private static int metadataLeader() {
     return eventually(
-            () -> cluster.any().log().admin().cluster().toCompletableFuture().join().leader())
+            () ->
+                cluster
+                    .any()
+                    .log()
+                    .admin()
+                    .cluster(Caller.ANONYMOUS)
+                    .toCompletableFuture()
+                    .join()
+                    .leader())
         .value();
   }
 }

@@ -7,6 +7,7 @@ import static io.floe.actors.node.TestNode.submit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.floe.api.Caller;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
@@ -455,7 +456,17 @@ class ReplicatedNodesTest {
     assertThat(recordsOf(copy, 0)).containsExactlyEntriesOf(expected);
     for (FloeNode node : nodes.values()) {
       long bytes =
-          node.log().admin().storeUsage().segmentBytes().values().stream().mapToLong(b -> b).sum();
+          node
+              .log()
+              .admin()
+              .storeUsage(Caller.ANONYMOUS)
+              .toCompletableFuture()
+              .join()
+              .segmentBytes()
+              .values()
+              .stream()
+              .mapToLong(b -> b)
+              .sum();
       assertThat(bytes).isBetween(300 * 70L, 300 * 300L);
     }
     assertThat(submit(any(), new MetadataCommand.DeleteTopic(topic.id())))
@@ -480,12 +491,23 @@ class ReplicatedNodesTest {
     Objects.requireNonNull(nodes.remove(stopped.value())).close();
     appendSomewhere(partition, 1);
     eventually(
-        () -> asked.log().admin().status().isLate(last(partition), stopped) ? partition : null);
-    assertThat(asked.log().admin().status().isLate(last(partition), asked.nodeId())).isFalse();
-    assertThat(asked.log().admin().status().isKnown(written.writer().node())).isTrue();
+        () ->
+            asked.log().admin().isLagging(Caller.ANONYMOUS, last(partition), stopped)
+                ? partition
+                : null);
+    assertThat(asked.log().admin().isLagging(Caller.ANONYMOUS, last(partition), asked.nodeId()))
+        .isFalse();
+    assertThat(asked.log().admin().health(Caller.ANONYMOUS).toCompletableFuture().join().findings())
+        .noneMatch(
+            finding ->
+                finding.kind().equals("NODE_SILENT")
+                    && finding.nodes().contains(written.writer().node()));
     nodes.put(stopped.value(), startLater(stopped.value(), "").join());
     eventually(
-        () -> asked.log().admin().status().isLate(last(partition), stopped) ? null : partition);
+        () ->
+            asked.log().admin().isLagging(Caller.ANONYMOUS, last(partition), stopped)
+                ? null
+                : partition);
   }
 
   private FloeNode node(NodeId id) {

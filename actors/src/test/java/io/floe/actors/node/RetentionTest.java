@@ -10,6 +10,7 @@ import static io.floe.actors.node.TestNode.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.TrimResult;
 import io.floe.api.log.AppendResult;
@@ -93,7 +94,7 @@ class RetentionTest {
     Map<PartitionId, TrimResult> results =
         node.log()
             .admin()
-            .deleteRecords(Map.of(partition.id(), below))
+            .deleteRecords(Caller.NODE, Map.of(partition.id(), below))
             .toCompletableFuture()
             .get(60, TimeUnit.SECONDS);
     return Objects.requireNonNull(results.get(partition.id()));
@@ -309,7 +310,7 @@ class RetentionTest {
       assertThat(
               node.log()
                   .admin()
-                  .deleteRecords(Map.of(unknown, 1L))
+                  .deleteRecords(Caller.NODE, Map.of(unknown, 1L))
                   .toCompletableFuture()
                   .get(60, TimeUnit.SECONDS))
           .containsEntry(unknown, new TrimResult.NotWriter());

@@ -1,5 +1,6 @@
 package io.floe.actors.node;
 
+import io.floe.actors.admin.NodeAdmin;
 import io.floe.api.log.AppendResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.TopicId;
@@ -31,8 +32,7 @@ final class StartMeasurement {
           Deque<CompletionStage<?>> created = new ArrayDeque<>();
           for (int i = 0; i < topics; i++) {
             created.add(
-                node.log()
-                    .admin()
+                ((NodeAdmin) node.log().admin())
                     .submit(
                         new MetadataCommand.CreateTopic(
                             new TopicId(UUID.randomUUID()), "t" + i, 1, 1, new TreeMap<>())));

@@ -3,6 +3,7 @@ package io.floe.actors.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.floe.actors.admin.NodeAdmin;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
@@ -43,7 +44,10 @@ final class TestNode {
   }
 
   static CommandResult submit(FloeNode node, MetadataCommand command) throws Exception {
-    return node.log().admin().submit(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    return ((NodeAdmin) node.log().admin())
+        .submit(command)
+        .toCompletableFuture()
+        .get(60, TimeUnit.SECONDS);
   }
 
   static TopicRecord createTopic(

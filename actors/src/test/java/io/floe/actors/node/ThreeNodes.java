@@ -4,6 +4,7 @@ import static io.floe.actors.node.TestNode.submit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.floe.api.Caller;
 import io.floe.api.admin.ClusterView;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
@@ -169,7 +170,14 @@ final class ThreeNodes implements AutoCloseable {
   }
 
   private static long voters(FloeNode node) {
-    return node.log().admin().cluster().toCompletableFuture().join().members().stream()
+    return node
+        .log()
+        .admin()
+        .cluster(Caller.ANONYMOUS)
+        .toCompletableFuture()
+        .join()
+        .members()
+        .stream()
         .filter(ClusterView.Member::isVoter)
         .count();
   }
@@ -255,7 +263,12 @@ final class ThreeNodes implements AutoCloseable {
   void exchangeWithMetadataLeader() throws Exception {
     for (int i = 0; i < ROUND_TRIPS; i++) {
       for (FloeNode node : nodes.values()) {
-        var _ = node.log().admin().cluster().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        var _ =
+            node.log()
+                .admin()
+                .cluster(Caller.ANONYMOUS)
+                .toCompletableFuture()
+                .get(60, TimeUnit.SECONDS);
       }
     }
   }

@@ -3,6 +3,7 @@ package io.floe.actors.node;
 import static io.floe.actors.node.ThreeNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.Caller;
 import io.floe.api.log.PartitionLog;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -208,8 +209,7 @@ class WalrusMistakesTest {
             Objects.requireNonNull(cluster.nodes.get(last.writer().node().value()))
                 .log()
                 .admin()
-                .upkeep()
-                .move(partition, last.id(), new NodeId(victim), null, null);
+                .moveLeader(Caller.ANONYMOUS, partition, last.id(), new NodeId(victim), false);
             return null;
           }
           return last;

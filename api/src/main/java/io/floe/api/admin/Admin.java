@@ -1,43 +1,126 @@
 package io.floe.api.admin;
 
-import io.floe.consensus.metadata.core.CommandResult;
-import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.placement.ClusterStatus;
+import io.floe.api.Caller;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
-import java.io.IOException;
+import io.floe.model.SegmentId;
+import io.floe.model.TopicId;
+import io.floe.model.metadata.SegmentRecord;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
-/// Admin operations on topics, segments and the cluster.
+/// Admin operations on topics, segments and the cluster. Any node accepts them, except where a
+/// method refers to "this node".
+///
+/// With `validateOnly`, an operation checks its arguments against this node's metadata and changes
+/// nothing. Reports show this node's view, which may be a few seconds old.
+///
+/// Thread-safety: any thread; no method blocks. Errors: a refusal is a result. The stage of a
+/// change fails only when its outcome is unknown.
 public interface Admin {
-  /// What the nodes say of their disks, and of the copies of what they write. It may be some
-  /// seconds old.
-  ClusterStatus status();
-
-  /// The group that keeps the metadata.
-  CompletionStage<ClusterView> cluster();
-
-  /// Changes that group; any node may be asked. The stage fails only when the outcome is unknown.
-  CompletionStage<ClusterReply> changeCluster(ClusterChange change, NodeId node);
-
-  /// What an operator may ask of this node.
-  Upkeep upkeep();
-
-  /// Proposes a change. The stage completes when the change is durable and applied on this node (a
-  /// created topic is then usable), or with the refusal; it fails only when the outcome is unknown.
-  CompletionStage<CommandResult> submit(MetadataCommand command);
-
   /// Stands for the high watermark in [#deleteRecords].
   long HIGH_WATERMARK = -1;
 
-  /// Deletes the records below offsets, of partitions that this node writes. Their files go as soon
-  /// as they hold nothing else. The stage never fails.
-  ///
-  /// @param below by partition the first offset to be kept, or [#HIGH_WATERMARK]
-  CompletionStage<Map<PartitionId, TrimResult>> deleteRecords(Map<PartitionId, Long> below);
+  // Topics
 
-  /// What this node's store takes of the disk. The exception to the rule: it asks the file system,
-  /// so call it on a thread that may block.
-  StoreUsage storeUsage() throws IOException;
+  /// Creates a topic, and completes when the live nodes know it. Only [Caller#NODE] may create an
+  /// internal topic.
+  CompletionStage<AdminResult> createTopic(Caller caller, TopicSpec topic, boolean validateOnly);
+
+  /// Deletes a topic with its records. Internal topics cannot be deleted.
+  CompletionStage<AdminResult> deleteTopic(Caller caller, TopicId topic);
+
+  /// Raises the number of a topic's partitions to `total`. Internal topics cannot grow.
+  CompletionStage<AdminResult> addPartitions(
+      Caller caller, TopicId topic, int total, boolean validateOnly);
+
+  /// Changes a topic's configs or replication factor, all or nothing.
+  CompletionStage<AdminResult> alterTopic(Caller caller, TopicChange change, boolean validateOnly);
+
+  /// Stores configs of a consumer group, which need not exist. The group coordinator defines their
+  /// names and values; this method checks only their number and size.
+  CompletionStage<AdminResult> alterGroupConfigs(
+      Caller caller, String group, List<ConfigUpdate> updates, boolean validateOnly);
+
+  /// Deletes the oldest records of partitions that this node writes. Only [Caller#NODE] may delete
+  /// from an internal topic. The stage never fails.
+  ///
+  /// @param below the first offset to keep in each partition, or [#HIGH_WATERMARK]
+  CompletionStage<Map<PartitionId, TrimResult>> deleteRecords(
+      Caller caller, Map<PartitionId, Long> below);
+
+  // The cluster
+
+  /// Describes the metadata quorum.
+  CompletionStage<ClusterView> cluster(Caller caller);
+
+  /// Changes the members or the leader of the metadata quorum.
+  CompletionStage<AdminResult> changeCluster(Caller caller, ClusterChange change, NodeId node);
+
+  /// Starts or stops moving all leaders and replicas off a node.
+  CompletionStage<AdminResult> setDraining(Caller caller, NodeId node, boolean isDraining);
+
+  /// Reports what is wrong with the cluster, and which nodes are safe to stop.
+  CompletionStage<ClusterHealth> health(Caller caller);
+
+  /// Measures the disk usage of this node. The stage fails if the file system does not answer.
+  CompletionStage<StoreUsage> storeUsage(Caller caller);
+
+  // Segments and replicas
+
+  /// Lists the newest segments of each partition; empty if there is no such topic.
+  CompletionStage<Optional<TopicSegments>> segments(Caller caller, String topic);
+
+  /// Whether the writer of an open segment has reported that a node's replica lags. This is the
+  /// only synchronous method: it is a lookup in memory, which a metadata response makes for each
+  /// replica.
+  boolean isLagging(Caller caller, SegmentRecord open, NodeId node);
+
+  /// Lists the partitions whose replicas are being added or moved by repair, draining or a changed
+  /// replication factor.
+  CompletionStage<List<Reassignment>> reassignments(Caller caller);
+
+  /// Plans the moves that would spread leaders and open replicas as evenly as possible.
+  CompletionStage<List<PlannedMove>> planRebalance(Caller caller);
+
+  /// Asks this node, the writer of an open segment, to roll it to another writer. Completes when
+  /// the request is accepted; the metadata shows whether it succeeds.
+  CompletionStage<AdminResult> moveLeader(
+      Caller caller, PartitionId partition, SegmentId open, NodeId to, boolean validateOnly);
+
+  /// Like [#moveLeader], but the next segment has a replica on `to` instead of `from`.
+  CompletionStage<AdminResult> moveReplica(
+      Caller caller,
+      PartitionId partition,
+      SegmentId open,
+      NodeId from,
+      NodeId to,
+      boolean validateOnly);
+
+  /// Starts to verify this node's sealed replicas. Damaged ones are repaired from other nodes.
+  ///
+  /// @param token names the run in [#verifications]; a known token starts nothing
+  /// @param topic null for all topics
+  CompletionStage<VerificationReport> verifyReplicas(
+      Caller caller, String token, @Nullable TopicId topic);
+
+  /// Reports this node's latest verification runs, oldest first.
+  CompletionStage<List<VerificationReport>> verifications(Caller caller);
+
+  /// Seals a partition's open segment without its recovery quorum. Acknowledged records may be
+  /// lost. Completes when this node has started the seal; the metadata shows how it ends.
+  ///
+  /// @param reason not empty; stored with the gap
+  CompletionStage<AdminResult> forceSeal(Caller caller, PartitionId partition, String reason);
+
+  /// Removes the sealed segments whose replicas were all on lost nodes or lost stores. Their
+  /// records are lost. A segment with a replica on a live node stays.
+  ///
+  /// @param reason not empty; stored with the gap
+  CompletionStage<AdminResult> giveUp(
+      Caller caller, PartitionId partition, Set<NodeId> lost, String reason);
 }

@@ -1,6 +1,6 @@
 package io.floe.api.admin;
 
-/// What an operator may change about the group that keeps the metadata.
+/// A change to the metadata quorum.
 public enum ClusterChange {
   /// An observer that has caught up becomes a voter.
   ADD_VOTER,

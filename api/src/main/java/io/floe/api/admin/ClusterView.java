@@ -5,7 +5,7 @@ import io.floe.model.StoreIncarnation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The group that keeps the metadata, as one node sees it.
+/// The metadata quorum, as one node sees it.
 ///
 /// @param leader null while none is known
 /// @param members voters first, each in id order
@@ -15,7 +15,7 @@ public record ClusterView(
     members = List.copyOf(members);
   }
 
-  /// One node of the group.
+  /// A voter or observer.
   ///
   /// @param lastIndex of its log; -1 when this node does not know: only the leader knows all
   public record Member(NodeId node, StoreIncarnation store, boolean isVoter, long lastIndex) {}

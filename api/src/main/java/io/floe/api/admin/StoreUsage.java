@@ -11,7 +11,7 @@ import java.util.Map;
 /// @param directory where the store is
 /// @param totalBytes size of the file system
 /// @param usableBytes what is left of it for this process
-/// @param segmentBytes what each segment takes that has a copy here
+/// @param segmentBytes the size of each replica in this store
 public record StoreUsage(
     Path directory, long totalBytes, long usableBytes, Map<SegmentId, Long> segmentBytes) {
   public StoreUsage {

@@ -1,6 +1,6 @@
 package io.floe.api.admin;
 
-/// What became of a wish to delete the records below an offset.
+/// The outcome of deleting the records below an offset.
 public sealed interface TrimResult {
 
   /// The log begins at or behind the offset, everywhere and for good.
@@ -12,7 +12,7 @@ public sealed interface TrimResult {
   /// This node does not write the partition now: look up the metadata again.
   record NotWriter() implements TrimResult {}
 
-  /// The topic's `cleanup.policy` does not let records be deleted.
+  /// The topic is internal, or its `cleanup.policy` does not allow deletion.
   record NotAllowed(String message) implements TrimResult {}
 
   /// It did not happen, or nobody knows whether it did; asking again does no harm.

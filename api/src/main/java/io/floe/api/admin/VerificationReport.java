@@ -2,17 +2,15 @@ package io.floe.api.admin;
 
 import java.util.List;
 
-/// How far a node is with verifying its copies as an operator asked.
+/// The progress and results of one verification run on one node.
 ///
-/// @param token that the operator's request had
-/// @param isDone whether all were looked at
-/// @param total copies to look at
-/// @param checked that were looked at
-/// @param checkedBytes of those, in the files
-/// @param openSegments unsealed segments of the same topics with a copy here: those are not looked
-///   at
-/// @param found copies that are not healthy, at most [#FOUND_MAX]
-/// @param foundCount how many there are
+/// @param token names the run
+/// @param total replicas to verify
+/// @param checked replicas verified so far
+/// @param checkedBytes their size on disk
+/// @param openSegments unsealed replicas of the same topics, which are not verified
+/// @param found unhealthy replicas, at most [#FOUND_MAX]
+/// @param foundCount the number of unhealthy replicas
 public record VerificationReport(
     String token,
     boolean isDone,
@@ -22,7 +20,7 @@ public record VerificationReport(
     int openSegments,
     List<ReplicaCheck> found,
     int foundCount) {
-  /// Longest list of copies in an answer.
+  /// The most replicas that a report lists.
   public static final int FOUND_MAX = 1_000;
 
   public VerificationReport {

@@ -6,18 +6,16 @@ import io.floe.actors.node.FloeNode;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeConfig;
 import io.floe.actors.node.NodeStartException;
+import io.floe.api.Caller;
+import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.TopicSpec;
 import io.floe.api.spi.ListenException;
 import io.floe.client.ClientLog;
-import io.floe.consensus.metadata.core.CommandResult;
-import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.model.TopicId;
 import io.floe.server.Server;
 import io.floe.server.ServerSettings;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -148,26 +146,20 @@ public final class EmbeddedFloe implements AutoCloseable {
     if (node.log().metadata().topic(name) != null) {
       return;
     }
-    CommandResult reply;
+    AdminResult reply;
     try {
       reply =
           node.log()
               .admin()
-              .submit(
-                  new MetadataCommand.CreateTopic(
-                      new TopicId(UUID.randomUUID()),
-                      name,
-                      partitions,
-                      replicationFactor,
-                      new TreeMap<>(configs)))
+              .createTopic(
+                  Caller.NODE, TopicSpec.of(name, partitions, replicationFactor, configs), false)
               .toCompletableFuture()
               .join();
     } catch (CompletionException e) {
       throw new IllegalStateException("it is not known whether topic " + name + " was made", e);
     }
-    if (reply instanceof CommandResult.Refused refused
-        && node.log().metadata().topic(name) == null) {
-      throw new IllegalArgumentException("topic " + name + ": " + refused.refusal().message());
+    if (reply instanceof AdminResult.Refused refused && node.log().metadata().topic(name) == null) {
+      throw new IllegalArgumentException("topic " + name + ": " + refused.message());
     }
   }
 

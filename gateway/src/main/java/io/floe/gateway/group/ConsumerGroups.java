@@ -1,9 +1,10 @@
 package io.floe.gateway.group;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
+import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.TopicSpec;
 import io.floe.api.log.PartitionLog;
-import io.floe.consensus.metadata.core.CommandResult;
-import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.gateway.walrus.GroupCursorStore;
 import io.floe.gateway.walrus.WriterSide;
 import io.floe.model.PartitionId;
@@ -18,8 +19,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -261,16 +260,15 @@ public final class ConsumerGroups implements AutoCloseable {
     // Composed, so that an exception from the call itself also ends this creation.
     var _ =
         CompletableFuture.completedFuture(
-                new MetadataCommand.CreateTopic(
-                    new TopicId(UUID.randomUUID()),
+                TopicSpec.of(
                     TopicNames.GROUP_OFFSETS,
                     settings.partitions(),
                     settings.replicationFactor(),
-                    new TreeMap<>(TOPIC_CONFIGS)))
-            .thenCompose(log.admin()::submit)
+                    TOPIC_CONFIGS))
+            .thenCompose(topic -> log.admin().createTopic(Caller.NODE, topic, false))
             .whenComplete(
                 (result, failure) -> {
-                  if (failure != null || result instanceof CommandResult.Refused) {
+                  if (failure != null || result instanceof AdminResult.Refused) {
                     // Another node may have been quicker: look before complaining.
                     TopicRecord others = log.metadata().topic(TopicNames.GROUP_OFFSETS);
                     if (others == null) {

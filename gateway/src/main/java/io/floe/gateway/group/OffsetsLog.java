@@ -1,6 +1,7 @@
 package io.floe.gateway.group;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.api.admin.TrimResult;
 import io.floe.api.log.PartitionLog;
 import io.floe.gateway.group.OffsetsReplay.Loaded;
@@ -220,7 +221,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
   private void deleteBelow(PartitionLog partition, long checkpointStart) {
     var _ =
         log.admin()
-            .deleteRecords(Map.of(partition.id(), checkpointStart))
+            .deleteRecords(Caller.NODE, Map.of(partition.id(), checkpointStart))
             .thenAccept(
                 results -> {
                   TrimResult result = results.get(partition.id());

@@ -157,12 +157,11 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     coordinators = new CoordinatorRequests(coordinator);
     groups = new GroupRequests(log, coordinator, topics);
     topicPartitions = new TopicPartitionsRequests(log);
-    cluster = new ClusterRequests(log, topics);
+    cluster = new ClusterRequests(log);
     logDirs = new LogDirsRequests(log, readers);
     partitionAdmin = new PartitionAdminRequests(log, readers);
     configResources = new ConfigResourceRequests(log);
-    configs =
-        new ConfigRequests(log, new BrokerConfigs(log, settings), topics, coordinator.configs());
+    configs = new ConfigRequests(log, new BrokerConfigs(log, settings), coordinator.configs());
     replacedConfigs = new ReplaceConfigsRequests(configs, coordinator.configs());
     deleteRecords = new DeleteRecordsRequests(log);
   }

@@ -1,16 +1,15 @@
 package io.floe.gateway.walrus;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
+import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ClusterView;
-import io.floe.consensus.metadata.core.CommandResult;
-import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.Refusal;
+import io.floe.api.admin.TopicSpec;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 import java.nio.ByteBuffer;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -110,19 +109,16 @@ final class WalrusCommands {
     configs.put(TopicConfigs.FLOE_WRITER_ROTATION.name(), TopicConfigs.AT_EACH_ROLL);
     // Walrus deletes nothing, and its clients have no word for what is gone unread.
     configs.put(TopicConfigs.RETENTION_MS.name(), "-1");
-    CompletableFuture<CommandResult> created =
-        log.admin()
-            .submit(
-                new MetadataCommand.CreateTopic(
-                    new TopicId(UUID.randomUUID()), name, 1, settings.replicationFactor(), configs))
-            .toCompletableFuture();
+    TopicSpec spec = TopicSpec.of(name, 1, settings.replicationFactor(), configs);
+    CompletableFuture<AdminResult> created =
+        log.admin().createTopic(Caller.ANONYMOUS, spec, false).toCompletableFuture();
     try {
       return switch (created.get(settings.commandTimeout().toNanos(), TimeUnit.NANOSECONDS)) {
-        case CommandResult.Applied _ -> Reply.ok();
-        case CommandResult.Refused refused ->
-            refused.refusal().reason() == Refusal.Reason.TOPIC_EXISTS && topic(name) != null
+        case AdminResult.Done _ -> Reply.ok();
+        case AdminResult.Refused refused ->
+            refused.reason() == AdminResult.Reason.TOPIC_EXISTS && topic(name) != null
                 ? Reply.ok()
-                : Reply.error(refused.refusal().message());
+                : Reply.error(refused.message());
       };
     } catch (TimeoutException e) {
       return Reply.error("raft propose timed out");
@@ -251,7 +247,7 @@ final class WalrusCommands {
     try {
       ClusterView view =
           log.admin()
-              .cluster()
+              .cluster(Caller.ANONYMOUS)
               .toCompletableFuture()
               .get(settings.commandTimeout().toNanos(), TimeUnit.NANOSECONDS);
       return Reply.text(MetricsReply.of(log.nodeId(), view, log.metadata()));

@@ -10,6 +10,11 @@ import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeSettings;
 import io.floe.actors.node.NodeStartException;
+import io.floe.api.Caller;
+import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.ConfigUpdate;
+import io.floe.api.admin.TopicChange;
+import io.floe.api.admin.TopicSpec;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupError;
 import io.floe.api.group.GroupException;
@@ -20,8 +25,6 @@ import io.floe.api.group.Groups;
 import io.floe.api.group.Membership;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
-import io.floe.consensus.metadata.core.CommandResult;
-import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
@@ -146,10 +149,12 @@ final class ThreeNodesTest {
             ask(
                 log(1)
                     .admin()
-                    .submit(
-                        new MetadataCommand.CreateTopic(
-                            new TopicId(UUID.randomUUID()), name, partitions, 3, new TreeMap<>()))))
-        .isInstanceOf(CommandResult.Applied.class);
+                    .createTopic(
+                        Caller.ANONYMOUS,
+                        new TopicSpec(
+                            new TopicId(UUID.randomUUID()), name, partitions, 3, false, Map.of()),
+                        false)))
+        .isInstanceOf(AdminResult.Done.class);
   }
 
   private static GroupPartition partition(int index) {
@@ -220,12 +225,15 @@ final class ThreeNodesTest {
             ask(
                 log(1)
                     .admin()
-                    .submit(
-                        new MetadataCommand.AlterTopicConfigs(
+                    .alterTopic(
+                        Caller.ANONYMOUS,
+                        new TopicChange(
                             internal.id(),
-                            -1,
-                            List.of(new MetadataCommand.ConfigChange("segment.bytes", "16384"))))))
-        .isInstanceOf(CommandResult.Applied.class);
+                            TopicChange.ANY_VERSION,
+                            List.of(new ConfigUpdate("segment.bytes", "16384")),
+                            null),
+                        false)))
+        .isInstanceOf(AdminResult.Done.class);
     // Some group shares its partition with the quiet one.
     int index = ConsumerGroups.partitionOf("quiet", internal);
     String busy =

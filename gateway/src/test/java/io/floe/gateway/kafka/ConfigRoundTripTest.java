@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.floe.api.admin.AdminConfigs;
+import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.AlterGroupConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.gateway.GatewayFixture;

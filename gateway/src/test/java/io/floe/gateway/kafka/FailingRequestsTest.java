@@ -2,7 +2,7 @@ package io.floe.gateway.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.api.admin.ClusterReply;
+import io.floe.api.admin.AdminResult;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.LogFaults;
 import io.floe.model.NodeId;
@@ -88,7 +88,6 @@ final class FailingRequestsTest {
   @Test
   void anErrorOnAReadThreadIsAnswered() throws Exception {
     breakOnReadThreads("metadata");
-    breakOnReadThreads("storeUsage");
     assertFails(ApiKeys.LIST_OFFSETS, 7, Requests.listOffsets("t", 5));
     assertFails(ApiKeys.DESCRIBE_LOG_DIRS, 4, AdminRequests.logDirs("t", 0));
     assertFails(ApiKeys.LIST_PARTITION_REASSIGNMENTS, 0, AdminRequests.listReassignments("t", 0));
@@ -108,7 +107,7 @@ final class FailingRequestsTest {
     faults.replace("cluster", _ -> later(CompletableFuture.completedStage("not a view")));
     assertFails(ApiKeys.DESCRIBE_QUORUM, 2, Requests.describeQuorum("__cluster_metadata"));
     faults.replace(
-        "submit",
+        "createTopic",
         real -> {
           var applied = (CompletionStage<?>) real.call();
           return applied.whenComplete((_, _) -> faults.breakLinkage("metadata"));
@@ -120,7 +119,10 @@ final class FailingRequestsTest {
   void aResponseThatCannotBeEncodedBecomesAnErrorResponse() throws Exception {
     faults.replace(
         "changeCluster",
-        _ -> later(CompletableFuture.completedStage(new ClusterReply(false, TOO_LONG))));
+        _ ->
+            later(
+                CompletableFuture.completedStage(
+                    new AdminResult.Refused(AdminResult.Reason.INVALID_REQUEST, TOO_LONG))));
     assertFails(ApiKeys.ADD_RAFT_VOTER, 0, Requests.addVoter(9));
   }
 
@@ -142,7 +144,7 @@ final class FailingRequestsTest {
   void aTopicCreationThatThrewDoesNotBlockLaterRequestsForTheTopic() throws Exception {
     var find = new FindCoordinatorRequestData().setKey("g");
     var metadata = Requests.metadata("u").setAllowAutoTopicCreation(true);
-    faults.breakLinkage("submit");
+    faults.breakLinkage("createTopic");
     assertAnswered(Errors.COORDINATOR_NOT_AVAILABLE, ApiKeys.FIND_COORDINATOR, 3, find);
     client.call(ApiKeys.METADATA, 12, metadata);
     assertThat(fixture.log.metadata().topic("u")).isNull();
@@ -154,7 +156,9 @@ final class FailingRequestsTest {
   @ParameterizedTest
   @ValueSource(ints = {0, -1})
   void anAdminRequestWithoutAPositiveTimeoutReportsItsOutcome(int timeout) throws Exception {
-    faults.replace("submit", real -> later((CompletionStage<?>) real.call()));
+    for (String method : List.of("alterTopic", "createTopic", "addPartitions", "deleteTopic")) {
+      faults.replace(method, real -> later((CompletionStage<?>) real.call()));
+    }
     faults.replace("deleteRecords", real -> later((CompletionStage<?>) real.call()));
     fixture.log.register(new NodeId(3), "127.0.0.1", fixture.port());
     Errors none = Errors.NONE;

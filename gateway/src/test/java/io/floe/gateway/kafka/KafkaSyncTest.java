@@ -3,8 +3,9 @@ package io.floe.gateway.kafka;
 import static io.floe.gateway.NodeOnSimulatedDisk.UNSYNCED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.consensus.metadata.core.CommandResult;
-import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.api.Caller;
+import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.TopicSpec;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.KafkaGateway;
 import io.floe.gateway.ListenSocket;
@@ -15,7 +16,7 @@ import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.TopicId;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -50,9 +51,10 @@ final class KafkaSyncTest {
     assertThat(
             node.log()
                 .admin()
-                .submit(new MetadataCommand.CreateTopic(topic, "t", 1, 1, new TreeMap<>())))
+                .createTopic(
+                    Caller.ANONYMOUS, new TopicSpec(topic, "t", 1, 1, false, Map.of()), false))
         .succeedsWithin(60, TimeUnit.SECONDS)
-        .isInstanceOf(CommandResult.Applied.class);
+        .isInstanceOf(AdminResult.Done.class);
   }
 
   @AfterEach

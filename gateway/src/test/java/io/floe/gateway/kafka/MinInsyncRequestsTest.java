@@ -3,7 +3,7 @@ package io.floe.gateway.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.api.admin.AdminConfigs;
+import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.SetDraining;
 import io.floe.gateway.GatewayFixture;
 import io.floe.model.NodeId;

@@ -7,7 +7,8 @@ import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.FloeNode;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeSettings;
-import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.api.Caller;
+import io.floe.api.admin.TopicSpec;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.KafkaGateway;
 import io.floe.gateway.ListenSocket;
@@ -17,7 +18,7 @@ import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.TopicId;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -62,7 +63,7 @@ final class OldRecordsTest {
         RawClient client = new RawClient(gateway.boundAddress().getPort())) {
       node.log()
           .admin()
-          .submit(new MetadataCommand.CreateTopic(TOPIC, "t", 1, 1, new TreeMap<>()))
+          .createTopic(Caller.ANONYMOUS, new TopicSpec(TOPIC, "t", 1, 1, false, Map.of()), false)
           .toCompletableFuture()
           .get(60, TimeUnit.SECONDS);
       for (int i = 0; i < 40; i++) {

@@ -7,7 +7,8 @@ import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.FloeNode;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeSettings;
-import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.api.Caller;
+import io.floe.api.admin.TopicSpec;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.KafkaGateway;
 import io.floe.gateway.ListenSocket;
@@ -19,7 +20,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -60,9 +60,10 @@ final class RefusedFirstBatchTest {
         RawClient client = new RawClient(gateway.boundAddress().getPort())) {
       node.log()
           .admin()
-          .submit(
-              new MetadataCommand.CreateTopic(
-                  TOPIC, "t", 1, 1, new TreeMap<>(Map.of("max.message.bytes", "2000"))))
+          .createTopic(
+              Caller.ANONYMOUS,
+              new TopicSpec(TOPIC, "t", 1, 1, false, Map.of("max.message.bytes", "2000")),
+              false)
           .toCompletableFuture()
           .get(60, TimeUnit.SECONDS);
 

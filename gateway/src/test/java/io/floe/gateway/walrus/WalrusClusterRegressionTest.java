@@ -2,6 +2,7 @@ package io.floe.gateway.walrus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.admin.NodeAdmin;
 import io.floe.api.group.CommitResult;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupException;
@@ -331,9 +332,7 @@ class WalrusClusterRegressionTest {
     for (int node = 1; node <= 3; node++) {
       PartitionId nowhere = new PartitionId(new TopicId(UUID.randomUUID()), 0);
       assertThat(
-              cluster
-                  .log(node)
-                  .admin()
+              ((NodeAdmin) cluster.log(node).admin())
                   .submit(
                       new MetadataCommand.BeginSeal(nowhere, new SegmentId(1), new NodeId(node)))
                   .toCompletableFuture()

@@ -1,6 +1,6 @@
 package io.floe.multijvm.cluster;
 
-import io.floe.api.admin.AdminConfigs;
+import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.multijvm.cluster.NodeClient.NotSentException;
 import java.io.IOException;
 import java.time.Duration;
@@ -245,7 +245,7 @@ public final class NodeView implements AutoCloseable {
   public List<Segment> newestSegments(List<String> topics) throws IOException {
     List<String> facts = topics.stream().map(topic -> AdminConfigs.SEGMENTS_OF + topic).toList();
     Map<String, Segment> newest = new TreeMap<>();
-    configs(facts, AdminConfigs.VALUE)
+    configs(facts, "value")
         .forEach(
             (fact, lines) -> {
               String topic = fact.substring(AdminConfigs.SEGMENTS_OF.length());

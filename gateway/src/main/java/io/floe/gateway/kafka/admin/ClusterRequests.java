@@ -1,10 +1,14 @@
 package io.floe.gateway.kafka.admin;
 
+import static io.floe.gateway.kafka.admin.Outcomes.refused;
+
 import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
+import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ClusterChange;
-import io.floe.api.admin.ClusterReply;
 import io.floe.api.admin.ClusterView;
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.NodeRecord;
@@ -35,8 +39,8 @@ import org.apache.kafka.common.requests.UnregisterBrokerRequest;
 import org.apache.kafka.common.requests.UnregisterBrokerResponse;
 import org.jspecify.annotations.Nullable;
 
-/// The group that keeps the metadata, by the names that Kafka's own tools use for theirs: its log
-/// is partition 0 of `__cluster_metadata`.
+/// The metadata quorum, by the names that Kafka's own tools use for theirs: its log is partition 0
+/// of `__cluster_metadata`.
 ///
 /// | Kafka | here |
 /// |---|---|
@@ -54,9 +58,9 @@ public final class ClusterRequests {
   private final LogService log;
   private final ReplicationFactorRequests factors;
 
-  public ClusterRequests(LogService log, TopicRequests topics) {
+  public ClusterRequests(LogService log) {
     this.log = log;
-    factors = new ReplicationFactorRequests(log, topics);
+    factors = new ReplicationFactorRequests(log);
   }
 
   public void describe(Call<DescribeQuorumRequest> call) {
@@ -73,7 +77,7 @@ public final class ClusterRequests {
       return;
     }
     call.whenComplete(
-        log.admin().cluster(),
+        log.admin().cluster(call.caller()),
         (view, failure) -> {
           if (view == null) {
             call.refuse(Errors.REQUEST_TIMED_OUT.exception("the node is busy"));
@@ -136,22 +140,22 @@ public final class ClusterRequests {
   public void addVoter(Call<AddRaftVoterRequest> call) {
     NodeId node = node(call.request().data().voterId());
     call.answerWhen(
-        change(ClusterChange.ADD_VOTER, node),
+        change(call.caller(), ClusterChange.ADD_VOTER, node),
         reply ->
             new AddRaftVoterResponse(
                 new AddRaftVoterResponseData()
-                    .setErrorCode(error(reply))
+                    .setErrorCode(reply.error().code())
                     .setErrorMessage(reply.message())));
   }
 
   public void removeNode(Call<UnregisterBrokerRequest> call) {
     NodeId node = node(call.request().data().brokerId());
     call.answerWhen(
-        change(ClusterChange.REMOVE_NODE, node),
+        change(call.caller(), ClusterChange.REMOVE_NODE, node),
         reply ->
             new UnregisterBrokerResponse(
                 new UnregisterBrokerResponseData()
-                    .setErrorCode(error(reply))
+                    .setErrorCode(reply.error().code())
                     .setErrorMessage(reply.message())));
   }
 
@@ -176,8 +180,8 @@ public final class ClusterRequests {
     }
     NodeId target = node(metadata.replicas().getFirst());
     call.answerWhen(
-        change(ClusterChange.TRANSFER_LEADERSHIP, target),
-        reply -> answered(topics, Errors.forCode(error(reply)), reply.message()));
+        change(call.caller(), ClusterChange.TRANSFER_LEADERSHIP, target),
+        reply -> answered(topics, reply.error(), reply.message()));
   }
 
   private static AlterPartitionReassignmentsResponse answered(
@@ -189,21 +193,25 @@ public final class ClusterRequests {
     return new AlterPartitionReassignmentsResponse(data);
   }
 
-  private CompletionStage<ClusterReply> change(ClusterChange change, @Nullable NodeId node) {
+  /// The result has a message for the operator even if the change succeeds.
+  private CompletionStage<ApiError> change(
+      Caller caller, ClusterChange change, @Nullable NodeId node) {
     if (node == null) {
-      return java.util.concurrent.CompletableFuture.completedStage(
-          new ClusterReply(false, "a node id is 0 or more"));
+      return refused(Errors.INVALID_REQUEST, "a node id is 0 or more");
     }
     return log.admin()
-        .changeCluster(change, node)
-        .exceptionally(
-            failure ->
-                new ClusterReply(
-                    false, "no answer in time; it may still happen: look at the status"));
-  }
-
-  private static short error(ClusterReply reply) {
-    return reply.isDone() ? Errors.NONE.code() : Errors.INVALID_REQUEST.code();
+        .changeCluster(caller, change, node)
+        .handle(
+            (result, _) ->
+                switch (result) {
+                  case null ->
+                      new ApiError(
+                          Errors.INVALID_REQUEST,
+                          "no answer in time; it may still happen: look at the status");
+                  case AdminResult.Done done -> new ApiError(Errors.NONE, done.message());
+                  case AdminResult.Refused refused ->
+                      new ApiError(KafkaErrors.of(refused.reason()), refused.message());
+                });
   }
 
   private static @Nullable NodeId node(int id) {

@@ -1,13 +1,16 @@
 package io.floe.gateway.kafka.admin;
 
+import static io.floe.gateway.kafka.admin.Outcomes.refused;
+
 import io.floe.actors.log.LogService;
-import io.floe.api.admin.AdminConfigs;
-import io.floe.api.admin.ClusterView;
-import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
+import io.floe.api.Caller;
+import io.floe.api.admin.ConfigUpdate;
+import io.floe.api.admin.TopicChange;
+import io.floe.api.admin.tunnel.AdminConfigs;
+import io.floe.api.admin.tunnel.NodeOperation;
 import io.floe.gateway.group.GroupConfigs;
+import io.floe.gateway.kafka.admin.TopicStatusConfigs.Entry;
 import io.floe.gateway.kafka.protocol.Call;
-import io.floe.model.NodeId;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigNames;
 import io.floe.model.metadata.TopicConfigs;
@@ -18,9 +21,9 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
@@ -47,23 +50,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: stateless.
 public final class ConfigRequests {
-  private static final int ALTER_TIMEOUT_MILLIS = 30_000;
-
   private final LogService log;
   private final BrokerConfigs brokerConfigs;
-  private final TopicRequests topics;
-  private final ClusterConfigs cluster;
-  private final NodeOrders orders;
+  private final AdminTunnel tunnel;
   private final GroupConfigRequests groups;
 
-  public ConfigRequests(
-      LogService log, BrokerConfigs brokerConfigs, TopicRequests topics, GroupConfigs groups) {
+  public ConfigRequests(LogService log, BrokerConfigs brokerConfigs, GroupConfigs groups) {
     this.log = log;
     this.brokerConfigs = brokerConfigs;
-    this.topics = topics;
-    cluster = new ClusterConfigs(log);
-    orders = new NodeOrders(log);
-    this.groups = new GroupConfigRequests(log, topics, groups);
+    tunnel = new AdminTunnel(log);
+    this.groups = new GroupConfigRequests(log, groups);
   }
 
   static ConfigSource source(boolean isSet) {
@@ -73,95 +69,66 @@ public final class ConfigRequests {
   // DescribeConfigs
 
   public void describe(Call<DescribeConfigsRequest> call) {
-    boolean isDoctorWanted =
-        call.request().data().resources().stream()
-            .anyMatch(resource -> resource.resourceName().equals(AdminConfigs.DOCTOR));
-    boolean isThisNodeWanted =
-        call.request().data().resources().stream().anyMatch(this::isThisNode);
-    if (!isDoctorWanted && !isThisNodeWanted) {
-      call.answerInTurn(() -> described(call.request(), new Asked(List.of(), "")));
-      return;
-    }
-    CompletionStage<List<NodeId>> voters =
-        isDoctorWanted
-            ? log.admin()
-                .cluster()
-                .handle((view, failure) -> view == null ? List.of() : voters(view))
-            : CompletableFuture.completedStage(List.of());
-    CompletionStage<String> report =
-        isThisNodeWanted ? orders.report() : CompletableFuture.completedStage("");
-    call.answerWhen(
-        voters.thenCombine(report, Asked::new), asked -> described(call.request(), asked));
+    // In turn, and each resource once: the response can be a thousand times as long as the request.
+    call.inTurn(
+        () -> {
+          Set<ConfigResource> seen = new HashSet<>();
+          List<CompletableFuture<DescribeConfigsResult>> results = new ArrayList<>();
+          for (DescribeConfigsResource resource : call.request().data().resources()) {
+            ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
+            if (seen.add(new ConfigResource(type, resource.resourceName()))) {
+              results.add(describe(call, resource));
+            }
+          }
+          call.answerWhenAll(
+              results,
+              all ->
+                  new DescribeConfigsResponse(new DescribeConfigsResponseData().setResults(all)));
+        });
   }
 
-  /// What had to be asked for before an answer can be written.
-  private record Asked(List<NodeId> voters, String verifyReport) {
-    private Asked {
-      voters = List.copyOf(voters);
-    }
-  }
-
-  private boolean isThisNode(DescribeConfigsResource resource) {
-    return ConfigResource.Type.forId(resource.resourceType()) == ConfigResource.Type.BROKER
-        && resource.resourceName().equals(log.nodeId().toString())
-        && isWanted(resource, AdminConfigs.VERIFY_REPORT);
-  }
-
-  private static List<NodeId> voters(ClusterView view) {
-    return view.members().stream()
-        .filter(ClusterView.Member::isVoter)
-        .map(ClusterView.Member::node)
-        .toList();
-  }
-
-  private DescribeConfigsResponse described(DescribeConfigsRequest request, Asked asked) {
-    DescribeConfigsResponseData data = new DescribeConfigsResponseData();
-    // Each once: the answer is a thousand times as long as the question.
-    Set<ConfigResource> described = new HashSet<>();
-    for (DescribeConfigsResource resource : request.data().resources()) {
-      ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
-      if (described.add(new ConfigResource(type, resource.resourceName()))) {
-        data.results().add(describe(request, resource, asked));
-      }
-    }
-    return new DescribeConfigsResponse(data);
-  }
-
-  private DescribeConfigsResult describe(
-      DescribeConfigsRequest request, DescribeConfigsResource resource, Asked asked) {
+  private CompletableFuture<DescribeConfigsResult> describe(
+      Call<DescribeConfigsRequest> call, DescribeConfigsResource resource) {
+    DescribeConfigsRequest request = call.request();
+    String name = resource.resourceName();
     DescribeConfigsResult result =
-        new DescribeConfigsResult()
-            .setResourceType(resource.resourceType())
-            .setResourceName(resource.resourceName());
-    return switch (ConfigResource.Type.forId(resource.resourceType())) {
-      case TOPIC ->
-          ClusterFacts.isFact(resource.resourceName())
-              ? describeFact(request, resource, result, asked.voters())
-              : describeTopic(request, resource, result);
-      case BROKER -> describeBroker(request, resource, result, asked.verifyReport());
-      case GROUP -> result.setConfigs(groups.describe(request, resource));
-      default ->
-          fail(
-              result,
-              Errors.INVALID_REQUEST,
-              "only topics, brokers and consumer groups have configs here");
-    };
+        new DescribeConfigsResult().setResourceType(resource.resourceType()).setResourceName(name);
+    ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
+    if (type == ConfigResource.Type.TOPIC && name.startsWith(AdminConfigs.REPORT_PREFIX)) {
+      return tunnel
+          .report(call.caller(), name)
+          .thenApply(report -> describeReport(request, result, report))
+          .toCompletableFuture();
+    }
+    if (type == ConfigResource.Type.BROKER
+        && name.equals(log.nodeId().toString())
+        && isWanted(resource, AdminConfigs.VERIFY_REPORT)) {
+      return tunnel
+          .verifyReport(call.caller())
+          .thenApply(report -> describeBroker(request, resource, result, report));
+    }
+    return CompletableFuture.completedFuture(
+        switch (type) {
+          case TOPIC -> describeTopic(request, resource, result);
+          case BROKER -> describeBroker(request, resource, result, "");
+          case GROUP -> result.setConfigs(groups.describe(request, resource));
+          default ->
+              fail(
+                  result,
+                  Errors.INVALID_REQUEST,
+                  "only topics, brokers and consumer groups have configs here");
+        });
   }
 
-  private DescribeConfigsResult describeFact(
-      DescribeConfigsRequest request,
-      DescribeConfigsResource resource,
-      DescribeConfigsResult result,
-      List<NodeId> voters) {
-    String value = ClusterFacts.of(log, resource.resourceName(), voters);
-    if (value == null) {
+  private static DescribeConfigsResult describeReport(
+      DescribeConfigsRequest request, DescribeConfigsResult result, Optional<String> report) {
+    if (report.isEmpty()) {
       return fail(result, Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such topic");
     }
-    List<String> parts = ClusterFacts.parts(value);
-    for (int i = 0; i < parts.size(); i++) {
-      TopicFacts part = new TopicFacts(AdminConfigs.part(i), parts.get(i), "Lines.");
-      result.configs().add(entry(request, part));
-    }
+    AdminConfigs.split(report.get())
+        .forEach(
+            (name, part) ->
+                result.configs().add(entry(request, new Entry(name, part, true, "Lines."))));
     return result;
   }
 
@@ -179,24 +146,23 @@ public final class ConfigRequests {
         result.configs().add(entry(request, config, set));
       }
     }
-    for (TopicFacts fact : TopicFacts.of(topic)) {
-      if (isWanted(resource, fact.name())) {
-        result.configs().add(entry(request, fact));
+    for (Entry status : TopicStatusConfigs.of(topic)) {
+      if (isWanted(resource, status.name())) {
+        result.configs().add(entry(request, status));
       }
     }
     return result;
   }
 
-  private static DescribeConfigsResourceResult entry(
-      DescribeConfigsRequest request, TopicFacts fact) {
+  private static DescribeConfigsResourceResult entry(DescribeConfigsRequest request, Entry status) {
     return new DescribeConfigsResourceResult()
-        .setName(fact.name())
-        .setValue(fact.value())
-        .setReadOnly(fact.isReadOnly())
+        .setName(status.name())
+        .setValue(status.value())
+        .setReadOnly(status.isReadOnly())
         .setIsSensitive(false)
         .setConfigSource(ConfigSource.DEFAULT_CONFIG.id())
         .setConfigType(ConfigType.STRING.id())
-        .setDocumentation(request.data().includeDocumentation() ? fact.describe() : null);
+        .setDocumentation(request.data().includeDocumentation() ? status.documentation() : null);
   }
 
   private static DescribeConfigsResourceResult entry(
@@ -229,7 +195,7 @@ public final class ConfigRequests {
       String verifyReport) {
     String name = resource.resourceName();
     if (name.isEmpty()) {
-      result.configs().addAll(cluster.describe(resource));
+      result.configs().addAll(tunnel.describeCluster(resource));
       return result;
     }
     if (!name.equals(log.nodeId().toString())) {
@@ -254,15 +220,16 @@ public final class ConfigRequests {
         result.configs().add(entry);
       }
     }
-    if (!verifyReport.isEmpty() && isWanted(resource, AdminConfigs.VERIFY_REPORT)) {
+    if (!verifyReport.isEmpty()) {
       result
           .configs()
           .add(
               entry(
                   request,
-                  new TopicFacts(
+                  new Entry(
                       AdminConfigs.VERIFY_REPORT,
                       verifyReport,
+                      true,
                       "What 'floe segment verify' found.")));
     }
     return result;
@@ -301,7 +268,7 @@ public final class ConfigRequests {
     List<CompletableFuture<AlterConfigsResourceResponse>> results = new ArrayList<>();
     for (AlterConfigsResource resource : call.request().data().resources()) {
       results.add(
-          alter(resource, call.request().data().validateOnly())
+          alter(call.caller(), resource, call.request().data().validateOnly())
               .thenApply(
                   error ->
                       new AlterConfigsResourceResponse()
@@ -319,16 +286,17 @@ public final class ConfigRequests {
 
   /// Applies the changes to one resource, all or none. As in Kafka, deleting a config that is not
   /// set succeeds whatever its name: tools delete every config that they see at its default.
-  public CompletableFuture<ApiError> alter(AlterConfigsResource resource, boolean validateOnly) {
+  CompletableFuture<ApiError> alter(
+      Caller caller, AlterConfigsResource resource, boolean validateOnly) {
     ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
     if (type == ConfigResource.Type.BROKER && resource.resourceName().isEmpty()) {
-      return cluster.alter(List.copyOf(resource.configs()), validateOnly);
+      return tunnel.alterCluster(caller, List.copyOf(resource.configs()), validateOnly);
     }
     if (type == ConfigResource.Type.BROKER) {
-      return alterThisNode(resource, validateOnly);
+      return alterThisNode(caller, resource, validateOnly);
     }
     if (type == ConfigResource.Type.GROUP) {
-      return groups.alter(resource, validateOnly);
+      return groups.alter(caller, resource, validateOnly);
     }
     if (type != ConfigResource.Type.TOPIC) {
       return refused(
@@ -338,8 +306,8 @@ public final class ConfigRequests {
     if (topic == null) {
       return refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such topic");
     }
-    List<ConfigChange> changes = new ArrayList<>();
-    Integer replicationFactor = null;
+    List<ConfigUpdate> changes = new ArrayList<>();
+    Map<String, @Nullable String> status = new HashMap<>();
     Set<String> seen = new HashSet<>();
     for (AlterableConfig config : resource.configs()) {
       if (!seen.add(config.name())) {
@@ -348,17 +316,8 @@ public final class ConfigRequests {
       if (isDelete(config) && TopicConfigs.named(config.name()) == null) {
         continue;
       }
-      if (config.name().equals(AdminConfigs.REPLICAS_WISHED)) {
-        replicationFactor = TopicFacts.replicas(config.value());
-        if (replicationFactor == null || !isSet(config)) {
-          return refused(Errors.INVALID_CONFIG, TopicFacts.REPLICAS_NOT_A_NUMBER);
-        }
-        continue;
-      }
-      if (config.name().equals(AdminConfigs.DAMAGED_SEGMENTS)) {
-        if (!isSet(config) || !TopicFacts.damagedSegments(topic).equals(config.value())) {
-          return refused(Errors.INVALID_CONFIG, TopicFacts.DAMAGE_IS_READ_ONLY);
-        }
+      if (TopicStatusConfigs.contains(config.name())) {
+        status.put(config.name(), isSet(config) ? config.value() : null);
         continue;
       }
       ApiError problem = add(changes, topic, config);
@@ -366,18 +325,24 @@ public final class ConfigRequests {
         return CompletableFuture.completedFuture(problem);
       }
     }
+    ApiError problem = TopicStatusConfigs.problem(status, topic);
+    if (problem != null) {
+      return CompletableFuture.completedFuture(problem);
+    }
     // A list is changed from what this node has seen of it; all else may cross other changes.
     long expectedVersion =
-        resource.configs().stream().anyMatch(ConfigRequests::isOfAList) ? topic.version() : -1;
-    return topics.alter(
-        new MetadataCommand.AlterTopicConfigs(
-            topic.id(), expectedVersion, changes, replicationFactor),
-        validateOnly,
-        ALTER_TIMEOUT_MILLIS);
+        resource.configs().stream().anyMatch(ConfigRequests::isOfAList)
+            ? topic.version()
+            : TopicChange.ANY_VERSION;
+    TopicChange change =
+        new TopicChange(
+            topic.id(), expectedVersion, changes, TopicStatusConfigs.replicationFactor(status));
+    return Outcomes.await(
+        Outcomes.ALTER_TIMEOUT_MILLIS, () -> log.admin().alterTopic(caller, change, validateOnly));
   }
 
   private CompletableFuture<ApiError> alterThisNode(
-      AlterConfigsResource resource, boolean validateOnly) {
+      Caller caller, AlterConfigsResource resource, boolean validateOnly) {
     // No config of a node is ever set dynamically, so there is nothing to delete.
     List<AlterableConfig> configs =
         resource.configs().stream().filter(config -> !isDelete(config)).toList();
@@ -386,12 +351,12 @@ public final class ConfigRequests {
           Errors.INVALID_REQUEST,
           "this is node " + log.nodeId() + ", not " + resource.resourceName());
     }
-    if (configs.stream().anyMatch(config -> NodeOrders.isOrder(config.name()))) {
-      return orders.alter(configs, validateOnly);
+    if (configs.stream().anyMatch(config -> NodeOperation.CONFIGS.contains(config.name()))) {
+      return tunnel.operate(caller, configs, validateOnly);
     }
     CompletableFuture<String> report =
         configs.stream().anyMatch(config -> config.name().equals(AdminConfigs.VERIFY_REPORT))
-            ? orders.report()
+            ? tunnel.verifyReport(caller)
             : CompletableFuture.completedFuture("");
     return report.thenApply(verifyReport -> requireUnchanged(configs, verifyReport));
   }
@@ -428,7 +393,7 @@ public final class ConfigRequests {
   }
 
   private static @Nullable ApiError add(
-      List<ConfigChange> changes, TopicRecord topic, AlterableConfig change) {
+      List<ConfigUpdate> changes, TopicRecord topic, AlterableConfig change) {
     TopicConfig config = TopicConfigs.named(change.name());
     if (config == null) {
       return new ApiError(
@@ -445,8 +410,8 @@ public final class ConfigRequests {
       return new ApiError(Errors.INVALID_CONFIG, change.name() + " has no value");
     }
     switch (operation) {
-      case SET -> changes.add(new ConfigChange(config.name(), value));
-      case DELETE -> changes.add(new ConfigChange(config.name(), null));
+      case SET -> changes.add(new ConfigUpdate(config.name(), value));
+      case DELETE -> changes.add(new ConfigUpdate(config.name(), null));
       case APPEND, SUBTRACT -> {
         if (config.type() != TopicConfig.ValueType.LIST) {
           return new ApiError(
@@ -459,7 +424,7 @@ public final class ConfigRequests {
         } else {
           words.removeAll(words(String.valueOf(value)));
         }
-        changes.add(new ConfigChange(config.name(), String.join(",", words)));
+        changes.add(new ConfigUpdate(config.name(), String.join(",", words)));
       }
     }
     return null;
@@ -473,9 +438,5 @@ public final class ConfigRequests {
       }
     }
     return words;
-  }
-
-  private static CompletableFuture<ApiError> refused(Errors error, String message) {
-    return CompletableFuture.completedFuture(new ApiError(error, message));
   }
 }

@@ -58,7 +58,7 @@ public final class DeleteRecordsRequests {
     int waitMillis = AdminTimeouts.waitMillis(call.request().data().timeoutMs());
     call.answerWhen(
         log.admin()
-            .deleteRecords(wanted)
+            .deleteRecords(call.caller(), wanted)
             .toCompletableFuture()
             .copy()
             .orTimeout(waitMillis, TimeUnit.MILLISECONDS)

@@ -1,8 +1,10 @@
 package io.floe.gateway.kafka.admin;
 
+import static io.floe.gateway.kafka.admin.Outcomes.refused;
+
 import io.floe.actors.log.LogService;
-import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
+import io.floe.api.Caller;
+import io.floe.api.admin.ConfigUpdate;
 import io.floe.gateway.group.GroupConfigs;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,15 +28,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: stateless.
 final class GroupConfigRequests {
-  private static final int ALTER_TIMEOUT_MILLIS = 30_000;
-
   private final LogService log;
-  private final TopicRequests commands;
   private final GroupConfigs configs;
 
-  GroupConfigRequests(LogService log, TopicRequests commands, GroupConfigs configs) {
+  GroupConfigRequests(LogService log, GroupConfigs configs) {
     this.log = log;
-    this.commands = commands;
     this.configs = configs;
   }
 
@@ -79,37 +77,33 @@ final class GroupConfigRequests {
         .setSource(value.source().id());
   }
 
-  CompletableFuture<ApiError> alter(AlterConfigsResource resource, boolean validateOnly) {
+  CompletableFuture<ApiError> alter(
+      Caller caller, AlterConfigsResource resource, boolean validateOnly) {
     Map<String, String> after = new TreeMap<>(inForce(resource.resourceName()));
-    List<ConfigChange> changes = new ArrayList<>();
+    List<ConfigUpdate> changes = new ArrayList<>();
     for (AlterableConfig config : resource.configs()) {
       OpType operation = OpType.forId(config.configOperation());
       String value = config.value();
       if (operation == OpType.DELETE) {
         // The metadata has never stored any other name, and refuses some.
         if (after.remove(config.name()) != null || configs.all().containsKey(config.name())) {
-          changes.add(new ConfigChange(config.name(), null));
+          changes.add(new ConfigUpdate(config.name(), null));
         }
       } else if (operation == OpType.SET && value != null) {
         after.put(config.name(), value);
-        changes.add(new ConfigChange(config.name(), value));
+        changes.add(new ConfigUpdate(config.name(), value));
       } else {
-        return done(
+        return refused(
             Errors.INVALID_REQUEST, config.name() + " can be set to a value, or deleted; not more");
       }
     }
     String problem = configs.problem(after);
     if (problem != null) {
-      return done(Errors.INVALID_CONFIG, problem);
+      return refused(Errors.INVALID_CONFIG, problem);
     }
-    MetadataCommand command =
-        new MetadataCommand.AlterGroupConfigs(resource.resourceName(), changes);
-    return validateOnly
-        ? CompletableFuture.completedFuture(commands.validate(command))
-        : commands.submit(command, ALTER_TIMEOUT_MILLIS);
-  }
-
-  private static CompletableFuture<ApiError> done(Errors error, String message) {
-    return CompletableFuture.completedFuture(new ApiError(error, message));
+    return Outcomes.await(
+        Outcomes.ALTER_TIMEOUT_MILLIS,
+        () ->
+            log.admin().alterGroupConfigs(caller, resource.resourceName(), changes, validateOnly));
   }
 }

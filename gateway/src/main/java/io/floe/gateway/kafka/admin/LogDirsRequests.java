@@ -6,7 +6,6 @@ import io.floe.gateway.kafka.protocol.Call;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,10 +26,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// DescribeLogDirs: what the copies in this node's store take. A partition's size is the sum of its
-/// segments that have a copy here, whether this node is among the replicas of the last one or not.
+/// DescribeLogDirs: what the replicas in this node's store take. A partition's size is the sum of
+/// its segments that have a replica here, whether this node is among the replicas of the last one
+/// or not.
 ///
-/// Thread-safety: stateless; answers on threads that may wait for the disk.
+/// Thread-safety: stateless; the response, which covers every segment, is built on a reader thread.
 public final class LogDirsRequests {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirsRequests.class);
 
@@ -44,18 +44,26 @@ public final class LogDirsRequests {
 
   public void describe(Call<DescribeLogDirsRequest> call) {
     // In turn: a client that does not read its answers must hold one at most.
-    call.inTurn(() -> call.runOn(readers, () -> answer(call)));
+    call.inTurn(
+        () ->
+            call.whenComplete(
+                log.admin().storeUsage(call.caller()),
+                (usage, failure) -> {
+                  if (failure == null) {
+                    call.runOn(readers, () -> answer(call, usage));
+                  } else {
+                    LOG.atWarn()
+                        .addKeyValue("cause", failure.toString())
+                        .log("disk usage could not be measured");
+                    call.refuse(Errors.KAFKA_STORAGE_ERROR.exception());
+                  }
+                }));
   }
 
-  private void answer(Call<DescribeLogDirsRequest> call) {
-    try {
-      DescribeLogDirsResponseData data = new DescribeLogDirsResponseData();
-      data.results().add(described(log.admin().storeUsage(), call.request().data().topics()));
-      call.answer(new DescribeLogDirsResponse(data));
-    } catch (IOException | RuntimeException e) {
-      LOG.atWarn().addKeyValue("cause", e.toString()).log("the store was not measured");
-      call.refuse(Errors.KAFKA_STORAGE_ERROR.exception());
-    }
+  private void answer(Call<DescribeLogDirsRequest> call, StoreUsage usage) {
+    DescribeLogDirsResponseData data = new DescribeLogDirsResponseData();
+    data.results().add(described(usage, call.request().data().topics()));
+    call.answer(new DescribeLogDirsResponse(data));
   }
 
   /// @param wanted null for all

@@ -1,6 +1,7 @@
 package io.floe.gateway.kafka.admin;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.gateway.kafka.protocol.AuthorizedOperations;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
@@ -66,7 +67,7 @@ public final class MetadataRequests {
       return;
     }
     List<CompletableFuture<?>> creations = new ArrayList<>();
-    missing.forEach(name -> creations.add(topics.createByUse(name)));
+    missing.forEach(name -> creations.add(topics.createByUse(call.caller(), name)));
     // A failed creation shows as a topic that is still unknown, which clients ask for again.
     call.whenComplete(
         CompletableFuture.allOf(creations.toArray(CompletableFuture[]::new)),
@@ -114,6 +115,7 @@ public final class MetadataRequests {
   }
 
   private MetadataResponse response(Call<MetadataRequest> call) {
+    Caller caller = call.caller();
     MetadataState state = log.metadata();
     MetadataResponseData data = new MetadataResponseData();
     for (NodeRecord node : Topology.brokers(log, state)) {
@@ -131,13 +133,17 @@ public final class MetadataRequests {
       data.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER);
     }
     if (call.request().isAllTopics()) {
-      state.topics().forEach(topic -> data.topics().add(describe(state, topic)));
+      state.topics().forEach(topic -> data.topics().add(describe(caller, state, topic)));
     } else {
       // Each once: a small request that names a large topic often would have an answer without end.
       Set<Object> answered = new HashSet<>();
       for (MetadataRequestTopic wanted : call.request().data().topics()) {
         if (answered.add(isById(wanted) ? wanted.topicId() : wanted.name())) {
-          data.topics().add(isById(wanted) ? byId(state, wanted.topicId()) : byName(state, wanted));
+          data.topics()
+              .add(
+                  isById(wanted)
+                      ? byId(caller, state, wanted.topicId())
+                      : byName(caller, state, wanted));
         }
       }
     }
@@ -151,20 +157,21 @@ public final class MetadataRequests {
     return new MetadataResponse(data, call.version());
   }
 
-  private MetadataResponseTopic byId(MetadataState state, Uuid id) {
+  private MetadataResponseTopic byId(Caller caller, MetadataState state, Uuid id) {
     TopicRecord topic = state.topic(Topology.topicId(id));
     return topic == null
         ? new MetadataResponseTopic()
             .setErrorCode(Errors.UNKNOWN_TOPIC_ID.code())
             .setName(null)
             .setTopicId(id)
-        : describe(state, topic);
+        : describe(caller, state, topic);
   }
 
-  private MetadataResponseTopic byName(MetadataState state, MetadataRequestTopic wanted) {
+  private MetadataResponseTopic byName(
+      Caller caller, MetadataState state, MetadataRequestTopic wanted) {
     TopicRecord topic = state.topic(wanted.name());
     if (topic != null) {
-      return describe(state, topic);
+      return describe(caller, state, topic);
     }
     Errors error =
         isUsableName(wanted.name())
@@ -173,7 +180,7 @@ public final class MetadataRequests {
     return new MetadataResponseTopic().setErrorCode(error.code()).setName(wanted.name());
   }
 
-  private MetadataResponseTopic describe(MetadataState state, TopicRecord topic) {
+  private MetadataResponseTopic describe(Caller caller, MetadataState state, TopicRecord topic) {
     MetadataResponseTopic described =
         new MetadataResponseTopic()
             .setName(topic.name())
@@ -181,7 +188,7 @@ public final class MetadataRequests {
             .setIsInternal(TopicNames.isInternal(topic.name()));
     for (PartitionRecord partition : topic.partitions()) {
       NodeRecord leader = Topology.leader(log, state, partition);
-      Topology.Replicas replicas = Topology.Replicas.of(log, state, topic, partition);
+      Topology.Replicas replicas = Topology.Replicas.of(caller, log, state, topic, partition);
       described
           .partitions()
           .add(

@@ -1,18 +1,12 @@
 package io.floe.gateway.kafka.admin;
 
 import io.floe.actors.log.LogService;
-import io.floe.consensus.placement.LivenessView;
-import io.floe.consensus.placement.NextSegment;
-import io.floe.consensus.placement.RepairJob;
-import io.floe.consensus.placement.RepairPlan;
-import io.floe.consensus.placement.RollWanted;
-import io.floe.consensus.placement.SuccessorPlanner;
+import io.floe.api.admin.Reassignment;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
-import io.floe.model.PartitionId;
+import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
@@ -47,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// about to find another writer. An unclean election is never made on request: what could be lost
 /// by it needs an operator's word about one segment (`floe cluster force-seal`).
 ///
-/// Reassignments are the copies that repairs, drains and rack moves are making or about to make,
+/// Reassignments are the replicas that repairs, drains and rack moves are making or about to make,
 /// and those that partitions get as their open segments are rolled for more.
 ///
 /// Thread-safety: stateless.
@@ -149,7 +144,7 @@ public final class PartitionAdminRequests {
     return type == ElectionType.PREFERRED
         ? new ApiError(
             Errors.PREFERRED_LEADER_NOT_AVAILABLE,
-            "the cluster is finding a new writer by itself, as soon as enough copies answer")
+            "the cluster is finding a new writer by itself, as soon as enough replicas answer")
         : new ApiError(
             Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
             "an unclean election is not made by this request: floe doctor says what is missing, and"
@@ -158,62 +153,32 @@ public final class PartitionAdminRequests {
 
   // ListPartitionReassignments
 
-  /// Looks at every segment of the cluster: not on a network thread.
+  /// The response may list every partition, so it is built on a reader thread.
   public void listReassignments(Call<ListPartitionReassignmentsRequest> call) {
-    call.runOn(readers, () -> answerReassignments(call));
+    CompletableFuture<List<Reassignment>> ongoing =
+        log.admin().reassignments(call.caller()).toCompletableFuture();
+    call.whenComplete(
+        ongoing, (_, _) -> call.runOn(readers, () -> answerReassignments(call, ongoing.join())));
   }
 
-  private void answerReassignments(Call<ListPartitionReassignmentsRequest> call) {
+  private void answerReassignments(
+      Call<ListPartitionReassignmentsRequest> call, List<Reassignment> ongoing) {
     List<ListPartitionReassignmentsTopics> wanted = call.request().data().topics();
     MetadataState state = log.metadata();
     ListPartitionReassignmentsResponseData data = new ListPartitionReassignmentsResponseData();
     Map<String, OngoingTopicReassignment> byTopic = new TreeMap<>();
-    for (Map.Entry<PartitionId, Moves> each : moves().entrySet()) {
-      TopicRecord topic = state.topic(each.getKey().topic());
-      PartitionRecord partition = state.partition(each.getKey());
+    for (Reassignment each : ongoing) {
+      TopicRecord topic = state.topic(each.partition().topic());
+      PartitionRecord partition = state.partition(each.partition());
       if (topic != null && partition != null && isWanted(wanted, topic.name(), partition.index())) {
         byTopic
             .computeIfAbsent(topic.name(), name -> new OngoingTopicReassignment().setName(name))
             .partitions()
-            .add(reassignment(partition, each.getValue()));
+            .add(reassignment(partition, each));
       }
     }
     call.answer(
         new ListPartitionReassignmentsResponse(data.setTopics(List.copyOf(byTopic.values()))));
-  }
-
-  /// Nodes that get copies of a partition, and that lose them.
-  private record Moves(Set<Integer> adding, Set<Integer> removing) {
-    Moves() {
-      this(new TreeSet<>(), new TreeSet<>());
-    }
-  }
-
-  private Map<PartitionId, Moves> moves() {
-    Map<PartitionId, Moves> moves = new LinkedHashMap<>();
-    LivenessView livenessView = ClusterFacts.livenessView(log);
-    RepairPlan plan = RepairPlan.plan(livenessView, RepairPlan.Bounds.NONE, segment -> false);
-    for (RepairJob job : plan.copies()) {
-      Moves of = moves.computeIfAbsent(job.partition(), _ -> new Moves());
-      of.adding().add(job.target().node().value());
-      if (job.remove() != null) {
-        of.removing().add(job.remove().node().value());
-      }
-    }
-    SuccessorPlanner successors = new SuccessorPlanner(livenessView);
-    for (RollWanted roll : plan.rolls()) {
-      PartitionRecord partition = livenessView.metadata().partition(roll.partition());
-      if (partition != null && roll.why() == RollWanted.Why.MORE_COPIES) {
-        List<ReplicaId> now = partition.last().replicas();
-        if (successors.onRoll(roll.partition(), now) instanceof NextSegment next) {
-          Moves of = moves.computeIfAbsent(roll.partition(), _ -> new Moves());
-          next.replicas().stream()
-              .filter(replica -> !now.contains(replica))
-              .forEach(replica -> of.adding().add(replica.node().value()));
-        }
-      }
-    }
-    return moves;
   }
 
   private static boolean isWanted(
@@ -223,15 +188,18 @@ public final class PartitionAdminRequests {
             .anyMatch(each -> each.name().equals(topic) && each.partitionIndexes().contains(index));
   }
 
-  private static OngoingPartitionReassignment reassignment(PartitionRecord partition, Moves moves) {
+  private static OngoingPartitionReassignment reassignment(
+      PartitionRecord partition, Reassignment moves) {
+    List<Integer> adding = moves.adding().stream().map(NodeId::value).toList();
+    List<Integer> removing = moves.removing().stream().map(NodeId::value).toList();
     List<Integer> replicas = new ArrayList<>(Topology.replicas(partition));
     Set<Integer> listed = new HashSet<>(replicas);
-    moves.adding().stream().filter(listed::add).forEach(replicas::add);
-    moves.removing().stream().filter(listed::add).forEach(replicas::add);
+    adding.stream().filter(listed::add).forEach(replicas::add);
+    removing.stream().filter(listed::add).forEach(replicas::add);
     return new OngoingPartitionReassignment()
         .setPartitionIndex(partition.index())
         .setReplicas(replicas)
-        .setAddingReplicas(List.copyOf(moves.adding()))
-        .setRemovingReplicas(List.copyOf(moves.removing()));
+        .setAddingReplicas(adding)
+        .setRemovingReplicas(removing);
   }
 }

@@ -1,5 +1,6 @@
 package io.floe.gateway.kafka.admin;
 
+import io.floe.api.Caller;
 import io.floe.gateway.group.GroupConfigs;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.model.metadata.TopicConfig;
@@ -42,7 +43,7 @@ public final class ReplaceConfigsRequests {
     List<CompletableFuture<AlterConfigsResourceResponse>> results = new ArrayList<>();
     for (AlterConfigsResource resource : call.request().data().resources()) {
       results.add(
-          replace(resource, call.request().data().validateOnly())
+          replace(call.caller(), resource, call.request().data().validateOnly())
               .thenApply(
                   error ->
                       new AlterConfigsResourceResponse()
@@ -55,7 +56,8 @@ public final class ReplaceConfigsRequests {
         results, all -> new AlterConfigsResponse(new AlterConfigsResponseData().setResponses(all)));
   }
 
-  private CompletableFuture<ApiError> replace(AlterConfigsResource resource, boolean validateOnly) {
+  private CompletableFuture<ApiError> replace(
+      Caller caller, AlterConfigsResource resource, boolean validateOnly) {
     var changes =
         new IncrementalAlterConfigsRequestData.AlterConfigsResource()
             .setResourceType(resource.resourceType())
@@ -71,7 +73,7 @@ public final class ReplaceConfigsRequests {
       changes.configs().add(change(OpType.SET, config.name(), config.value()));
     }
     unnamed.forEach(name -> changes.configs().add(change(OpType.DELETE, name, null)));
-    return configs.alter(changes, validateOnly);
+    return configs.alter(caller, changes, validateOnly);
   }
 
   private Collection<String> resettable(AlterConfigsResource resource) {

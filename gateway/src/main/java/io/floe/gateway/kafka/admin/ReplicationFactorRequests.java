@@ -1,7 +1,10 @@
 package io.floe.gateway.kafka.admin;
 
+import static io.floe.gateway.kafka.admin.Outcomes.refused;
+
 import io.floe.actors.log.LogService;
-import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.api.Caller;
+import io.floe.api.admin.TopicChange;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.NodeId;
@@ -25,7 +28,7 @@ import org.apache.kafka.common.requests.AlterPartitionReassignmentsResponse;
 import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 
-/// AlterPartitionReassignments of topics: Kafka's way to change how many copies their partitions
+/// AlterPartitionReassignments of topics: Kafka's way to change how many replicas their partitions
 /// have, as `kafka-reassign-partitions` does it.
 ///
 /// The lists of replicas say a number and places. Here the number is a setting of the topic, so the
@@ -35,11 +38,9 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: any thread.
 final class ReplicationFactorRequests {
   private final LogService log;
-  private final TopicRequests topics;
 
-  ReplicationFactorRequests(LogService log, TopicRequests topics) {
+  ReplicationFactorRequests(LogService log) {
     this.log = log;
-    this.topics = topics;
   }
 
   void alter(Call<AlterPartitionReassignmentsRequest> call) {
@@ -47,7 +48,7 @@ final class ReplicationFactorRequests {
     List<CompletableFuture<ReassignableTopicResponse>> results = new ArrayList<>();
     for (ReassignableTopic topic : asked.topics()) {
       results.add(
-          alter(topic, asked.allowReplicationFactorChange(), asked.timeoutMs())
+          alter(call.caller(), topic, asked.allowReplicationFactorChange(), asked.timeoutMs())
               .thenApply(outcome -> response(topic, outcome)));
     }
     call.answerWhenAll(
@@ -73,11 +74,11 @@ final class ReplicationFactorRequests {
   }
 
   private CompletableFuture<ApiError> alter(
-      ReassignableTopic asked, boolean mayChangeFactor, int timeoutMillis) {
+      Caller caller, ReassignableTopic asked, boolean mayChangeFactor, int timeoutMillis) {
     MetadataState state = log.metadata();
     TopicRecord topic = state.topic(asked.name());
     if (topic == null) {
-      return done(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such topic");
+      return refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such topic");
     }
     Set<Integer> named = new HashSet<>();
     Set<Integer> counts = new HashSet<>();
@@ -85,52 +86,50 @@ final class ReplicationFactorRequests {
     for (ReassignablePartition each : asked.partitions()) {
       PartitionRecord partition = topic.partition(each.partitionIndex());
       if (partition == null) {
-        return done(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such partition");
+        return refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such partition");
       }
       List<Integer> nodes = each.replicas();
       if (nodes == null) {
-        return done(
+        return refused(
             Errors.NO_REASSIGNMENT_IN_PROGRESS,
-            "nothing to cancel: ask for the former number of copies instead");
+            "nothing to cancel: ask for the former number of replicas instead");
       }
       String problem = problem(state, nodes);
       if (problem != null) {
-        return done(Errors.INVALID_REPLICA_ASSIGNMENT, problem);
+        return refused(Errors.INVALID_REPLICA_ASSIGNMENT, problem);
       }
       named.add(each.partitionIndex());
       counts.add(nodes.size());
-      // Not while copies are being made: the request may have come before.
+      // Not while replicas are being made: the request may have come before.
       List<Integer> now = Topology.replicas(partition);
       isMove |= now.size() == nodes.size() && !now.containsAll(nodes);
     }
     if (named.size() < topic.partitions().size() || counts.size() != 1) {
-      return done(
+      return refused(
           Errors.INVALID_REPLICA_ASSIGNMENT,
-          "all partitions of a topic have the same number of copies: name each of the "
+          "all partitions of a topic have the same number of replicas: name each of the "
               + topic.partitions().size()
               + ", with lists of one length");
     }
     int factor = counts.iterator().next();
     if (factor == topic.replicationFactor()) {
       return isMove
-          ? done(
+          ? refused(
               Errors.INVALID_REPLICA_ASSIGNMENT,
               "the topic has "
                   + factor
-                  + " copies of each partition already, and the cluster places them itself: 'floe"
+                  + " replicas of each partition already, and the cluster places them itself: 'floe"
                   + " cluster rebalance' and 'floe cluster drain' move them")
           : CompletableFuture.completedFuture(ApiError.NONE);
     }
+    TopicChange change = new TopicChange(topic.id(), TopicChange.ANY_VERSION, List.of(), factor);
     return mayChangeFactor
-        ? topics.alter(
-            new MetadataCommand.AlterTopicConfigs(topic.id(), -1, List.of(), factor),
-            false,
-            timeoutMillis)
-        : done(
+        ? Outcomes.await(timeoutMillis, () -> log.admin().alterTopic(caller, change, false))
+        : refused(
             Errors.INVALID_REPLICATION_FACTOR,
             "the topic has "
                 + topic.replicationFactor()
-                + " copies of each partition, and the request forbids to change that");
+                + " replicas of each partition, and the request forbids to change that");
   }
 
   private static @Nullable String problem(MetadataState state, List<Integer> nodes) {
@@ -143,9 +142,5 @@ final class ReplicationFactorRequests {
       }
     }
     return null;
-  }
-
-  private static CompletableFuture<ApiError> done(Errors error, String message) {
-    return CompletableFuture.completedFuture(new ApiError(error, message));
   }
 }

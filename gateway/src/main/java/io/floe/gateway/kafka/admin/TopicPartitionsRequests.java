@@ -1,6 +1,7 @@
 package io.floe.gateway.kafka.admin;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.gateway.kafka.protocol.AuthorizedOperations;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
@@ -43,10 +44,11 @@ public final class TopicPartitionsRequests {
               "cursor partition " + cursor.partitionIndex() + " is negative"));
       return;
     }
-    call.answerInTurn(() -> new DescribeTopicPartitionsResponse(page(wanted)));
+    call.answerInTurn(() -> new DescribeTopicPartitionsResponse(page(call.caller(), wanted)));
   }
 
-  private DescribeTopicPartitionsResponseData page(DescribeTopicPartitionsRequestData wanted) {
+  private DescribeTopicPartitionsResponseData page(
+      Caller caller, DescribeTopicPartitionsRequestData wanted) {
     DescribeTopicPartitionsRequestData.Cursor cursor = wanted.cursor();
     MetadataState state = log.metadata();
     TreeSet<String> names = new TreeSet<>();
@@ -65,7 +67,7 @@ public final class TopicPartitionsRequests {
         break;
       }
       boolean isResumed = cursor != null && name.equals(cursor.topicName());
-      room -= add(page, state, name, isResumed ? cursor.partitionIndex() : 0, room);
+      room -= add(caller, page, state, name, isResumed ? cursor.partitionIndex() : 0, room);
       if (page.nextCursor() != null) {
         break;
       }
@@ -75,6 +77,7 @@ public final class TopicPartitionsRequests {
 
   /// Adds a topic as far as there is room; returns how many partitions it took.
   private int add(
+      Caller caller,
       DescribeTopicPartitionsResponseData page,
       MetadataState state,
       String name,
@@ -98,7 +101,7 @@ public final class TopicPartitionsRequests {
         .setIsInternal(TopicNames.isInternal(topic.name()));
     int end = (int) Math.min(topic.partitions().size(), (long) firstPartition + room);
     for (int index = firstPartition; index < end; index++) {
-      described.partitions().add(describe(state, topic, topic.partitions().get(index)));
+      described.partitions().add(describe(caller, state, topic, topic.partitions().get(index)));
     }
     if (end < topic.partitions().size()) {
       page.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(end));
@@ -107,9 +110,9 @@ public final class TopicPartitionsRequests {
   }
 
   private DescribeTopicPartitionsResponsePartition describe(
-      MetadataState state, TopicRecord topic, PartitionRecord partition) {
+      Caller caller, MetadataState state, TopicRecord topic, PartitionRecord partition) {
     NodeRecord leader = Topology.leader(log, state, partition);
-    Topology.Replicas replicas = Topology.Replicas.of(log, state, topic, partition);
+    Topology.Replicas replicas = Topology.Replicas.of(caller, log, state, topic, partition);
     return new DescribeTopicPartitionsResponsePartition()
         .setErrorCode(leader == null ? Errors.LEADER_NOT_AVAILABLE.code() : Errors.NONE.code())
         .setPartitionIndex(partition.index())

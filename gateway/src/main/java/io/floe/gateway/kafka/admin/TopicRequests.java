@@ -1,39 +1,30 @@
 package io.floe.gateway.kafka.admin;
 
+import static io.floe.gateway.kafka.admin.Outcomes.refused;
+
 import io.floe.actors.log.LogService;
-import io.floe.api.admin.AdminConfigs;
-import io.floe.consensus.metadata.core.CommandResult;
-import io.floe.consensus.metadata.core.Decision;
-import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataMachine;
-import io.floe.consensus.metadata.core.Refusal;
-import io.floe.consensus.placement.MinInsyncPolicy;
+import io.floe.api.Caller;
+import io.floe.api.admin.TopicSpec;
+import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.gateway.group.ConsumerGroups;
-import io.floe.gateway.kafka.protocol.AdminTimeouts;
 import io.floe.gateway.kafka.protocol.Call;
-import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicConfig;
-import io.floe.model.metadata.TopicConfigNames;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -64,14 +55,11 @@ public final class TopicRequests {
   /// A number of partitions or replicas that the client leaves to us.
   private static final int DEFAULT = -1;
 
-  private static final String IS_INTERNAL =
-      "the topic is internal: all groups, with their offsets, depend on it as it is";
-
   /// First version in which topics are given as a list of names or ids.
   private static final short DELETE_BY_ID_SINCE = 6;
 
   /// How long a metadata request waits for the topics that it creates.
-  private static final Duration CREATE_BY_USE_TIMEOUT = Duration.ofSeconds(5);
+  private static final int CREATE_BY_USE_TIMEOUT_MILLIS = 5_000;
 
   private final LogService log;
   private final GatewaySettings settings;
@@ -87,7 +75,7 @@ public final class TopicRequests {
 
   /// Creates a topic because a client used its name. Clients that do it at the same time share one
   /// creation. Completes when the topic can be used, cannot be made, or after a few seconds.
-  CompletableFuture<ApiError> createByUse(String name) {
+  CompletableFuture<ApiError> createByUse(Caller caller, String name) {
     if (TopicNames.isInternal(name)) {
       return groups.ensureTopic().thenApply(_ -> ApiError.NONE);
     }
@@ -96,14 +84,10 @@ public final class TopicRequests {
     if (others != null) {
       return others;
     }
-    return submit(
-            new MetadataCommand.CreateTopic(
-                newId(),
-                name,
-                settings.defaultPartitions(),
-                settings.defaultReplicationFactor(),
-                new TreeMap<>()),
-            (int) CREATE_BY_USE_TIMEOUT.toMillis())
+    TopicSpec topic =
+        TopicSpec.of(
+            name, settings.defaultPartitions(), settings.defaultReplicationFactor(), Map.of());
+    return create(caller, topic, false, CREATE_BY_USE_TIMEOUT_MILLIS)
         .handle(
             (result, failure) -> {
               ApiError outcome = failure == null ? result : ApiError.fromThrowable(failure);
@@ -113,77 +97,50 @@ public final class TopicRequests {
             });
   }
 
-  /// Creates a topic that a Kafka Streams application asked its group's coordinator for, or says
-  /// why it cannot be made. The application asks until it is there.
-  public ApiError createForStreams(CreatableTopic topic) {
+  /// Starts to create the internal topics of a Kafka Streams application, which asks until they
+  /// exist.
+  ///
+  /// @return the topics that cannot be created, each with its reason
+  public CompletableFuture<List<String>> createForStreams(
+      Caller caller, Collection<CreatableTopic> topics) {
+    CompletableFuture<List<String>> refusals = CompletableFuture.completedFuture(new ArrayList<>());
+    for (CreatableTopic topic : topics) {
+      refusals =
+          refusals.thenCombine(
+              createForStreams(caller, topic),
+              (all, problem) -> {
+                if (problem.isFailure()) {
+                  all.add(topic.name() + " (" + problem.messageWithFallback() + ")");
+                }
+                return all;
+              });
+    }
+    return refusals;
+  }
+
+  private CompletableFuture<ApiError> createForStreams(Caller caller, CreatableTopic topic) {
     if (log.metadata().topic(topic.name()) != null) {
-      return ApiError.NONE;
+      return Outcomes.done();
     }
-    MetadataCommand.CreateTopic command = command(topic);
-    ApiError problem = factProblem(topic);
-    if (problem == null) {
-      problem = checkMinInsync(topic, command);
+    ApiError problem = statusConfigProblem(topic);
+    if (problem != null) {
+      return CompletableFuture.completedFuture(problem);
     }
-    if (!problem.isFailure()) {
-      problem = validate(command);
-    }
-    if (!problem.isFailure()) {
-      var _ = submit(command, (int) CREATE_BY_USE_TIMEOUT.toMillis());
-    }
-    return problem;
+    TopicSpec spec = spec(topic);
+    return create(caller, spec, true, CREATE_BY_USE_TIMEOUT_MILLIS)
+        .thenApply(
+            validation -> {
+              if (validation.isSuccess()) {
+                var _ = create(caller, spec, false, CREATE_BY_USE_TIMEOUT_MILLIS);
+              }
+              return validation;
+            });
   }
 
-  private static TopicId newId() {
-    // Not Uuid.ZERO and the like: a random UUID has its version bits set.
-    return new TopicId(UUID.randomUUID());
-  }
-
-  /// Proposes a change. Never fails: the error says what came of it.
-  CompletableFuture<ApiError> submit(MetadataCommand command, int timeoutMillis) {
-    // Composed, so that an exception from the call itself also completes the result.
-    return CompletableFuture.completedFuture(command)
-        .thenCompose(log.admin()::submit)
-        .orTimeout(AdminTimeouts.waitMillis(timeoutMillis), TimeUnit.MILLISECONDS)
-        .handle(
-            (reply, failure) ->
-                switch (reply) {
-                  case null -> AdminTimeouts.TIMED_OUT;
-                  case CommandResult.Applied ignored -> ApiError.NONE;
-                  case CommandResult.Refused refused -> error(refused.refusal());
-                });
-  }
-
-  /// What would come of a change.
-  ApiError validate(MetadataCommand command) {
-    return switch (MetadataMachine.decide(log.metadata(), command)) {
-      case Decision.Accepted ignored -> ApiError.NONE;
-      case Decision.Refused refused -> error(refused.refusal());
-    };
-  }
-
-  /// Alters a topic's settings or replication factor, or only checks that it could.
-  CompletableFuture<ApiError> alter(
-      MetadataCommand.AlterTopicConfigs command, boolean validateOnly, int timeoutMillis) {
-    Refusal refusal = MinInsyncPolicy.refusal(log.metadata(), command);
-    if (refusal != null) {
-      return CompletableFuture.completedFuture(error(refusal));
-    }
-    return validateOnly
-        ? CompletableFuture.completedFuture(validate(command))
-        : submit(command, timeoutMillis);
-  }
-
-  /// Checks a new topic against [MinInsyncPolicy]. A topic that leaves the replication factor to
-  /// the cluster passes: applications that set only `min.insync.replicas` must run on one node.
-  private ApiError checkMinInsync(CreatableTopic topic, MetadataCommand.CreateTopic command) {
-    Refusal refusal =
-        explicitFactor(topic) == null ? null : MinInsyncPolicy.refusal(log.metadata(), command);
-    return refusal == null ? ApiError.NONE : error(refusal);
-  }
-
-  private static ApiError error(Refusal refusal) {
-    return new ApiError(
-        KafkaErrors.of(refusal.reason()), TopicConfigNames.withSuggestion(refusal.message()));
+  private CompletableFuture<ApiError> create(
+      Caller caller, TopicSpec topic, boolean validateOnly, int timeoutMillis) {
+    return Outcomes.await(
+        timeoutMillis, () -> log.admin().createTopic(caller, topic, validateOnly));
   }
 
   // CreateTopics
@@ -218,25 +175,19 @@ public final class TopicRequests {
     if (problem != null) {
       return CompletableFuture.completedFuture(result(topic, problem));
     }
-    MetadataCommand.CreateTopic command = command(topic);
-    ApiError shortfall = checkMinInsync(topic, command);
-    if (shortfall.isFailure()) {
-      return CompletableFuture.completedFuture(result(topic, shortfall));
-    }
-    if (call.request().data().validateOnly()) {
-      ApiError error = validate(command);
-      return CompletableFuture.completedFuture(
-          error.isFailure() ? result(topic, error) : wouldBe(topic, command));
-    }
-    return submit(command, call.request().data().timeoutMs())
-        .thenApply(error -> error.isFailure() ? result(topic, error) : created(topic, command));
+    TopicSpec spec = spec(topic);
+    boolean validateOnly = call.request().data().validateOnly();
+    return create(call.caller(), spec, validateOnly, call.request().data().timeoutMs())
+        .thenApply(
+            error -> {
+              if (error.isFailure()) {
+                return result(topic, error);
+              }
+              return validateOnly ? wouldBe(topic, spec) : created(topic, spec);
+            });
   }
 
   private @Nullable ApiError problem(CreatableTopic topic) {
-    if (TopicNames.isInternal(topic.name())) {
-      return new ApiError(
-          Errors.INVALID_TOPIC_EXCEPTION, "the cluster creates this topic itself on first need");
-    }
     if (topic.name().length() > settings.topicNameLengthMax()) {
       return new ApiError(
           Errors.INVALID_TOPIC_EXCEPTION,
@@ -257,23 +208,15 @@ public final class TopicRequests {
         return new ApiError(Errors.INVALID_CONFIG, config.name() + " has no value");
       }
     }
-    return factProblem(topic);
+    return statusConfigProblem(topic);
   }
 
-  /// Checks the configs that DescribeConfigs shows and the metadata does not store as configs. A
-  /// tool that copies a topic sends them back.
-  private @Nullable ApiError factProblem(CreatableTopic topic) {
-    CreatableTopicConfig damaged = topic.configs().find(AdminConfigs.DAMAGED_SEGMENTS);
-    if (damaged != null && !damaged.value().isEmpty()) {
-      return new ApiError(Errors.INVALID_CONFIG, TopicFacts.DAMAGE_IS_READ_ONLY);
-    }
-    CreatableTopicConfig wished = topic.configs().find(AdminConfigs.REPLICAS_WISHED);
-    if (wished == null) {
-      return null;
-    }
-    Integer factor = TopicFacts.replicas(wished.value());
-    if (factor == null) {
-      return new ApiError(Errors.INVALID_CONFIG, TopicFacts.REPLICAS_NOT_A_NUMBER);
+  private @Nullable ApiError statusConfigProblem(CreatableTopic topic) {
+    Map<String, @Nullable String> values = values(topic);
+    ApiError problem = TopicStatusConfigs.problem(values, null);
+    Integer factor = TopicStatusConfigs.replicationFactor(values);
+    if (problem != null || factor == null) {
+      return problem;
     }
     // Metadata shows the lowered factor of the topic that is copied.
     int requested = topic.replicationFactor();
@@ -281,33 +224,38 @@ public final class TopicRequests {
         ? null
         : new ApiError(
             Errors.INVALID_CONFIG,
-            wished.name() + "=" + factor + " contradicts the replication factor " + requested);
+            AdminConfigs.REPLICATION_FACTOR
+                + "="
+                + factor
+                + " contradicts the replication factor "
+                + requested);
   }
 
-  /// The replication factor that the request names, in its field or as a config; null for none.
-  private static @Nullable Integer explicitFactor(CreatableTopic topic) {
-    CreatableTopicConfig wished = topic.configs().find(AdminConfigs.REPLICAS_WISHED);
-    if (wished != null) {
-      return TopicFacts.replicas(wished.value());
-    }
-    return topic.replicationFactor() == DEFAULT ? null : (int) topic.replicationFactor();
+  private static Map<String, @Nullable String> values(CreatableTopic topic) {
+    Map<String, @Nullable String> values = new HashMap<>();
+    topic.configs().forEach(config -> values.put(config.name(), config.value()));
+    return values;
   }
 
   private int lowered(int replicationFactor) {
     return Math.max(1, Math.min(replicationFactor, log.metadata().takerCount()));
   }
 
-  private MetadataCommand.CreateTopic command(CreatableTopic topic) {
-    TreeMap<String, String> configs = new TreeMap<>();
+  private TopicSpec spec(CreatableTopic topic) {
+    Map<String, String> configs = new HashMap<>();
     topic.configs().forEach(config -> configs.put(config.name(), config.value()));
-    configs.remove(AdminConfigs.REPLICAS_WISHED);
-    configs.remove(AdminConfigs.DAMAGED_SEGMENTS);
-    return new MetadataCommand.CreateTopic(
-        newId(),
-        topic.name(),
-        topic.numPartitions() == DEFAULT ? settings.defaultPartitions() : topic.numPartitions(),
-        Objects.requireNonNullElse(explicitFactor(topic), settings.defaultReplicationFactor()),
-        configs);
+    configs.keySet().removeIf(TopicStatusConfigs::contains);
+    int partitions =
+        topic.numPartitions() == DEFAULT ? settings.defaultPartitions() : topic.numPartitions();
+    TopicSpec spec =
+        TopicSpec.of(topic.name(), partitions, settings.defaultReplicationFactor(), configs);
+    Integer factor = TopicStatusConfigs.replicationFactor(values(topic));
+    if (factor != null) {
+      return spec.withExplicitFactor(factor);
+    }
+    return topic.replicationFactor() == DEFAULT
+        ? spec
+        : spec.withExplicitFactor(topic.replicationFactor());
   }
 
   private static CreatableTopicResult result(CreatableTopic topic, ApiError error) {
@@ -317,15 +265,15 @@ public final class TopicRequests {
         .setErrorMessage(error.message());
   }
 
-  private CreatableTopicResult wouldBe(CreatableTopic topic, MetadataCommand.CreateTopic command) {
-    int replicas = lowered(command.replicationFactor());
-    return described(result(topic, ApiError.NONE), command.partitions(), replicas)
-        .setConfigs(configs(command.configs()));
+  private CreatableTopicResult wouldBe(CreatableTopic topic, TopicSpec spec) {
+    int replicas = lowered(spec.replicationFactor());
+    return described(result(topic, ApiError.NONE), spec.partitions(), replicas)
+        .setConfigs(configs(spec.configs()));
   }
 
-  private CreatableTopicResult created(CreatableTopic topic, MetadataCommand.CreateTopic command) {
+  private CreatableTopicResult created(CreatableTopic topic, TopicSpec spec) {
     CreatableTopicResult result = result(topic, ApiError.NONE);
-    TopicRecord made = log.metadata().topic(command.id());
+    TopicRecord made = log.metadata().topic(spec.id());
     if (made == null) {
       // Deleted again in between.
       return result;
@@ -373,7 +321,7 @@ public final class TopicRequests {
     MetadataState state = log.metadata();
     Set<TopicId> seen = new HashSet<>();
     for (DeleteTopicState topic : wanted) {
-      results.add(delete(state, topic, seen, call.request().data().timeoutMs()));
+      results.add(delete(call.caller(), state, topic, seen, call.request().data().timeoutMs()));
     }
     call.answerWhenAll(
         results,
@@ -385,7 +333,11 @@ public final class TopicRequests {
   }
 
   private CompletableFuture<DeletableTopicResult> delete(
-      MetadataState state, DeleteTopicState wanted, Set<TopicId> seen, int timeoutMillis) {
+      Caller caller,
+      MetadataState state,
+      DeleteTopicState wanted,
+      Set<TopicId> seen,
+      int timeoutMillis) {
     DeletableTopicResult result =
         new DeletableTopicResult().setName(wanted.name()).setTopicId(wanted.topicId());
     boolean isById = wanted.name() == null;
@@ -403,14 +355,11 @@ public final class TopicRequests {
               "there is no such topic"));
     }
     result.setName(topic.name()).setTopicId(Topology.uuid(topic.id()));
-    if (TopicNames.isInternal(topic.name())) {
-      return completed(result, new ApiError(Errors.INVALID_REQUEST, IS_INTERNAL));
-    }
     if (!seen.add(topic.id())) {
       return completed(
           result, new ApiError(Errors.INVALID_REQUEST, "the topic is twice in the request"));
     }
-    return submit(new MetadataCommand.DeleteTopic(topic.id()), timeoutMillis)
+    return Outcomes.await(timeoutMillis, () -> log.admin().deleteTopic(caller, topic.id()))
         .thenCompose(error -> completed(result, error));
   }
 
@@ -431,8 +380,7 @@ public final class TopicRequests {
       if (answered.add(topic.name())) {
         CompletableFuture<ApiError> outcome =
             duplicates.contains(topic.name())
-                ? CompletableFuture.completedFuture(
-                    new ApiError(Errors.INVALID_REQUEST, "the topic is twice in the request"))
+                ? refused(Errors.INVALID_REQUEST, "the topic is twice in the request")
                 : createPartitions(call, topic);
         results.add(
             outcome.thenApply(
@@ -452,29 +400,19 @@ public final class TopicRequests {
       Call<CreatePartitionsRequest> call, CreatePartitionsTopic wanted) {
     TopicRecord topic = log.metadata().topic(wanted.name());
     if (topic == null) {
-      return CompletableFuture.completedFuture(
-          new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such topic"));
+      return refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such topic");
     }
     if (wanted.assignments() != null && !wanted.assignments().isEmpty()) {
-      return CompletableFuture.completedFuture(
-          new ApiError(
-              Errors.INVALID_REPLICA_ASSIGNMENT,
-              "replicas cannot be assigned by hand: the cluster places them"));
+      return refused(
+          Errors.INVALID_REPLICA_ASSIGNMENT,
+          "replicas cannot be assigned by hand: the cluster places them");
     }
-    if (TopicNames.isInternal(topic.name())) {
-      return CompletableFuture.completedFuture(new ApiError(Errors.INVALID_REQUEST, IS_INTERNAL));
-    }
-    int now = topic.partitions().size();
-    if (wanted.count() <= now) {
-      return CompletableFuture.completedFuture(
-          new ApiError(
-              Errors.INVALID_PARTITIONS,
-              "the topic has " + now + " partitions; " + wanted.count() + " are not more"));
-    }
-    MetadataCommand command = new MetadataCommand.CreatePartitions(topic.id(), now, wanted.count());
-    return call.request().data().validateOnly()
-        ? CompletableFuture.completedFuture(validate(command))
-        : submit(command, call.request().data().timeoutMs());
+    var request = call.request().data();
+    return Outcomes.await(
+        request.timeoutMs(),
+        () ->
+            log.admin()
+                .addPartitions(call.caller(), topic.id(), wanted.count(), request.validateOnly()));
   }
 
   private static <T> Set<String> duplicates(Iterable<T> items, Function<T, String> name) {

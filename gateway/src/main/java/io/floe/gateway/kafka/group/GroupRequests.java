@@ -10,10 +10,10 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
@@ -32,7 +32,6 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeResponse;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
@@ -131,15 +130,17 @@ public final class GroupRequests {
   /// the member asks again. Of those that cannot be made it hears why, or it would wait in silence.
   public void streamsHeartbeat(Call<StreamsGroupHeartbeatRequest> call) {
     call.answerWhen(
-        groups.service().streamsGroupHeartbeat(call.context(), call.request().data()),
-        result -> {
-          List<String> refused = new ArrayList<>();
-          for (CreatableTopic topic : result.creatableTopics().values()) {
-            ApiError problem = topics.createForStreams(topic);
-            if (problem.isFailure()) {
-              refused.add(topic.name() + " (" + problem.messageWithFallback() + ")");
-            }
-          }
+        groups
+            .service()
+            .streamsGroupHeartbeat(call.context(), call.request().data())
+            .thenCompose(
+                result ->
+                    topics
+                        .createForStreams(call.caller(), result.creatableTopics().values())
+                        .thenApply(refused -> Map.entry(result, refused))),
+        outcome -> {
+          var result = outcome.getKey();
+          List<String> refused = outcome.getValue();
           if (!refused.isEmpty()) {
             tell(call.request().data(), result.data(), refused);
           }

@@ -1,8 +1,8 @@
 package io.floe.gateway.kafka.protocol;
 
+import io.floe.api.admin.AdminResult;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
-import io.floe.consensus.metadata.core.Refusal;
 import io.floe.model.batch.BatchValidation;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -37,12 +37,13 @@ public final class KafkaErrors {
     return Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
   }
 
-  public static Errors of(Refusal.Reason reason) {
+  public static Errors of(AdminResult.Reason reason) {
     return switch (reason) {
       case INVALID_NAME -> Errors.INVALID_TOPIC_EXCEPTION;
       case INVALID_PARTITIONS -> Errors.INVALID_PARTITIONS;
       case INVALID_REPLICATION_FACTOR -> Errors.INVALID_REPLICATION_FACTOR;
       case INVALID_CONFIG -> Errors.INVALID_CONFIG;
+      case INVALID_REQUEST -> Errors.INVALID_REQUEST;
       case TOPIC_EXISTS -> Errors.TOPIC_ALREADY_EXISTS;
       case UNKNOWN_TOPIC -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
       case UNKNOWN_SEGMENT, UNKNOWN_NODE -> Errors.UNKNOWN_SERVER_ERROR;

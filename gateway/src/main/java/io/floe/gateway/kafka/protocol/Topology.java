@@ -1,6 +1,7 @@
 package io.floe.gateway.kafka.protocol;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
@@ -107,12 +108,19 @@ public final class Topology {
   /// @param offline replicas whose node is down, is not registered, or is with another store
   public record Replicas(List<Integer> all, List<Integer> inSync, List<Integer> offline) {
     public static Replicas of(
-        LogService log, MetadataState state, TopicRecord topic, PartitionRecord partition) {
+        Caller caller,
+        LogService log,
+        MetadataState state,
+        TopicRecord topic,
+        PartitionRecord partition) {
       List<Integer> all = replicas(partition);
       List<Integer> offline = offlineReplicas(log, state, partition);
       List<Integer> inSync =
           all.stream()
-              .filter(id -> !offline.contains(id) && !isLate(log, partition.last(), new NodeId(id)))
+              .filter(
+                  id ->
+                      !offline.contains(id)
+                          && !isLate(caller, log, partition.last(), new NodeId(id)))
               .toList();
       int missing = topic.copies(state.takerCount()) - all.size();
       if (missing <= 0) {
@@ -131,8 +139,8 @@ public final class Topology {
     }
 
     /// Kafka's clients know no leader that is out of sync.
-    private static boolean isLate(LogService log, SegmentRecord last, NodeId node) {
-      return !node.equals(last.writer().node()) && log.admin().status().isLate(last, node);
+    private static boolean isLate(Caller caller, LogService log, SegmentRecord last, NodeId node) {
+      return !node.equals(last.writer().node()) && log.admin().isLagging(caller, last, node);
     }
 
     private static List<Integer> with(List<Integer> ids, List<NodeRecord> more) {

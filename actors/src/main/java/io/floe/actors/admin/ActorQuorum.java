@@ -1,0 +1,52 @@
+package io.floe.actors.admin;
+
+import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.api.admin.ClusterChange;
+import io.floe.api.admin.ClusterReply;
+import io.floe.api.admin.ClusterView;
+import io.floe.consensus.metadata.core.CommandResult;
+import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.model.NodeId;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Scheduler;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+
+/// The metadata quorum, reached through this node's metadata actor.
+record ActorQuorum(ActorRef<MetadataProtocol> actor, Scheduler scheduler)
+    implements MetadataQuorum {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(12);
+
+  @Override
+  public CompletionStage<CommandResult> submit(MetadataCommand command) {
+    return AskPattern.<MetadataProtocol, MetadataProtocol.Outcome>ask(
+            actor, replyTo -> new MetadataProtocol.Submit(command, replyTo), TIMEOUT, scheduler)
+        .thenApply(MetadataProtocol.Outcome::reply);
+  }
+
+  @Override
+  public CompletionStage<Boolean> awaitApplied(long version, Set<NodeId> nodes) {
+    return AskPattern.ask(
+        actor,
+        replyTo -> new MetadataProtocol.AwaitEverywhere(version, nodes, replyTo),
+        TIMEOUT,
+        scheduler);
+  }
+
+  @Override
+  public CompletionStage<ClusterView> describe() {
+    return AskPattern.ask(actor, MetadataProtocol.GetStatus::new, TIMEOUT, scheduler);
+  }
+
+  @Override
+  public CompletionStage<ClusterReply> change(ClusterChange change, NodeId node) {
+    return AskPattern.ask(
+        actor,
+        replyTo -> new MetadataProtocol.ChangeMembership(change, node, replyTo),
+        CHANGE_TIMEOUT,
+        scheduler);
+  }
+}

@@ -1,0 +1,204 @@
+package io.floe.actors.admin;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import io.floe.api.Caller;
+import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.AdminResult.Reason;
+import io.floe.api.admin.ConfigUpdate;
+import io.floe.api.admin.TopicChange;
+import io.floe.api.admin.TopicSpec;
+import io.floe.consensus.metadata.core.CommandResult;
+import io.floe.consensus.metadata.core.Decision;
+import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.MetadataMachine;
+import io.floe.consensus.metadata.core.Refusal;
+import io.floe.consensus.placement.LivenessView;
+import io.floe.consensus.placement.MinInsyncPolicy;
+import io.floe.model.NodeId;
+import io.floe.model.TopicId;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.TopicConfigNames;
+import io.floe.model.metadata.TopicNames;
+import io.floe.model.metadata.TopicRecord;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+
+/// Turns admin operations into metadata commands, and validates or proposes them.
+///
+/// Rules that depend on the caller, on liveness or on the version of this node are applied here.
+/// The state machine cannot apply them: every node must decide a committed command in the same way.
+final class MetadataChanges {
+  private static final String INTERNAL_TOPIC =
+      "the topic is internal: all groups, with their offsets, depend on it as it is";
+
+  private final NodeView node;
+  private final MetadataQuorum quorum;
+
+  MetadataChanges(NodeView node, MetadataQuorum quorum) {
+    this.node = node;
+    this.quorum = quorum;
+  }
+
+  CompletionStage<AdminResult> createTopic(Caller caller, TopicSpec topic, boolean validateOnly) {
+    if (TopicNames.isInternal(topic.name()) && !caller.equals(Caller.NODE)) {
+      return refused(Reason.INVALID_NAME, "the cluster creates this topic itself on first need");
+    }
+    var create =
+        new MetadataCommand.CreateTopic(
+            topic.id(),
+            topic.name(),
+            topic.partitions(),
+            topic.replicationFactor(),
+            new TreeMap<>(topic.configs()));
+    Refusal refusal =
+        topic.isFactorExplicit() ? MinInsyncPolicy.refusal(node.metadata().get(), create) : null;
+    return refusal == null ? run(create, validateOnly) : completedStage(result(refusal));
+  }
+
+  CompletionStage<AdminResult> deleteTopic(TopicId id) {
+    TopicRecord topic = node.metadata().get().topic(id);
+    return topic != null && TopicNames.isInternal(topic.name())
+        ? refused(Reason.INVALID_REQUEST, INTERNAL_TOPIC)
+        : run(new MetadataCommand.DeleteTopic(id), false);
+  }
+
+  CompletionStage<AdminResult> addPartitions(TopicId id, int total, boolean validateOnly) {
+    TopicRecord topic = node.metadata().get().topic(id);
+    if (topic == null) {
+      return refused(Reason.UNKNOWN_TOPIC, "there is no such topic");
+    }
+    if (TopicNames.isInternal(topic.name())) {
+      return refused(Reason.INVALID_REQUEST, INTERNAL_TOPIC);
+    }
+    int now = topic.partitions().size();
+    return total <= now
+        ? refused(
+            Reason.INVALID_PARTITIONS,
+            "the topic has " + now + " partitions; " + total + " are not more")
+        : run(new MetadataCommand.CreatePartitions(id, now, total), validateOnly);
+  }
+
+  CompletionStage<AdminResult> alterTopic(TopicChange change, boolean validateOnly) {
+    var alter =
+        new MetadataCommand.AlterTopicConfigs(
+            change.topic(),
+            change.expectedVersion(),
+            changes(change.configs()),
+            change.replicationFactor());
+    Refusal refusal = MinInsyncPolicy.refusal(node.metadata().get(), alter);
+    return refusal == null ? run(alter, validateOnly) : completedStage(result(refusal));
+  }
+
+  CompletionStage<AdminResult> alterGroupConfigs(
+      String group, List<ConfigUpdate> updates, boolean validateOnly) {
+    return run(new MetadataCommand.AlterGroupConfigs(group, changes(updates)), validateOnly);
+  }
+
+  CompletionStage<AdminResult> setDraining(NodeId target, boolean isDraining) {
+    return run(new MetadataCommand.SetDraining(target, isDraining), false);
+  }
+
+  private static List<MetadataCommand.ConfigChange> changes(List<ConfigUpdate> updates) {
+    return updates.stream()
+        .map(update -> new MetadataCommand.ConfigChange(update.name(), update.value()))
+        .toList();
+  }
+
+  private CompletionStage<AdminResult> run(MetadataCommand command, boolean validateOnly) {
+    if (validateOnly) {
+      return completedStage(
+          MetadataMachine.decide(node.metadata().get(), command) instanceof Decision.Refused refused
+              ? result(refused.refusal())
+              : AdminResult.DONE);
+    }
+    return submit(command)
+        .thenApply(
+            reply ->
+                reply instanceof CommandResult.Refused refused
+                    ? result(refused.refusal())
+                    : AdminResult.DONE);
+  }
+
+  CompletionStage<CommandResult> submit(MetadataCommand command) {
+    return switch (command) {
+      case MetadataCommand.CreateTopic create -> submitEverywhere(placed(create));
+      case MetadataCommand.CreatePartitions create -> submitEverywhere(placed(create));
+      case MetadataCommand.DeleteTopic _ -> submitEverywhere(command);
+      default -> quorum.submit(command);
+    };
+  }
+
+  /// Also waits until the live nodes have applied the command, because the client may ask any of
+  /// them next.
+  private CompletionStage<CommandResult> submitEverywhere(MetadataCommand command) {
+    return quorum
+        .submit(command)
+        .thenCompose(
+            reply ->
+                reply instanceof CommandResult.Applied applied
+                    ? quorum
+                        .awaitApplied(applied.version(), node.liveness().live())
+                        .handle((_, _) -> reply)
+                    : completedStage(reply));
+  }
+
+  private MetadataCommand placed(MetadataCommand.CreateTopic create) {
+    List<NodeId> avoided = avoided();
+    return avoided.isEmpty()
+        ? create
+        : new MetadataCommand.CreateTopic(
+            create.id(),
+            create.name(),
+            create.partitions(),
+            create.replicationFactor(),
+            create.configs(),
+            MetadataCommand.Placing.avoiding(avoided));
+  }
+
+  private MetadataCommand placed(MetadataCommand.CreatePartitions create) {
+    List<NodeId> avoided = avoided();
+    return avoided.isEmpty()
+        ? create
+        : new MetadataCommand.CreatePartitions(
+            create.id(),
+            create.expectedPartitions(),
+            create.partitions(),
+            MetadataCommand.Placing.avoiding(avoided));
+  }
+
+  /// The nodes that new partitions avoid if there are enough others. While some nodes are down, the
+  /// deprioritized ones are needed too.
+  private List<NodeId> avoided() {
+    LivenessView placement = node.placement().get();
+    List<NodeId> down =
+        node.metadata().get().nodes().stream()
+            .map(NodeRecord::id)
+            .filter(node.isLive().negate())
+            .toList();
+    return down.isEmpty() && placement != null ? List.copyOf(placement.deprioritized()) : down;
+  }
+
+  private static CompletionStage<AdminResult> refused(Reason reason, String message) {
+    return completedStage(new AdminResult.Refused(reason, message));
+  }
+
+  private static AdminResult result(Refusal refusal) {
+    Reason reason =
+        switch (refusal.reason()) {
+          case INVALID_NAME -> Reason.INVALID_NAME;
+          case INVALID_PARTITIONS -> Reason.INVALID_PARTITIONS;
+          case INVALID_REPLICATION_FACTOR -> Reason.INVALID_REPLICATION_FACTOR;
+          case INVALID_CONFIG -> Reason.INVALID_CONFIG;
+          case TOPIC_EXISTS -> Reason.TOPIC_EXISTS;
+          case UNKNOWN_TOPIC -> Reason.UNKNOWN_TOPIC;
+          case UNKNOWN_SEGMENT -> Reason.UNKNOWN_SEGMENT;
+          case UNKNOWN_NODE -> Reason.UNKNOWN_NODE;
+          case CONFLICT -> Reason.CONFLICT;
+          case LIMIT_REACHED -> Reason.LIMIT_REACHED;
+          case NOT_STORED -> Reason.NOT_STORED;
+        };
+    return new AdminResult.Refused(reason, TopicConfigNames.withSuggestion(refusal.message()));
+  }
+}

@@ -1,0 +1,23 @@
+package io.floe.actors.admin;
+
+import io.floe.api.admin.ClusterChange;
+import io.floe.api.admin.ClusterReply;
+import io.floe.api.admin.ClusterView;
+import io.floe.consensus.metadata.core.CommandResult;
+import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.model.NodeId;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/// What admin operations need from the metadata quorum. A stage fails when its outcome is unknown.
+public interface MetadataQuorum {
+  /// Proposes a command. Completes when it is refused, or committed and applied on this node.
+  CompletionStage<CommandResult> submit(MetadataCommand command);
+
+  /// Completes when the nodes have applied a version of the metadata, or after a timeout.
+  CompletionStage<?> awaitApplied(long version, Set<NodeId> nodes);
+
+  CompletionStage<ClusterView> describe();
+
+  CompletionStage<ClusterReply> change(ClusterChange change, NodeId node);
+}

@@ -1,0 +1,72 @@
+package io.floe.api.admin.tunnel;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The names under which admin operations travel as Kafka configs.
+public final class AdminConfigs {
+  /// A list config of the broker without a name, which Kafka uses for cluster-wide defaults.
+  public static final String DRAINING_NODES = "floe.draining.nodes";
+
+  /// Reports are described as topics with this prefix. No real topic has a colon in its name.
+  public static final String REPORT_PREFIX = "floe:";
+
+  public static final String DOCTOR = "floe:doctor";
+  public static final String REBALANCE = "floe:rebalance";
+
+  /// Followed by the name of a topic.
+  public static final String SEGMENTS_OF = "floe:segments:";
+
+  // Configs of one broker.
+  public static final String VERIFY = "floe.verify";
+  public static final String VERIFY_REPORT = "floe.verify.report";
+  public static final String MOVES = "floe.moves";
+  public static final String FORCE_SEAL = "floe.force.seal";
+  public static final String GIVE_UP = "floe.give.up";
+
+  /// The replication factor of a topic, before it is lowered to the number of nodes. It can be set,
+  /// and has no default to restore.
+  public static final String REPLICATION_FACTOR = "floe.replication.factor";
+
+  /// The older name of [#REPLICATION_FACTOR], which nodes of every version accept.
+  public static final String REPLICAS_WISHED = "floe.replicas.wished";
+
+  /// A read-only config of a topic: the segments with acknowledged records that cannot be read.
+  public static final String DAMAGED_SEGMENTS = "floe.damaged.segments";
+
+  /// A string of Kafka's protocol has at most 32,767 bytes, and a `char` takes at most three.
+  private static final int PART_LENGTH = 10_000;
+
+  private AdminConfigs() {}
+
+  /// Splits a report into the configs `value`, `value.1`, `value.2` and so on, in that order.
+  public static Map<String, String> split(String report) {
+    Map<String, String> parts = new LinkedHashMap<>();
+    int from = 0;
+    do {
+      int to = Math.min(report.length(), from + PART_LENGTH);
+      if (to < report.length() && Character.isHighSurrogate(report.charAt(to - 1))) {
+        to--;
+      }
+      parts.put(part(parts.size()), report.substring(from, to));
+      from = to;
+    } while (from < report.length());
+    return parts;
+  }
+
+  /// Reverses [#split]. Returns null if the configs hold no report.
+  public static @Nullable String join(Map<String, String> configs) {
+    List<String> parts = new ArrayList<>();
+    while (configs.containsKey(part(parts.size()))) {
+      parts.add(configs.get(part(parts.size())));
+    }
+    return parts.isEmpty() ? null : String.join("", parts);
+  }
+
+  private static String part(int index) {
+    return index == 0 ? "value" : "value." + index;
+  }
+}

@@ -1,0 +1,67 @@
+package io.floe.gateway;
+
+import io.floe.api.admin.ClusterReply;
+import io.floe.api.admin.Upkeep;
+import io.floe.api.admin.VerificationReport;
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.SegmentId;
+import io.floe.model.TopicId;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/// Records the admin operations that reach the replication actors.
+public final class RecordedReplication implements Upkeep {
+  public final List<String> told = new CopyOnWriteArrayList<>();
+  public final List<VerificationReport> reports = new CopyOnWriteArrayList<>();
+  public volatile ClusterReply forceReply = new ClusterReply(true, "");
+
+  @Override
+  public CompletionStage<VerificationReport> verifyCopies(String token, @Nullable TopicId topic) {
+    told.add("verify " + token + (topic == null ? " all" : " one"));
+    return CompletableFuture.completedStage(
+        new VerificationReport(token, false, 0, 0, 0, 0, List.of(), 0));
+  }
+
+  @Override
+  public CompletionStage<List<VerificationReport>> copyReports() {
+    return CompletableFuture.completedStage(List.copyOf(reports));
+  }
+
+  @Override
+  public void move(
+      PartitionId partition,
+      SegmentId segment,
+      NodeId writer,
+      @Nullable NodeId copyFrom,
+      @Nullable NodeId copyTo) {
+    told.add(
+        "move "
+            + partition.index()
+            + " segment "
+            + segment
+            + " writer "
+            + writer
+            + " copy "
+            + copyFrom
+            + " to "
+            + copyTo);
+  }
+
+  @Override
+  public CompletionStage<ClusterReply> giveUp(
+      PartitionId partition, Set<NodeId> lost, String reason) {
+    told.add("give up " + partition.index() + " with " + lost + ": " + reason);
+    return CompletableFuture.completedStage(forceReply);
+  }
+
+  @Override
+  public CompletionStage<ClusterReply> forceSeal(PartitionId partition, String reason) {
+    told.add("force " + partition.index() + ": " + reason);
+    return CompletableFuture.completedStage(forceReply);
+  }
+}
