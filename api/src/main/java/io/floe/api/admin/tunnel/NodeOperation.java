@@ -30,6 +30,8 @@ public sealed interface NodeOperation {
   /// The value to append to that config.
   String encode();
 
+  /// Verifies the sealed replicas of the node.
+  ///
   /// @param token 1 to 36 letters, digits and `-`
   /// @param topic null for all topics
   record Verify(String token, @Nullable String topic) implements NodeOperation {
@@ -53,6 +55,8 @@ public sealed interface NodeOperation {
     }
   }
 
+  /// Rolls an open segment that the node writes.
+  ///
   /// @param writer the node that is to write the next segment
   /// @param from null, like `to`, if only the leader moves
   record Move(
@@ -96,6 +100,7 @@ public sealed interface NodeOperation {
     }
   }
 
+  /// Seals a segment without its recovery quorum.
   record ForceSeal(PartitionName partition, String reason) implements NodeOperation {
     private static final Pattern FORM = Pattern.compile("([^:]+):(\\d{1,9}):(.+)", Pattern.DOTALL);
 
@@ -115,6 +120,7 @@ public sealed interface NodeOperation {
     }
   }
 
+  /// Removes the sealed segments that only lost nodes or stores had.
   record GiveUp(PartitionName partition, List<NodeId> lost, String reason)
       implements NodeOperation {
     private static final Pattern FORM =

@@ -113,14 +113,10 @@ final class AdminTunnel {
     Admin admin = log.admin();
     CompletionStage<AdminResult> valid = CompletableFuture.completedStage(AdminResult.DONE);
     return switch (operation) {
-      case NodeOperation.Verify(String token, String topic) -> {
-        Function<@Nullable TopicId, CompletionStage<AdminResult>> verify =
-            id ->
-                validateOnly
-                    ? valid
-                    : admin.verifyReplicas(caller, token, id).thenApply(_ -> AdminResult.DONE);
-        yield topic == null ? verify.apply(null) : onTopic(topic, verify);
-      }
+      case NodeOperation.Verify(var token, var topic) ->
+          topic == null
+              ? verify(caller, token, null, validateOnly)
+              : onTopic(topic, id -> verify(caller, token, id, validateOnly));
       case NodeOperation.Move(var partition, var segment, var writer, var from, var to) ->
           onPartition(
               partition,
@@ -135,6 +131,13 @@ final class AdminTunnel {
               partition,
               id -> validateOnly ? valid : admin.giveUp(caller, id, Set.copyOf(lost), reason));
     };
+  }
+
+  private CompletionStage<AdminResult> verify(
+      Caller caller, String token, @Nullable TopicId topic, boolean validateOnly) {
+    return validateOnly
+        ? CompletableFuture.completedStage(AdminResult.DONE)
+        : log.admin().verifyReplicas(caller, token, topic).thenApply(_ -> AdminResult.DONE);
   }
 
   private CompletionStage<AdminResult> onPartition(
