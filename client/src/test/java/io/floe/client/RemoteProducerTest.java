@@ -47,7 +47,7 @@ final class RemoteProducerTest extends ProducerTest {
           Source.single(ProducerRecord.<String, String>of(TOPIC, "x".repeat(3_000)))
               .runWith(Producer.plainSink(settings), system);
       assertThat(failureOf(end, ProducerException.class))
-          .hasMessageContaining("the node takes 2048");
+          .hasMessageContaining("the node's limit is 2048");
     }
   }
 

@@ -9,7 +9,7 @@ import io.floe.client.internal.group.OwnedPartition;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 
-/// Records with the offset that says: processed up to here.
+/// Decodes records and pairs each with its committable offset.
 ///
 /// Thread-safety: none; one batch at a time.
 final class CommittableDecoder<K, V> implements SourceStage.Decoder<CommittableMessage<K, V>> {

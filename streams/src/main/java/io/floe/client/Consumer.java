@@ -261,7 +261,7 @@ public final class Consumer {
           committablePartitioned(
               ConsumerSettings<K, V> settings,
               Subscription.Topics subscription,
-              GroupSession.@Nullable OffsetsOnAssign known,
+              GroupSession.@Nullable OffsetsOnAssign applicationOffsets,
               Function<ConsumerRecord<K, V>, String> metadata) {
     Function<GroupSession, SourceStage.Decoder<CommittableMessage<K, V>>> decoder =
         session -> new CommittableDecoder<>(settings, session, metadata);
@@ -270,7 +270,11 @@ public final class Consumer {
             settings,
             () ->
                 SourceRun.member(
-                    settings.log().client(), settings.group(), subscription, known, decoder),
+                    settings.log().client(),
+                    settings.group(),
+                    subscription,
+                    applicationOffsets,
+                    decoder),
             run -> decoder.apply(Objects.requireNonNull(run.session()))));
   }
 

@@ -30,7 +30,7 @@ public record ConsumerBatch(String topic, int partition, ByteBuffer bytes) {
     return BatchHeader.recordCount(bytes, 0);
   }
 
-  /// The tenure that wrote it.
+  /// The epoch of the writer that appended it.
   public int epoch() {
     return BatchHeader.epoch(bytes, 0);
   }

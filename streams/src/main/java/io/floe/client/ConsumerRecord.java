@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param timestamp milliseconds since the epoch: the producer's, or the log's where the topic says
 ///   so
-/// @param epoch the tenure that wrote it; Kafka's leader epoch
+/// @param epoch the writer's epoch, which is Kafka's leader epoch
 /// @param key null when the record has none
 /// @param value null when the record has none
 public record ConsumerRecord<K, V>(

@@ -36,7 +36,8 @@ public sealed interface StartAt {
   record Committed(String group, StartAt otherwise) implements StartAt {
     public Committed {
       if (group.isEmpty() || otherwise instanceof Committed) {
-        throw new IllegalArgumentException("a group and another place to start are needed");
+        throw new IllegalArgumentException(
+            "a committed start needs a group id and a fallback that is not itself committed");
       }
     }
   }

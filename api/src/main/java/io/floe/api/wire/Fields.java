@@ -152,7 +152,7 @@ final class Fields {
       try {
         return StandardCharsets.UTF_8.newDecoder().decode(utf8).toString();
       } catch (CharacterCodingException e) {
-        throw new WireException("a text is not UTF-8");
+        throw new WireException("a string is not UTF-8");
       }
     }
 
@@ -180,7 +180,7 @@ final class Fields {
 
     void end() {
       if (bytes.hasRemaining()) {
-        throw new WireException(bytes.remaining() + " bytes behind the last field");
+        throw new WireException(bytes.remaining() + " bytes after the last field");
       }
     }
 

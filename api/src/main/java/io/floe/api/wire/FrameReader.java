@@ -66,7 +66,7 @@ public final class FrameReader {
         int read = channel.read(in);
         in.flip();
         if (read < 0) {
-          throw new EOFException("the connection ended inside of a frame");
+          throw new EOFException("the connection closed in the middle of a frame");
         }
       }
       int count = Math.min(in.remaining(), frame.remaining());
@@ -85,7 +85,7 @@ public final class FrameReader {
       in.flip();
       if (read < 0) {
         if (in.hasRemaining()) {
-          throw new EOFException("the connection ended inside of a frame");
+          throw new EOFException("the connection closed in the middle of a frame");
         }
         return false;
       }

@@ -15,7 +15,7 @@ final class RemoteClusterTest {
   private static final String TOPIC = "orders";
 
   @Test
-  void hearsAnotherNodeWhenCallsKeepGoingAstrayAndTheFollowedOneTellsNothingNew() throws Exception {
+  void addsAMetadataFeedWhenCallsStayMisroutedAndTheViewDoesNotChange() throws Exception {
     try (InMemoryLog cutOff = new InMemoryLog();
         InMemoryLog healthy = new InMemoryLog();
         NativeServer first = Remote.serve(cutOff, "");
@@ -32,7 +32,7 @@ final class RemoteClusterTest {
       assertThat(cluster.view().byName()).isEmpty();
       StreamFixture.eventually(
           () -> {
-            cluster.wentAstray();
+            cluster.misrouted();
             return cluster.view().byName().size() == 10;
           });
       healthy.createTopic(TOPIC, 1);

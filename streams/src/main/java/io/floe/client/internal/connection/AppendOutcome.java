@@ -2,12 +2,12 @@ package io.floe.client.internal.connection;
 
 import io.floe.api.log.AppendResult;
 
-/// What became of an append.
+/// The outcome of an append.
 public sealed interface AppendOutcome {
 
-  /// The log has answered.
+  /// The log's result.
   record Of(AppendResult result) implements AppendOutcome {}
 
-  /// The node's edge refuses the batch as it is, now and later.
+  /// The batch failed validation and must not be retried.
   record Invalid(String message) implements AppendOutcome {}
 }

@@ -1,6 +1,6 @@
 package io.floe.client.internal.connection;
 
-/// A request has no answer, since its connection ended or never came to be.
+/// A request got no response, because its connection closed or could not be opened.
 final class ConnectionLostException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -11,7 +11,7 @@ final class ConnectionLostException extends RuntimeException {
     this.isSent = isSent;
   }
 
-  /// Whether the node may have had the request. False: it was certainly not sent.
+  /// Whether the node may have received the request.
   boolean isSent() {
     return isSent;
   }

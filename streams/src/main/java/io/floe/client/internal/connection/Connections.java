@@ -13,20 +13,20 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// The connections to a cluster's nodes, at most one to each address, made when something is asked.
+/// The connections to a cluster's nodes: at most one per address, opened on demand.
 ///
-/// All belong to one cluster: the first greeting says which, or whoever made this; a node of
-/// another one is not talked to.
+/// All belong to one cluster, named by the constructor or by the first handshake. A node of another
+/// cluster is rejected.
 ///
 /// Thread-safety: any thread; nothing blocks.
 final class Connections implements AutoCloseable {
-  private static final long SWEEP_MILLIS = 250;
+  private static final long CHECK_INTERVAL_MILLIS = 250;
   private static final long IDLE_NANOS = Duration.ofSeconds(60).toNanos();
 
   private final RemoteSettings settings;
   private final Map<HostPort, NodeConnection> open = new HashMap<>();
   private @Nullable String clusterId;
-  private boolean isSweeping;
+  private boolean isChecking;
   private boolean isClosed;
 
   /// @param clusterId the cluster to talk to; null for the one that answers first
@@ -41,20 +41,20 @@ final class Connections implements AutoCloseable {
     return connection == null ? closed(address) : connection.ask(request);
   }
 
-  /// Waits for more behind an offset.
+  /// Waits for records beyond an offset.
   ///
-  /// @param over called once when the wait is over, however; not after a cancel. Must not block
-  LogClient.Await await(HostPort address, Request.Await await, Runnable over) {
+  /// @param wake called once when the wait ends for any reason except a cancel; must not block
+  LogClient.Await await(HostPort address, Request.Await await, Runnable wake) {
     NodeConnection connection = to(address);
     if (connection == null) {
-      over.run();
+      wake.run();
       return () -> {};
     }
     int[] correlation = new int[1];
     var unused =
         connection
             .ask(await, sent -> correlation[0] = sent)
-            .whenComplete((reply, failure) -> over.run());
+            .whenComplete((reply, failure) -> wake.run());
     return () -> connection.cancel(correlation[0]);
   }
 
@@ -63,7 +63,7 @@ final class Connections implements AutoCloseable {
         new ConnectionLostException(address + ": the client is closed, or out of sockets", false));
   }
 
-  /// The connection to an address, made when there is none; null once this is closed.
+  /// The connection to an address, opened if necessary; null after [#close].
   @Nullable NodeConnection to(HostPort address) {
     synchronized (open) {
       NodeConnection found = open.get(address);
@@ -71,24 +71,26 @@ final class Connections implements AutoCloseable {
         return found;
       }
       NodeConnection[] self = new NodeConnection[1];
-      NodeConnection made;
+      NodeConnection created;
       try {
-        made = new NodeConnection(address, settings, this::greeted, () -> ended(address, self[0]));
+        created =
+            new NodeConnection(
+                address, settings, this::checkClusterId, () -> ended(address, self[0]));
       } catch (IOException e) {
         return null;
       }
-      self[0] = made;
-      open.put(address, made);
-      made.start();
-      if (!isSweeping) {
-        isSweeping = true;
-        ClientThreads.start("floe-client-sweep", this::sweep);
+      self[0] = created;
+      open.put(address, created);
+      created.start();
+      if (!isChecking) {
+        isChecking = true;
+        ClientThreads.start("floe-client-timeouts", this::checkTimeouts);
       }
-      return made;
+      return created;
     }
   }
 
-  private void greeted(Reply.Welcome welcome) {
+  private void checkClusterId(Reply.Welcome welcome) {
     synchronized (open) {
       if (clusterId == null) {
         clusterId = welcome.clusterId();
@@ -119,22 +121,22 @@ final class Connections implements AutoCloseable {
     }
   }
 
-  private void sweep() {
+  private void checkTimeouts() {
     while (true) {
       List<NodeConnection> all;
       synchronized (open) {
         if (open.isEmpty()) {
-          isSweeping = false;
+          isChecking = false;
           return;
         }
         all = List.copyOf(open.values());
       }
       long now = System.nanoTime();
       for (NodeConnection connection : all) {
-        connection.sweep(now, IDLE_NANOS);
+        connection.checkTimeouts(now, IDLE_NANOS);
       }
       try {
-        Thread.sleep(SWEEP_MILLIS);
+        Thread.sleep(CHECK_INTERVAL_MILLIS);
       } catch (InterruptedException e) {
         return;
       }

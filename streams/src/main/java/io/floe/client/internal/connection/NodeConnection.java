@@ -25,16 +25,16 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One connection to one node. It connects by itself; what is asked meanwhile waits and is sent in
-/// the order in which it was asked. Once it has ended it stays so: every request that has no answer
-/// fails with [ConnectionLostException].
+/// One TCP connection to one node. It connects in the background and sends requests in the order of
+/// the calls. It never reconnects: when it closes, every pending request fails with
+/// [ConnectionLostException].
 ///
-/// Replies are read as soon as they come: whoever asks for much has made room for it before.
+/// Replies are read as soon as they arrive; a caller reserves memory before it requests much data.
 ///
 /// Thread-safety: any thread. Futures complete on the connection's own threads; what depends on
 /// them must not block.
 final class NodeConnection {
-  private static final int ANSWERS_TO_NOBODY = 0;
+  private static final int NO_CORRELATION = 0;
 
   private static final class Waiting {
     final CompletableFuture<Reply> future = new CompletableFuture<>();
@@ -46,7 +46,7 @@ final class NodeConnection {
   private final HostPort address;
   private final RemoteSettings settings;
 
-  /// Called with the greeting, before any other reply; what it throws ends the connection.
+  /// Receives the handshake reply before any other. An exception from it closes the connection.
   private final Consumer<Reply.Welcome> onWelcome;
 
   private final Runnable onEnd;
@@ -56,8 +56,8 @@ final class NodeConnection {
   private int lastCorrelation;
   private boolean isOpen;
   private @Nullable String endCause;
-  private volatile long heardNanos = System.nanoTime();
-  private volatile long usedNanos = System.nanoTime();
+  private volatile long lastReadNanos = System.nanoTime();
+  private volatile long lastUsedNanos = System.nanoTime();
 
   NodeConnection(
       HostPort address, RemoteSettings settings, Consumer<Reply.Welcome> onWelcome, Runnable onEnd)
@@ -84,32 +84,32 @@ final class NodeConnection {
 
   /// Sends a request.
   ///
-  /// @param sent hears its correlation, for a [#cancel]
+  /// @param sent receives the correlation id, for [#cancel]
   CompletableFuture<Reply> ask(Request request, Consumer<Integer> sent) {
-    Waiting asked = new Waiting();
+    Waiting pending = new Waiting();
     synchronized (waiting) {
       if (endCause == null) {
-        usedNanos = System.nanoTime();
+        lastUsedNanos = System.nanoTime();
         int correlation = nextCorrelation();
-        waiting.put(correlation, asked);
+        waiting.put(correlation, pending);
         sent.accept(correlation);
         outgoing.add(new Outgoing(correlation, request));
-        return asked.future;
+        return pending.future;
       }
     }
-    asked.future.completeExceptionally(
+    pending.future.completeExceptionally(
         new ConnectionLostException(address + ": " + endCause, false));
-    return asked.future;
+    return pending.future;
   }
 
   private int nextCorrelation() {
     do {
       lastCorrelation++;
-    } while (lastCorrelation == ANSWERS_TO_NOBODY || waiting.containsKey(lastCorrelation));
+    } while (lastCorrelation == NO_CORRELATION || waiting.containsKey(lastCorrelation));
     return lastCorrelation;
   }
 
-  /// Gives up an await; its future is not completed.
+  /// Cancels an await. Its future never completes.
   void cancel(int correlation) {
     synchronized (waiting) {
       if (waiting.remove(correlation) != null && endCause == null) {
@@ -128,17 +128,17 @@ final class NodeConnection {
       channel
           .socket()
           .connect(new InetSocketAddress(address.host(), address.port()), timeoutMillis);
-      heardNanos = System.nanoTime();
+      lastReadNanos = System.nanoTime();
       synchronized (waiting) {
         isOpen = true;
       }
       FrameWriter out = new FrameWriter(channel);
       out.put(
           RequestCodec.encode(
-              ANSWERS_TO_NOBODY,
+              NO_CORRELATION,
               new Request.Hello(Wire.VERSION_MIN, Wire.VERSION_MAX, settings.client())));
       out.flush();
-      FrameReader in = new FrameReader(this::heard, settings.replyBytesMax(), bytes -> {});
+      FrameReader in = new FrameReader(this::readSocket, settings.replyBytesMax(), bytes -> {});
       int frameBytesMax = welcome(in.next()).frameBytesMax();
       ClientThreads.start("floe-client-out-" + address, () -> write(out, frameBytesMax));
       ByteBuffer frame;
@@ -151,15 +151,15 @@ final class NodeConnection {
     end(cause);
   }
 
-  private int heard(ByteBuffer into) throws IOException {
+  private int readSocket(ByteBuffer into) throws IOException {
     int read = channel.read(into);
-    heardNanos = System.nanoTime();
+    lastReadNanos = System.nanoTime();
     return read;
   }
 
   private Reply.Welcome welcome(@Nullable ByteBuffer frame) {
     if (frame == null) {
-      throw new WireException("closed by the node before a greeting");
+      throw new WireException("closed by the node before the handshake");
     }
     Reply reply = ReplyCodec.decode(frame).reply();
     if (reply instanceof Reply.Welcome welcome) {
@@ -168,20 +168,20 @@ final class NodeConnection {
     } else if (reply instanceof Reply.Failed failed) {
       throw new WireException(failed.message());
     }
-    throw new WireException("greeted by " + reply);
+    throw new WireException("unexpected handshake reply: " + reply);
   }
 
   private void received(ReplyCodec.Received received) {
-    Waiting asked;
+    Waiting pending;
     synchronized (waiting) {
-      asked = waiting.remove(received.correlation());
+      pending = waiting.remove(received.correlation());
     }
-    if (asked != null) {
-      asked.future.complete(received.reply());
+    if (pending != null) {
+      pending.future.complete(received.reply());
     } else if (received.reply() instanceof Reply.Failed failed && failed.isFatal()) {
       throw new WireException(failed.message());
     }
-    // Else it crossed a cancel.
+    // Otherwise the request was cancelled.
   }
 
   private void write(FrameWriter out, int frameBytesMax) {
@@ -196,11 +196,11 @@ final class NodeConnection {
           if (endCause != null) {
             return;
           }
-          Waiting asked = waiting.get(next.correlation());
-          if (asked != null) {
-            asked.isSent = true;
+          Waiting pending = waiting.get(next.correlation());
+          if (pending != null) {
+            pending.isSent = true;
           } else if (!(next.request() instanceof Request.Cancel)) {
-            // Given up before it was sent; its cancel follows and finds nothing.
+            // Cancelled before it was sent. The node ignores the cancel that follows.
             continue;
           }
         }
@@ -209,11 +209,12 @@ final class NodeConnection {
         if (bytes <= frameBytesMax) {
           out.put(frame);
         } else {
-          // The node would end the connection, and all that others have asked on it.
+          // The node would close the connection and fail all other requests on it.
           received(
               new ReplyCodec.Received(
                   next.correlation(),
-                  tooLarge(next.request(), bytes + " bytes, the node takes " + frameBytesMax)));
+                  tooLarge(
+                      next.request(), bytes + " bytes, the node's limit is " + frameBytesMax)));
         }
       }
     } catch (IOException | RuntimeException e) {
@@ -231,21 +232,21 @@ final class NodeConnection {
 
   // ---- ends
 
-  /// Looks after a connection that says nothing.
+  /// Closes a dead or idle connection, and pings a quiet one.
   ///
   /// @param idleNanos close it when nobody has used it for this long
-  void sweep(long nowNanos, long idleNanos) {
-    long silentNanos = nowNanos - heardNanos;
-    boolean isOwed;
+  void checkTimeouts(long nowNanos, long idleNanos) {
+    long silentNanos = nowNanos - lastReadNanos;
+    boolean hasPending;
     synchronized (waiting) {
       if (!isOpen) {
         return;
       }
-      isOwed = !waiting.isEmpty();
+      hasPending = !waiting.isEmpty();
     }
-    if (isOwed && silentNanos > settings.silenceTimeout().toNanos()) {
-      end("silent for " + silentNanos / 1_000_000 + " ms");
-    } else if (!isOwed && nowNanos - usedNanos > idleNanos) {
+    if (hasPending && silentNanos > settings.silenceTimeout().toNanos()) {
+      end("no response for " + silentNanos / 1_000_000 + " ms");
+    } else if (!hasPending && nowNanos - lastUsedNanos > idleNanos) {
       end("idle");
     } else if (silentNanos > settings.silenceTimeout().toNanos() / 3) {
       ping();
@@ -253,10 +254,10 @@ final class NodeConnection {
   }
 
   private void ping() {
-    long used = usedNanos;
+    long used = lastUsedNanos;
     var unused = ask(new Request.Ping());
-    // A ping is no use.
-    usedNanos = used;
+    // A ping does not count as use.
+    lastUsedNanos = used;
   }
 
   void end(String cause) {
@@ -275,11 +276,11 @@ final class NodeConnection {
       // It is gone either way.
     }
     // Wakes the writing thread.
-    outgoing.add(new Outgoing(ANSWERS_TO_NOBODY, new Request.Cancel()));
+    outgoing.add(new Outgoing(NO_CORRELATION, new Request.Cancel()));
     onEnd.run();
-    for (Waiting asked : left) {
-      asked.future.completeExceptionally(
-          new ConnectionLostException(address + ": " + cause, asked.isSent));
+    for (Waiting pending : left) {
+      pending.future.completeExceptionally(
+          new ConnectionLostException(address + ": " + cause, pending.isSent));
     }
   }
 }

@@ -17,21 +17,21 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// What is done with a partition through its writer's native listener.
+/// Appends to and reads a partition through its writer's native listener.
 ///
-/// Whatever a change of the writer or a lost connection brings comes back as "try again" or "fate
-/// unknown": the stages know how to go on from there, and ask anew where the writer is.
+/// A writer change or a lost connection yields a retriable error or an unknown outcome. The stages
+/// retry, and each call looks up the writer again.
 ///
 /// Thread-safety: any thread; nothing blocks.
 final class RemoteCalls {
   private static final String NO_WRITER =
-      "no node that can be reached writes it now; one with --native off cannot be reached";
+      "the partition has no reachable writer; a node started with --native off is not reachable";
 
   private final Connections connections;
   private final Function<PartitionId, @Nullable HostPort> writers;
   private final Predicate<PartitionId> exists;
 
-  /// Someone was asked who does not write the partition.
+  /// Runs when a call did not reach the partition's writer.
   private final Runnable misrouted;
 
   RemoteCalls(
@@ -47,11 +47,11 @@ final class RemoteCalls {
 
   // ---- appends
 
-  void append(PartitionId id, ByteBuffer batch, Consumer<AppendOutcome> onAnswer) {
+  void append(PartitionId id, ByteBuffer batch, Consumer<AppendOutcome> onOutcome) {
     HostPort writer = writers.apply(id);
     if (writer == null) {
       misrouted.run();
-      onAnswer.accept(
+      onOutcome.accept(
           exists.test(id)
               ? refused(AppendResult.Reason.NOT_WRITER, NO_WRITER)
               : refused(AppendResult.Reason.UNKNOWN_PARTITION, "there is no such partition"));
@@ -61,7 +61,8 @@ final class RemoteCalls {
         connections
             .ask(writer, new Request.Produce(id, batch))
             .whenComplete(
-                (reply, failure) -> onAnswer.accept(reply == null ? lost(failure) : answer(reply)));
+                (reply, failure) ->
+                    onOutcome.accept(reply == null ? lost(failure) : outcome(reply)));
   }
 
   private AppendOutcome lost(Throwable failure) {
@@ -71,22 +72,22 @@ final class RemoteCalls {
         : unknown(String.valueOf(failure.getMessage()));
   }
 
-  private AppendOutcome answer(Reply reply) {
+  private AppendOutcome outcome(Reply reply) {
     if (reply instanceof Reply.Appended appended) {
       return new AppendOutcome.Of(
           new AppendResult.Acked(
               appended.baseOffset(), appended.logStartOffset(), appended.isDuplicate()));
     } else if (reply instanceof Reply.AppendUnknown unknown) {
       return unknown(unknown.message());
-    } else if (reply instanceof Reply.AppendRefused not) {
-      return refused(not);
+    } else if (reply instanceof Reply.AppendRefused failed) {
+      return refused(failed);
     }
-    return unknown("an append was answered by " + reply);
+    return unknown("unexpected reply to an append: " + reply);
   }
 
-  private AppendOutcome refused(Reply.AppendRefused not) {
+  private AppendOutcome refused(Reply.AppendRefused failed) {
     AppendResult.Reason reason =
-        switch (not.reason()) {
+        switch (failed.reason()) {
           case OUT_OF_ORDER_SEQUENCE -> AppendResult.Reason.OUT_OF_ORDER_SEQUENCE;
           case PRODUCER_FENCED -> AppendResult.Reason.PRODUCER_FENCED;
           case NOT_WRITER -> AppendResult.Reason.NOT_WRITER;
@@ -101,8 +102,8 @@ final class RemoteCalls {
       misrouted.run();
     }
     return reason == null
-        ? new AppendOutcome.Invalid(not.message())
-        : refused(reason, not.message());
+        ? new AppendOutcome.Invalid(failed.message())
+        : refused(reason, failed.message());
   }
 
   private static AppendOutcome refused(AppendResult.Reason reason, String message) {
@@ -117,7 +118,7 @@ final class RemoteCalls {
 
   CompletionStage<StartAt> pinned(PartitionId id, StartAt start) {
     return locate(id, start)
-        .thenApply(reply -> reply instanceof Reply.Located at ? place(at) : start)
+        .thenApply(reply -> reply instanceof Reply.Located at ? position(at) : start)
         .exceptionally(failure -> start);
   }
 
@@ -130,7 +131,7 @@ final class RemoteCalls {
                 .thenCompose(
                     reply ->
                         reply instanceof Reply.Located located
-                            ? fetch(assigned, place(located), bytesMax, computing)
+                            ? fetch(assigned, position(located), bytesMax, computing)
                             : CompletableFuture.completedFuture(notRead(assigned, -1, reply)));
     return outcome.exceptionally(
         failure -> {
@@ -143,7 +144,7 @@ final class RemoteCalls {
         });
   }
 
-  private static StartAt.Offset place(Reply.Located located) {
+  private static StartAt.Offset position(Reply.Located located) {
     return new StartAt.Offset(located.offset(), located.epoch());
   }
 
@@ -161,7 +162,8 @@ final class RemoteCalls {
     if (start instanceof StartAt.Offset at) {
       return CompletableFuture.completedFuture(new Reply.Located(at.value(), at.epoch()));
     } else if (start instanceof StartAt.Committed committed) {
-      throw new IllegalStateException("looked up before: " + committed);
+      throw new IllegalStateException(
+          "a committed start must be resolved before reading: " + committed);
     } else if (start instanceof StartAt.Earliest) {
       return ask(id, new Request.Locate(id, Request.Place.EARLIEST, 0));
     } else if (start instanceof StartAt.Latest) {
@@ -194,32 +196,32 @@ final class RemoteCalls {
   }
 
   private PartitionReader.Outcome notRead(AssignedPartition assigned, long offset, Reply reply) {
-    if (reply instanceof Reply.NotRead not) {
-      return switch (not.trouble()) {
+    if (reply instanceof Reply.NotRead failed) {
+      return switch (failed.trouble()) {
         case NOT_SERVED -> {
           misrouted.run();
-          yield new PartitionReader.TryAgain(not.message());
+          yield new PartitionReader.TryAgain(failed.message());
         }
         case UNKNOWN_PARTITION -> {
           misrouted.run();
-          // The node may not have heard of a topic that was just made.
+          // The node's metadata may lag behind a new topic.
           yield exists.test(assigned.id())
-              ? new PartitionReader.TryAgain(not.message())
+              ? new PartitionReader.TryAgain(failed.message())
               : new PartitionReader.Failed(
                   ClientErrors.FACTORY.topicDeleted(assigned.name(), offset));
         }
         case OUT_OF_RANGE ->
             new PartitionReader.OutOfRange(
-                offset, not.logStartOffset(), not.highWatermark(), not.logEndOffset());
+                offset, failed.logStartOffset(), failed.highWatermark(), failed.logEndOffset());
         case DAMAGED ->
             new PartitionReader.Failed(
                 ClientErrors.FACTORY.damaged(
-                    assigned.name(), offset, not.logEndOffset(), not.message()));
-        case FAILED -> new PartitionReader.TryAgain(not.message());
-        case EPOCH_ENDED -> new PartitionReader.EpochEnded(offset, not.logEndOffset());
+                    assigned.name(), offset, failed.logEndOffset(), failed.message()));
+        case FAILED -> new PartitionReader.TryAgain(failed.message());
+        case EPOCH_ENDED -> new PartitionReader.EpochEnded(offset, failed.logEndOffset());
       };
     }
-    return new PartitionReader.TryAgain("a read was answered by " + reply);
+    return new PartitionReader.TryAgain("unexpected reply to a read: " + reply);
   }
 
   LogClient.Await awaitBeyond(PartitionId id, long offset, Runnable wake) {

@@ -20,47 +20,45 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A cluster as seen from outside: its connections, and its topics, kept up to date through
-/// whichever node answers.
+/// A remote cluster: its connections, and its topic metadata, which any reachable node keeps
+/// current.
 ///
-/// One connection at a time is *followed*: it tells first everything, then changes. When it ends,
-/// another node is followed. That node may be behind the one before; what it tells is shown only
-/// once it has caught up, so that the view never goes back. When calls keep going astray though the
-/// view does not change, the followed node may be cut off from the others: one more is heard then,
-/// and whoever knows the newest counts.
+/// One connection is the primary metadata feed. It sends a full view, then changes. When it closes,
+/// another node takes over. That node may lag, so its view is published only once it has caught up;
+/// the view never goes back. If calls stay misrouted while the view does not change, the primary
+/// may be partitioned from the cluster. A further feed is then added, and the newest view wins.
 ///
 /// Thread-safety: any thread; nothing blocks.
 final class RemoteCluster implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteCluster.class);
-  private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+  private static final Duration RETRY_BACKOFF = Duration.ofMillis(100);
 
-  /// How long calls may go astray: longer than a writer is mostly replaced in.
-  private static final long ASTRAY_NANOS = Duration.ofSeconds(5).toNanos();
+  /// How long calls may be misrouted before a feed is added; longer than a typical writer failover.
+  private static final long MISROUTED_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final RemoteSettings settings;
   private final Supplier<List<HostPort>> bootstrap;
   private final Connections connections;
   private final List<CompletableFuture<Void>> refreshes = new ArrayList<>();
-  private volatile TopicsView view = TopicsView.NOTHING;
-  private volatile String lastProblem = "no node has answered yet";
+  private volatile TopicsView view = TopicsView.EMPTY;
+  private volatile String lastError = "no node has answered yet";
 
-  /// All that are heard. A connection tells each change once, so it has one of them while it lasts.
-  private final Map<NodeConnection, Following> tellers = new HashMap<>();
+  /// A connection sends each change once, so it keeps one feed for its whole lifetime.
+  private final Map<NodeConnection, MetadataFeed> feeds = new HashMap<>();
 
-  private @Nullable Following following;
-  private long astrayVersion = Long.MIN_VALUE;
-  private long astraySinceNanos;
-  private long astrayNanos;
+  private @Nullable MetadataFeed primary;
+  private long misroutedVersion = Long.MIN_VALUE;
+  private long misroutedSinceNanos;
+  private long lastMisroutedNanos;
   private final Thread thread;
   private volatile boolean isClosed;
 
-  /// @param bootstrap addresses to try as long as no others are known, and when none of those
-  ///   answers
+  /// @param bootstrap addresses to try after the nodes that the view names
   RemoteCluster(RemoteSettings settings, Supplier<List<HostPort>> bootstrap) {
     this.settings = settings;
     this.bootstrap = bootstrap;
     this.connections = new Connections(settings, null);
-    this.thread = ClientThreads.start("floe-client-follow", this::follow);
+    this.thread = ClientThreads.start("floe-client-metadata", this::follow);
   }
 
   /// The newest view.
@@ -73,54 +71,55 @@ final class RemoteCluster implements AutoCloseable {
   }
 
   /// Why there is no connection, if there is none.
-  String lastProblem() {
-    return lastProblem;
+  String lastError() {
+    return lastError;
   }
 
-  /// Completes when [#view] shows all that a node knew at some moment after the call. As long as no
-  /// node can be reached it waits.
+  /// Completes when [#view] includes everything that some node knew after this call began. Waits
+  /// while no node is reachable.
   CompletableFuture<Void> refreshed() {
     CompletableFuture<Void> refresh = new CompletableFuture<>();
-    List<Following> now;
+    List<MetadataFeed> now;
     synchronized (refreshes) {
       if (isClosed) {
         refresh.completeExceptionally(new ConnectionLostException("the client is closed", false));
         return refresh;
       }
       refreshes.add(refresh);
-      now = List.copyOf(tellers.values());
+      now = List.copyOf(feeds.values());
     }
     now.forEach(each -> each.ask(false));
     return refresh;
   }
 
-  /// A call went where [#view] sent it, and in vain.
-  void wentAstray() {
+  /// Reports that a call routed by [#view] did not reach the partition's writer.
+  void misrouted() {
     long now = System.nanoTime();
     long version = view.version();
     synchronized (refreshes) {
-      boolean isFirst = version != astrayVersion || now - astrayNanos > ASTRAY_NANOS;
-      astrayVersion = version;
-      astrayNanos = now;
+      boolean isFirst =
+          version != misroutedVersion || now - lastMisroutedNanos > MISROUTED_TIMEOUT_NANOS;
+      misroutedVersion = version;
+      lastMisroutedNanos = now;
       if (isFirst) {
-        astraySinceNanos = now;
+        misroutedSinceNanos = now;
       }
-      if (now - astraySinceNanos < ASTRAY_NANOS) {
+      if (now - misroutedSinceNanos < MISROUTED_TIMEOUT_NANOS) {
         return;
       }
-      astraySinceNanos = now;
+      misroutedSinceNanos = now;
     }
-    hearAnother();
+    addFeed();
   }
 
-  private void hearAnother() {
+  private void addFeed() {
     for (HostPort address : candidates()) {
       NodeConnection connection = connections.to(address);
       if (connection != null) {
-        Following another = new Following(connection);
+        MetadataFeed another = new MetadataFeed(connection);
         boolean isNew;
         synchronized (refreshes) {
-          isNew = tellers.putIfAbsent(connection, another) == null;
+          isNew = feeds.putIfAbsent(connection, another) == null;
         }
         if (isNew) {
           another.ask(false);
@@ -130,10 +129,10 @@ final class RemoteCluster implements AutoCloseable {
     }
   }
 
-  /// A node to ask what any node can answer; null when none is known to be there.
+  /// The primary feed's node, for requests that any node serves; null without one.
   @Nullable HostPort anyNode() {
     synchronized (refreshes) {
-      return following == null ? null : following.connection.address();
+      return primary == null ? null : primary.connection.address();
     }
   }
 
@@ -141,7 +140,7 @@ final class RemoteCluster implements AutoCloseable {
     while (!isClosed) {
       Set<HostPort> candidates = candidates();
       if (candidates.isEmpty()) {
-        lastProblem =
+        lastError =
             "this member of the Pekko cluster sees no node with a native listener: it has not joined"
                 + " the nodes, or they were started with --native off";
       }
@@ -155,7 +154,7 @@ final class RemoteCluster implements AutoCloseable {
         }
       }
       try {
-        Thread.sleep(RETRY_PAUSE.toMillis());
+        Thread.sleep(RETRY_BACKOFF.toMillis());
       } catch (InterruptedException e) {
         return;
       }
@@ -173,12 +172,12 @@ final class RemoteCluster implements AutoCloseable {
     return candidates;
   }
 
-  /// Until the connection ends.
+  /// Uses a connection as the primary feed until it closes.
   private void follow(NodeConnection connection) {
-    Following next;
+    MetadataFeed next;
     synchronized (refreshes) {
-      next = tellers.computeIfAbsent(connection, Following::new);
-      following = next;
+      next = feeds.computeIfAbsent(connection, MetadataFeed::new);
+      primary = next;
     }
     next.ask(false);
     try {
@@ -187,32 +186,32 @@ final class RemoteCluster implements AutoCloseable {
       connection.end("closed by the client");
     }
     synchronized (refreshes) {
-      following = null;
+      primary = null;
     }
   }
 
-  /// False when something newer is shown.
-  private boolean show(TopicsView told) {
+  /// Returns false if a newer view is published already.
+  private boolean publish(TopicsView received) {
     synchronized (refreshes) {
-      boolean isNewest = told.version() >= view.version();
+      boolean isNewest = received.version() >= view.version();
       if (isNewest) {
-        view = told;
+        view = received;
       }
       return isNewest;
     }
   }
 
-  /// What one node tells. Its pieces come in order, on the connection's reading thread.
-  private final class Following {
+  /// The metadata from one node. Updates arrive in order, on the connection's reader thread.
+  private final class MetadataFeed {
     final NodeConnection connection;
     final CountDownLatch ended = new CountDownLatch(1);
-    private TopicsView told = TopicsView.NOTHING;
+    private TopicsView received = TopicsView.EMPTY;
     private boolean isWaiting;
 
-    /// Refreshes that the next whole view completes: they were asked for before its request.
+    /// Refreshes that preceded the current request. The next complete view completes them.
     private List<CompletableFuture<Void>> due = List.of();
 
-    Following(NodeConnection connection) {
+    MetadataFeed(NodeConnection connection) {
       this.connection = connection;
     }
 
@@ -226,35 +225,35 @@ final class RemoteCluster implements AutoCloseable {
               .ask(new Request.Topics(mayWait))
               .whenComplete(
                   (reply, failure) -> {
-                    if (reply instanceof Reply.Topics piece) {
-                      heard(piece, mayWait, answered);
+                    if (reply instanceof Reply.Topics update) {
+                      onUpdate(update, mayWait, answered);
                     } else {
-                      lastProblem =
+                      lastError =
                           failure == null ? reply.toString() : String.valueOf(failure.getMessage());
-                      LOG.debug("cannot follow: {}", lastProblem);
-                      connection.end("topics are not told: " + lastProblem);
+                      LOG.debug("metadata request failed: {}", lastError);
+                      connection.end("metadata request failed: " + lastError);
                       synchronized (refreshes) {
-                        tellers.remove(connection);
+                        feeds.remove(connection);
                       }
                       ended.countDown();
                     }
                   });
     }
 
-    private void heard(
-        Reply.Topics piece, boolean wasWaiting, List<CompletableFuture<Void>> answered) {
-      told = told.after(piece);
+    private void onUpdate(
+        Reply.Topics update, boolean wasWaiting, List<CompletableFuture<Void>> answered) {
+      received = received.after(update);
       List<CompletableFuture<Void>> all = new ArrayList<>(due);
       all.addAll(answered);
       // Others may have completed them.
       all.removeIf(CompletableFuture::isDone);
       due = all;
-      if (!piece.hasMore() && show(told)) {
+      if (!update.hasMore() && publish(received)) {
         List<CompletableFuture<Void>> complete = due;
         due = List.of();
         complete.forEach(refresh -> refresh.complete(null));
         synchronized (refreshes) {
-          // Those that their callers gave up go, too.
+          // This also removes refreshes that timed out.
           refreshes.removeIf(CompletableFuture::isDone);
         }
       }

@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A cluster's groups over TCP, through whichever node is followed: it finds the coordinator. One
-/// that finds none for some seconds may be cut off from it alone, so another one is asked then.
+/// A cluster's consumer groups over TCP. Requests go to the node that feeds the metadata, which
+/// forwards them to the coordinator. If that node finds no coordinator for some seconds, it may be
+/// partitioned from it, so the other nodes are tried in turn.
 ///
 /// Thread-safety: any thread; nothing blocks.
 final class RemoteGroups implements Groups {
@@ -38,7 +39,7 @@ final class RemoteGroups implements Groups {
 
   private final RemoteCluster cluster;
   private final Duration timeout;
-  private final Map<String, Way> ways = new ConcurrentHashMap<>();
+  private final Map<String, Route> routes = new ConcurrentHashMap<>();
 
   /// @param timeout how long a node may find no coordinator before others are asked
   RemoteGroups(RemoteCluster cluster, Duration timeout) {
@@ -83,77 +84,78 @@ final class RemoteGroups implements Groups {
   }
 
   private CompletableFuture<Reply> ask(String groupId, Request request) {
-    return ways.computeIfAbsent(groupId, Way::new).ask(request);
+    return routes.computeIfAbsent(groupId, Route::new).ask(request);
   }
 
-  /// The way to one group's coordinator.
-  private final class Way {
+  /// The route to one group's coordinator.
+  private final class Route {
     private final String groupId;
 
-    /// Asked instead of the followed node.
-    private @Nullable HostPort other;
+    /// Used instead of the metadata feed's node.
+    private @Nullable HostPort alternative;
 
-    /// When the first of the calls began that all have found no coordinator.
-    private @Nullable Long awaySinceNanos;
+    /// When the current series of failed requests began.
+    private @Nullable Long unavailableSinceNanos;
 
     private boolean isLogged;
 
-    Way(String groupId) {
+    Route(String groupId) {
       this.groupId = groupId;
     }
 
     CompletableFuture<Reply> ask(Request request) {
       HostPort node = node();
-      long askedNanos = System.nanoTime();
-      CompletableFuture<Reply> answer =
+      long sentNanos = System.nanoTime();
+      CompletableFuture<Reply> response =
           node == null
-              ? CompletableFuture.completedFuture(away(cluster.lastProblem()))
+              ? CompletableFuture.completedFuture(unavailable(cluster.lastError()))
               : cluster
                   .connections()
                   .ask(node, request)
                   .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                   .exceptionally(failure -> lost(node, failure));
-      return answer.whenComplete((reply, failure) -> heard(node, askedNanos, reply));
+      return response.whenComplete((reply, failure) -> onReply(node, sentNanos, reply));
     }
 
-    /// A node that is gone, or does not answer, is asked no more.
+    /// Stops using a node that is down or does not respond.
     private synchronized Reply lost(HostPort node, Throwable failure) {
-      if (node.equals(other)) {
-        other = null;
+      if (node.equals(alternative)) {
+        alternative = null;
       }
-      return away(String.valueOf(failure.getMessage()));
+      return unavailable(String.valueOf(failure.getMessage()));
     }
 
     private synchronized @Nullable HostPort node() {
-      return other == null ? cluster.anyNode() : other;
+      return alternative == null ? cluster.anyNode() : alternative;
     }
 
-    private synchronized void heard(@Nullable HostPort node, long askedNanos, Reply reply) {
-      if (!isAway(reply)) {
+    private synchronized void onReply(@Nullable HostPort node, long sentNanos, Reply reply) {
+      if (!isUnavailable(reply)) {
         if (isLogged) {
           LOG.atInfo()
               .addKeyValue("group", groupId)
               .addKeyValue("peer", node)
-              .log("the group's coordinator answers again");
+              .log("the group coordinator is available again");
         }
-        awaySinceNanos = null;
+        unavailableSinceNanos = null;
         isLogged = false;
         return;
       }
-      if (awaySinceNanos == null) {
-        awaySinceNanos = askedNanos;
+      if (unavailableSinceNanos == null) {
+        unavailableSinceNanos = sentNanos;
       }
-      // What was asked before the last change of nodes is no reason for another one.
-      if (System.nanoTime() - awaySinceNanos > timeout.toNanos() && Objects.equals(node, node())) {
+      // A request to the previous node is no reason to switch again.
+      if (System.nanoTime() - unavailableSinceNanos > timeout.toNanos()
+          && Objects.equals(node, node())) {
         if (!isLogged) {
           LOG.atWarn()
               .addKeyValue("group", groupId)
               .addKeyValue("peer", node)
               .addKeyValue("cause", refused(reply).reason())
-              .log("no coordinator of the group is found; asking all nodes in turn");
+              .log("the group coordinator is unavailable; trying each node in turn");
         }
         isLogged = true;
-        other = after(node);
+        alternative = after(node);
       }
     }
   }
@@ -163,13 +165,13 @@ final class RemoteGroups implements Groups {
     return known.isEmpty() ? null : known.get((known.indexOf(node) + 1) % known.size());
   }
 
-  private static boolean isAway(Reply reply) {
+  private static boolean isUnavailable(Reply reply) {
     return reply instanceof Reply.Failed
         || (reply instanceof Reply.GroupRefused refused
             && refused.error() == GroupError.COORDINATOR_UNAVAILABLE);
   }
 
-  private static Reply away(String message) {
+  private static Reply unavailable(String message) {
     return new Reply.GroupRefused(GroupError.COORDINATOR_UNAVAILABLE, message);
   }
 
@@ -179,6 +181,6 @@ final class RemoteGroups implements Groups {
     } else if (reply instanceof Reply.Failed failed) {
       return new GroupException(GroupError.COORDINATOR_UNAVAILABLE, failed.message());
     }
-    return new GroupException(GroupError.INTERNAL, "answered by " + reply);
+    return new GroupException(GroupError.INTERNAL, "unexpected reply: " + reply);
   }
 }

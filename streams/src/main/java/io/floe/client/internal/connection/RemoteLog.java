@@ -22,11 +22,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster over TCP.
+/// A cluster's log over TCP.
 public final class RemoteLog implements LogClient {
-  private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+  private static final Duration RETRY_BACKOFF = Duration.ofMillis(50);
 
-  /// Longer than a coordinator is mostly replaced in, and a fraction of a member's session timeout.
+  /// Longer than a typical coordinator failover, and a fraction of a member's session timeout.
   private static final Duration COORDINATOR_TIMEOUT = Duration.ofSeconds(5);
 
   private final RemoteCluster cluster;
@@ -34,9 +34,9 @@ public final class RemoteLog implements LogClient {
   private final RemoteCalls calls;
   private final Groups groups;
   private final AtomicBoolean isRefreshing = new AtomicBoolean();
-  private volatile Shapes shapes = new Shapes(TopicsView.NOTHING);
+  private volatile Snapshot snapshot = new Snapshot(TopicsView.EMPTY);
 
-  /// @param answerTimeout how long to look for a node that answers before a stream hears of it
+  /// @param answerTimeout how long to wait for any node before a new stream fails
   public RemoteLog(
       RemoteSettings settings, Supplier<List<HostPort>> bootstrap, Duration answerTimeout) {
     this.cluster = new RemoteCluster(settings, bootstrap);
@@ -50,15 +50,15 @@ public final class RemoteLog implements LogClient {
             this::refreshSoon);
   }
 
-  private record Shapes(TopicsView view) implements TopicsSnapshot {
+  private record Snapshot(TopicsView view) implements TopicsSnapshot {
     @Override
     public @Nullable TopicInfo topic(String name) {
-      return shape(view.byName().get(name));
+      return info(view.byName().get(name));
     }
 
     @Override
     public @Nullable TopicInfo topic(TopicId id) {
-      return shape(view.byId().get(id));
+      return info(view.byId().get(id));
     }
 
     @Override
@@ -72,22 +72,22 @@ public final class RemoteLog implements LogClient {
     }
 
     @SuppressWarnings("ReferenceEquality") // Each version is one object.
-    boolean shows(TopicsView newest) {
+    boolean wraps(TopicsView newest) {
       return view == newest;
     }
 
-    private static @Nullable TopicInfo shape(Reply.@Nullable Topic topic) {
+    private static @Nullable TopicInfo info(Reply.@Nullable Topic topic) {
       return topic == null ? null : new TopicInfo(topic.name(), topic.id(), topic.writers().size());
     }
   }
 
   @Override
   public TopicsSnapshot topics() {
-    Shapes known = shapes;
+    Snapshot known = snapshot;
     TopicsView newest = cluster.view();
-    if (!known.shows(newest)) {
-      known = new Shapes(newest);
-      shapes = known;
+    if (!known.wraps(newest)) {
+      known = new Snapshot(newest);
+      snapshot = known;
     }
     return known;
   }
@@ -101,14 +101,14 @@ public final class RemoteLog implements LogClient {
             failure ->
                 CompletableFuture.failedFuture(
                     new IllegalStateException(
-                        "no node answered within " + answerTimeout + ": " + cluster.lastProblem(),
+                        "no node answered within " + answerTimeout + ": " + cluster.lastError(),
                         failure)));
   }
 
-  /// Changes of writers are told anyway; this helps when an address is missing.
+  /// Writer changes are pushed anyway; a refresh finds a missing address.
   private void refreshSoon() {
     if (isRefreshing.compareAndSet(false, true)) {
-      cluster.wentAstray();
+      cluster.misrouted();
       var unused =
           cluster
               .refreshed()
@@ -119,28 +119,28 @@ public final class RemoteLog implements LogClient {
 
   @Override
   public CompletionStage<Long> nextProducerId() {
-    CompletableFuture<Long> given = new CompletableFuture<>();
-    nextProducerId(given, System.nanoTime() + answerTimeout.toNanos());
-    return given;
+    CompletableFuture<Long> result = new CompletableFuture<>();
+    nextProducerId(result, System.nanoTime() + answerTimeout.toNanos());
+    return result;
   }
 
-  private void nextProducerId(CompletableFuture<Long> given, long deadlineNanos) {
+  private void nextProducerId(CompletableFuture<Long> result, long deadlineNanos) {
     HostPort node = cluster.anyNode();
-    CompletableFuture<Reply> asked =
+    CompletableFuture<Reply> response =
         node == null
-            ? CompletableFuture.failedFuture(new IllegalStateException(cluster.lastProblem()))
+            ? CompletableFuture.failedFuture(new IllegalStateException(cluster.lastError()))
             : cluster.connections().ask(node, new Request.ProducerId());
     var unused =
-        asked.whenComplete(
+        response.whenComplete(
             (reply, failure) -> {
               if (reply instanceof Reply.ProducerId id) {
-                given.complete(id.id());
+                result.complete(id.id());
               } else if (System.nanoTime() - deadlineNanos < 0) {
-                ClientThreads.runAfter(RETRY_PAUSE, () -> nextProducerId(given, deadlineNanos));
+                ClientThreads.runAfter(RETRY_BACKOFF, () -> nextProducerId(result, deadlineNanos));
               } else {
-                given.completeExceptionally(
+                result.completeExceptionally(
                     new IllegalStateException(
-                        "no node gave a producer id within "
+                        "no node allocated a producer id within "
                             + answerTimeout
                             + ": "
                             + (failure == null ? reply : failure.getMessage())));

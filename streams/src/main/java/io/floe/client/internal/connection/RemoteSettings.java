@@ -6,12 +6,13 @@ import io.floe.api.wire.Wire;
 import io.floe.client.ClientSettings;
 import java.time.Duration;
 
-/// How connections are made and judged.
+/// Connection settings.
 ///
 /// @param client what the node's log calls this client
 /// @param connectTimeout for one attempt to one address
-/// @param silenceTimeout a connection that owes an answer and says nothing for this long is dead
-/// @param replyBytesMax largest frame that is taken
+/// @param silenceTimeout closes a connection that has pending requests and receives nothing for
+///   this long
+/// @param replyBytesMax the largest frame accepted
 public record RemoteSettings(
     String client, Duration connectTimeout, Duration silenceTimeout, int replyBytesMax) {
 

@@ -2,5 +2,5 @@ package io.floe.client.internal.connection;
 
 import io.floe.model.TopicId;
 
-/// A topic as the stages need to know it.
+/// The topic metadata that the stages need.
 public record TopicInfo(String name, TopicId id, int partitions) {}

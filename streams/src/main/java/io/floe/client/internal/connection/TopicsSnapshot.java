@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The topics at one version of the metadata. Another version is another object.
+/// The topics at one metadata version. Each version is one object, so callers compare by identity.
 ///
 /// Thread-safety: immutable.
 public interface TopicsSnapshot {
@@ -20,11 +20,11 @@ public interface TopicsSnapshot {
 
   @Nullable TopicInfo topic(TopicId id);
 
-  /// Bytes of the largest batch that a known topic takes. Not in its shape: that is looked up for
-  /// each record.
+  /// The largest batch that an existing topic accepts. It is not in [TopicInfo], which is looked up
+  /// for each record.
   int batchBytesMax(TopicId id);
 
-  /// Of all topics, those of the cluster itself too.
+  /// All topic names, including internal ones.
   Collection<String> names();
 
   /// The topic names that a subscription selects now. A pattern never matches internal topics.

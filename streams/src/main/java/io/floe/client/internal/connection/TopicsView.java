@@ -9,24 +9,23 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// What a client knows of the topics and the nodes, at one version of the metadata. Immutable; the
-/// next one shares what did not change.
+/// A client's topics and nodes at one metadata version. Immutable; versions share unchanged parts.
 ///
-/// @param version -1 before anything was heard
+/// @param version -1 before the first response
 record TopicsView(
     long version,
     PMap<String, Reply.Topic> byName,
     PMap<TopicId, Reply.Topic> byId,
     PMap<NodeId, HostPort> nodes) {
-  static final TopicsView NOTHING =
+  static final TopicsView EMPTY =
       new TopicsView(-1, HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty());
 
-  /// The next one.
-  TopicsView after(Reply.Topics piece) {
+  /// This view with an update applied.
+  TopicsView after(Reply.Topics update) {
     PMap<String, Reply.Topic> names = byName;
     PMap<TopicId, Reply.Topic> ids = byId;
-    // First: a topic may be made again under its name.
-    for (TopicId gone : piece.gone()) {
+    // Deletions first, because a topic may be recreated under the same name.
+    for (TopicId gone : update.gone()) {
       Reply.Topic topic = ids.get(gone);
       if (topic != null) {
         ids = ids.minus(gone);
@@ -36,15 +35,15 @@ record TopicsView(
         }
       }
     }
-    for (Reply.Topic topic : piece.changed()) {
+    for (Reply.Topic topic : update.changed()) {
       ids = ids.plus(topic.id(), topic);
       names = names.plus(topic.name(), topic);
     }
     PMap<NodeId, HostPort> addresses = HashTreePMap.empty();
-    for (Reply.Node node : piece.nodes()) {
+    for (Reply.Node node : update.nodes()) {
       addresses = addresses.plus(node.id(), new HostPort(node.host(), node.port()));
     }
-    return new TopicsView(piece.version(), names, ids, addresses);
+    return new TopicsView(update.version(), names, ids, addresses);
   }
 
   boolean has(PartitionId id) {
@@ -52,7 +51,7 @@ record TopicsView(
     return topic != null && id.index() < topic.writers().size();
   }
 
-  /// Where the partition's writer is; null while there is none, or it cannot be reached.
+  /// The address of the partition's writer; null if it has none or its listener is unknown.
   @Nullable HostPort writer(PartitionId id) {
     Reply.Topic topic = byId.get(id.topic());
     if (topic == null || id.index() >= topic.writers().size()) {

@@ -30,8 +30,8 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
-/// Offers a source for each partition of a subscription, and for each that is added later. Does not
-/// end by itself: its end is the end of the sources that it gave out.
+/// Emits one inner source per partition of a subscription, including partitions added later. It
+/// never completes by itself, and stopping it stops the inner sources.
 @SuppressWarnings("serial") // The lambdas for Pekko are serializable, but never serialized.
 public final class PartitionedSourceStage<T>
     extends AbstractGraphStageWithMaterializedValue<
@@ -72,13 +72,12 @@ public final class PartitionedSourceStage<T>
     return "FloePartitionedSource";
   }
 
-  /// A partition for the time for which it is read here. Given again it is another object, also
-  /// when it begins at the same offset.
+  /// One assignment of a partition. A later assignment is a new object, even at the same offset.
   private static final class Offer {
     final AssignedPartition partition;
 
     /// The source may be run long after it was offered.
-    volatile boolean isTaken;
+    volatile boolean isRevoked;
 
     Offer(AssignedPartition partition) {
       this.partition = partition;
@@ -88,23 +87,22 @@ public final class PartitionedSourceStage<T>
   /// The controls of the inner sources that run.
   ///
   /// Thread-safety: inner sources start on threads of other streams, also while the outer one ends.
-  private static final class Inners {
+  private static final class InnerSources {
     private final Map<Consumer.Control, Offer> running = new ConcurrentHashMap<>();
     private volatile boolean hasEnded;
 
     void started(Consumer.Control inner, Offer offer) {
       running.put(inner, offer);
       inner.isShutdown().thenRun(() -> running.remove(inner));
-      // Looked at after the add: either the end below finds the source, or the source finds the
-      // end.
-      if (hasEnded || offer.isTaken) {
+      // Checked after the put: either `end` finds the source, or the source sees the flag.
+      if (hasEnded || offer.isRevoked) {
         inner.stop();
       }
     }
 
     /// Ends the source of an offer, now or when it is run.
     CompletableFuture<Void> end(Offer offer) {
-      offer.isTaken = true;
+      offer.isRevoked = true;
       return CompletableFuture.allOf(
           running.entrySet().stream()
               .filter(entry -> entry.getValue().equals(offer))
@@ -121,23 +119,23 @@ public final class PartitionedSourceStage<T>
     }
   }
 
-  private record Found(@Nullable Partitions partitions, @Nullable Throwable failure) {}
+  private record Lookup(@Nullable Partitions partitions, @Nullable Throwable failure) {}
 
   private final class Logic extends TimerGraphStageLogic {
-    private final Inners inners = new Inners();
+    private final InnerSources innerSources = new InnerSources();
     private final ArrayDeque<Offer> offers = new ArrayDeque<>();
     private final SourceRun<T> run;
     private final StageControl control;
-    private final AsyncCallback<Found> found;
-    private final AsyncCallback<GroupSession.Event> grouped;
-    private final Map<TopicPartition, Offer> given = new HashMap<>();
+    private final AsyncCallback<Lookup> lookedUp;
+    private final AsyncCallback<GroupSession.Event> groupEvents;
+    private final Map<TopicPartition, Offer> assignment = new HashMap<>();
     private @Nullable Partitions partitions;
 
     Logic(SourceRun<T> run) {
       super(shape);
       this.run = run;
-      grouped = createAsyncCallback(this::onGroup);
-      found = createAsyncCallback(this::onFound);
+      groupEvents = createAsyncCallback(this::onGroup);
+      lookedUp = createAsyncCallback(this::onLookup);
       AsyncCallback<Boolean> ending = createAsyncCallback(any -> completeStage());
       control = run.control(() -> ending.invoke(true));
       setHandler(
@@ -156,25 +154,24 @@ public final class PartitionedSourceStage<T>
       if (subscription != null) {
         subscription
             .get()
-            .whenComplete((partitions, failure) -> found.invoke(new Found(partitions, failure)));
+            .whenComplete(
+                (partitions, failure) -> lookedUp.invoke(new Lookup(partitions, failure)));
       } else if (run.session() != null) {
-        run.session().start(grouped::invoke);
+        run.session().start(groupEvents::invoke);
       }
     }
 
     private void onGroup(GroupSession.Event event) {
-      if (event instanceof GroupSession.Assigned more) {
-        if (run.handler() != null) {
-          run.handler().onAssign(SourceLogic.names(more.partitions()));
-        }
-        for (AssignedPartition partition : more.partitions()) {
+      if (event instanceof GroupSession.Assigned assigned) {
+        run.notifyAssigned(assigned);
+        for (AssignedPartition partition : assigned.partitions()) {
           Offer offer = new Offer(partition);
-          given.put(partition.name(), offer);
+          assignment.put(partition.name(), offer);
           offers.add(offer);
         }
         offer();
-      } else if (event instanceof GroupSession.Revoked taken) {
-        revoke(taken);
+      } else if (event instanceof GroupSession.Revoked revoked) {
+        revoke(revoked);
       } else if (event instanceof GroupSession.Failed failed) {
         failStage(failed.cause());
       } else {
@@ -182,31 +179,25 @@ public final class PartitionedSourceStage<T>
       }
     }
 
-    private void revoke(GroupSession.Revoked taken) {
+    private void revoke(GroupSession.Revoked revoked) {
       List<CompletableFuture<Void>> ends = new ArrayList<>();
-      for (TopicPartition name : taken.partitions()) {
-        Offer offer = given.remove(name);
+      for (TopicPartition name : revoked.partitions()) {
+        Offer offer = assignment.remove(name);
         if (offer != null) {
           offers.remove(offer);
-          ends.add(inners.end(offer));
+          ends.add(innerSources.end(offer));
         }
       }
-      if (run.handler() != null) {
-        if (taken.isLost()) {
-          run.handler().onLost(taken.partitions());
-        } else {
-          run.handler().onRevoke(taken.partitions());
-        }
-      }
+      run.notifyRevoked(revoked);
       GroupSession session = run.session();
-      if (session != null && !taken.isLost()) {
+      if (session != null && !revoked.isLost()) {
         var unused =
             CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))
-                .whenComplete((nothing, failure) -> session.released(taken.partitions()));
+                .whenComplete((nothing, failure) -> session.released(revoked.partitions()));
       }
     }
 
-    private void onFound(Found result) {
+    private void onLookup(Lookup result) {
       Partitions all = result.partitions();
       Throwable failure = result.failure();
       if (all == null) {
@@ -224,7 +215,7 @@ public final class PartitionedSourceStage<T>
 
     @Override
     public void postStop() {
-      run.ended(control, inners.end());
+      run.ended(control, innerSources.end());
     }
 
     @Override
@@ -255,7 +246,7 @@ public final class PartitionedSourceStage<T>
                           decoders.apply(run))))
           .mapMaterializedValue(
               inner -> {
-                inners.started(inner, offer);
+                innerSources.started(inner, offer);
                 return NotUsed.getInstance();
               });
     }

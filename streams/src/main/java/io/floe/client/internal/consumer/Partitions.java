@@ -27,8 +27,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The partitions that one run of a source reads: found by name when it starts, kept by identity,
-/// so that a topic that is deleted and created again under its name is not taken for the old one.
+/// The partitions that one run of a source reads. Topics are resolved by name at the start and then
+/// tracked by id, so a recreated topic is not mistaken for the deleted one.
 ///
 /// Thread-safety: none; belongs to one stage.
 final class Partitions {
@@ -47,7 +47,7 @@ final class Partitions {
   private final LogClient log;
   private final List<Topic> wholeTopics = new ArrayList<>();
 
-  /// What may match more topics later; null when nothing may.
+  /// The subscription if it is a pattern, which may match more topics later.
   private Subscription.@Nullable Topics pattern;
 
   private final List<AssignedPartition> atStart = new ArrayList<>();
@@ -57,15 +57,15 @@ final class Partitions {
     this.log = log;
   }
 
-  /// One partition that was found before.
+  /// One partition that is resolved already.
   static Partitions only(LogClient log, AssignedPartition partition) {
     Partitions partitions = new Partitions(log);
     partitions.atStart.add(partition);
     return partitions;
   }
 
-  /// Looks the subscription up in the newest metadata and makes "latest" an offset at once, so that
-  /// what is written between now and the first read is not passed over.
+  /// Resolves a subscription against fresh metadata. "Latest" becomes an offset at once, so records
+  /// written before the first read are not skipped.
   ///
   /// Errors: the stage fails with a [ConsumerException].
   static CompletionStage<Partitions> lookUp(LogClient log, Subscription subscription) {
@@ -87,36 +87,36 @@ final class Partitions {
 
   /// Errors: the stage fails with a `GroupException`.
   private CompletionStage<Partitions> withCommitted() {
-    Map<String, List<GroupPartition>> wanted = new TreeMap<>();
+    Map<String, List<GroupPartition>> requested = new TreeMap<>();
     for (AssignedPartition assigned : atStart) {
       if (assigned.start() instanceof StartAt.Committed committed) {
-        wanted
+        requested
             .computeIfAbsent(committed.group(), group -> new ArrayList<>())
             .add(groupPartition(assigned.name()));
       }
     }
     CompletionStage<Partitions> all = CompletableFuture.completedStage(this);
-    for (Map.Entry<String, List<GroupPartition>> group : wanted.entrySet()) {
+    for (Map.Entry<String, List<GroupPartition>> group : requested.entrySet()) {
       all =
           all.thenCompose(
               same ->
                   log.groups()
                       .committed(OffsetQuery.of(group.getKey(), group.getValue()))
-                      .thenApply(places -> startAt(group.getKey(), places)));
+                      .thenApply(positions -> startAt(group.getKey(), positions)));
     }
     return all;
   }
 
-  private Partitions startAt(String group, Map<GroupPartition, CommittedOffset> places) {
+  private Partitions startAt(String group, Map<GroupPartition, CommittedOffset> positions) {
     for (int i = 0; i < atStart.size(); i++) {
       AssignedPartition assigned = atStart.get(i);
       if (assigned.start() instanceof StartAt.Committed committed
           && committed.group().equals(group)) {
-        CommittedOffset place = places.get(groupPartition(assigned.name()));
+        CommittedOffset position = positions.get(groupPartition(assigned.name()));
         StartAt start =
-            place == null
+            position == null
                 ? committed.otherwise()
-                : StartAt.offset(place.offset(), place.leaderEpoch());
+                : StartAt.offset(position.offset(), position.leaderEpoch());
         atStart.set(i, new AssignedPartition(assigned.name(), assigned.id(), start));
       }
     }
@@ -128,11 +128,11 @@ final class Partitions {
   }
 
   private CompletionStage<Partitions> pinned() {
-    CompletableFuture<?>[] places = new CompletableFuture<?>[atStart.size()];
-    for (int i = 0; i < places.length; i++) {
+    CompletableFuture<?>[] positions = new CompletableFuture<?>[atStart.size()];
+    for (int i = 0; i < positions.length; i++) {
       int at = i;
       AssignedPartition assigned = atStart.get(i);
-      places[i] =
+      positions[i] =
           log.pinned(assigned.id(), assigned.start())
               .thenAccept(
                   start -> {
@@ -142,7 +142,7 @@ final class Partitions {
                   })
               .toCompletableFuture();
     }
-    return CompletableFuture.allOf(places).thenApply(done -> this);
+    return CompletableFuture.allOf(positions).thenApply(done -> this);
   }
 
   /// Errors: [ConsumerException.UnknownPartition].
@@ -154,7 +154,7 @@ final class Partitions {
       partitions.pattern = topics.pattern() == null ? null : topics;
       for (String name : metadata.names(topics)) {
         TopicInfo record = find(metadata, new TopicPartition(name, 0));
-        partitions.atStart.addAll(partitions.begun(record, topics.start()));
+        partitions.atStart.addAll(partitions.addTopic(record, topics.start()));
       }
     } else if (subscription instanceof Subscription.Assignment assignment) {
       Map<TopicPartition, StartAt> inOrder =
@@ -181,8 +181,8 @@ final class Partitions {
     return pattern != null || !wholeTopics.isEmpty();
   }
 
-  /// Partitions that were added since the last look. They are read from their beginning: all that
-  /// is in them was written after the stream began.
+  /// Partitions added since the previous call. They start at the earliest offset, because all their
+  /// records are newer than the stream.
   @SuppressWarnings("ReferenceEquality") // Each version is one object.
   List<AssignedPartition> added() {
     TopicsSnapshot metadata = log.topics();
@@ -195,7 +195,7 @@ final class Partitions {
       TopicInfo record = metadata.topic(topic.id);
       // A deleted topic is noticed by the reads of its partitions.
       if (record != null) {
-        added.addAll(grown(topic, record, StartAt.earliest()));
+        added.addAll(addPartitions(topic, record, StartAt.earliest()));
       }
     }
     if (pattern != null) {
@@ -203,20 +203,20 @@ final class Partitions {
       for (String name : metadata.names(pattern)) {
         TopicInfo record = metadata.topic(name);
         if (record != null && !known.contains(record.id())) {
-          added.addAll(begun(record, StartAt.earliest()));
+          added.addAll(addTopic(record, StartAt.earliest()));
         }
       }
     }
     return added;
   }
 
-  private List<AssignedPartition> begun(TopicInfo record, StartAt start) {
+  private List<AssignedPartition> addTopic(TopicInfo record, StartAt start) {
     Topic topic = new Topic(record.name(), record.id());
     wholeTopics.add(topic);
-    return grown(topic, record, start);
+    return addPartitions(topic, record, start);
   }
 
-  private List<AssignedPartition> grown(Topic topic, TopicInfo record, StartAt start) {
+  private List<AssignedPartition> addPartitions(Topic topic, TopicInfo record, StartAt start) {
     List<AssignedPartition> more = new ArrayList<>();
     for (; topic.known < record.partitions(); topic.known++) {
       PartitionId id = new PartitionId(topic.id, topic.known);
@@ -225,14 +225,14 @@ final class Partitions {
     return more;
   }
 
-  private static TopicInfo find(TopicsSnapshot metadata, TopicPartition wanted) {
-    TopicInfo topic = metadata.topic(wanted.topic());
+  private static TopicInfo find(TopicsSnapshot metadata, TopicPartition requested) {
+    TopicInfo topic = metadata.topic(requested.topic());
     if (topic == null) {
-      throw ClientErrors.FACTORY.unknownPartition(wanted, "there is no such topic");
+      throw ClientErrors.FACTORY.unknownPartition(requested, "there is no such topic");
     }
-    if (wanted.partition() >= topic.partitions()) {
+    if (requested.partition() >= topic.partitions()) {
       throw ClientErrors.FACTORY.unknownPartition(
-          wanted, "the topic has " + topic.partitions() + " partitions");
+          requested, "the topic has " + topic.partitions() + " partitions");
     }
     return topic;
   }

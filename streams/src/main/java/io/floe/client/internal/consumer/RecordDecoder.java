@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the records out of a batch one by one, as they are asked for.
+/// Decodes a batch's records on demand.
 ///
 /// Thread-safety: none; one batch at a time.
 public final class RecordDecoder<K, V> implements SourceStage.Decoder<ConsumerRecord<K, V>> {
@@ -33,7 +33,7 @@ public final class RecordDecoder<K, V> implements SourceStage.Decoder<ConsumerRe
   @Override
   public SourceStage.Elements<ConsumerRecord<K, V>> open(
       TopicPartition partition, ByteBuffer batch, long fromOffset) {
-    // Markers of transactions are the log's own business.
+    // Control batches hold transaction markers, not records.
     if (BatchHeader.isControl(batch, 0)) {
       return () -> null;
     }

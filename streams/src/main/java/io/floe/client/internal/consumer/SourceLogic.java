@@ -4,7 +4,6 @@ import io.floe.client.ConsumerException;
 import io.floe.client.ConsumerSettings;
 import io.floe.client.OutOfRangePolicy;
 import io.floe.client.StartAt;
-import io.floe.client.TopicPartition;
 import io.floe.client.internal.ClientErrors;
 import io.floe.client.internal.connection.AssignedPartition;
 import io.floe.client.internal.connection.LogClient;
@@ -14,12 +13,10 @@ import io.floe.model.Exhaustive;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.pekko.stream.Outlet;
 import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.stage.AbstractOutHandler;
@@ -31,21 +28,19 @@ import org.slf4j.LoggerFactory;
 
 /// One run of a source.
 ///
-/// Each partition has a cursor, and a cursor goes round: it *wants* a read, a read is under way,
-/// the read brought batches and it wants the next, or the read found the end and it *waits* for the
-/// partition to wake it, or the read failed and it *rests* before it wants again. At most one read
-/// of a partition is under way, so its order is the log's.
+/// Each partition has a cursor. A cursor is queued for a read, is reading, is waiting at the end of
+/// the log, or is backing off after a failed read. At most one read per partition is in flight,
+/// which preserves the log's order.
 ///
-/// Reads are paid from one budget for all cursors, [ConsumerSettings#bufferBytesMax()]: a read
-/// reserves its bound before it starts, and starts only while at most half the budget is in use, so
-/// that reads are large and the bound holds. Cursors want in a queue and emit in a queue, one batch
-/// a turn: a full partition cannot starve the others.
+/// All cursors share one budget, [ConsumerSettings#bufferBytesMax()]. A read reserves its maximum
+/// size and starts only while at most half the budget is in use, so reads stay large and the limit
+/// holds. Cursors take turns to read and to emit one batch, so a busy partition cannot starve the
+/// others.
 ///
-/// A failure of a partition waits behind its batches: every record before the failure's place is
-/// delivered first.
+/// A partition's failure is queued behind its batches, so every earlier record is delivered first.
 ///
-/// Thread-safety: as every stage, its own callbacks only; reads and wakes come back by
-/// [AsyncCallback], which drops what arrives after the end.
+/// Thread-safety: the stage's own callbacks only. Reads and wake-ups return through an
+/// [AsyncCallback], which drops messages after the stage has stopped.
 @SuppressWarnings("serial") // The lambdas for Pekko are serializable, but never serialized.
 final class SourceLogic<T> extends TimerGraphStageLogic {
   private static final Logger LOG = LoggerFactory.getLogger(SourceLogic.class);
@@ -55,15 +50,15 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
     final AssignedPartition assigned;
     final ArrayDeque<PartitionReader.Batch> batches = new ArrayDeque<>();
 
-    /// Where the next read starts; not an offset until a read found the place.
+    /// Where the next read starts. Becomes an offset when a read has resolved it.
     StartAt readAt;
 
     boolean isReady;
-    boolean isGone;
+    boolean isDropped;
     long failingSinceNanos = -1;
-    boolean wokeInVain;
+    boolean wasWokenWithoutData;
 
-    /// Whether a read has found the place: the offset is one of the log's.
+    /// Whether a read has succeeded, which proves that the offset existed in the log.
     boolean hasRead;
 
     @Nullable ConsumerException failure;
@@ -76,22 +71,22 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
     }
   }
 
-  private record Returned(Cursor cursor, PartitionReader.Outcome outcome) {}
+  private record ReadResult(Cursor cursor, PartitionReader.Outcome outcome) {}
 
-  private record Found(@Nullable Partitions partitions, @Nullable Throwable failure) {}
+  private record Lookup(@Nullable Partitions partitions, @Nullable Throwable failure) {}
 
   private final Outlet<T> out;
   private final ConsumerSettings<?, ?> settings;
   private final SourceRun<T> run;
-  private final AsyncCallback<Found> found;
-  private final AsyncCallback<GroupSession.Event> grouped;
+  private final AsyncCallback<Lookup> lookedUp;
+  private final AsyncCallback<GroupSession.Event> groupEvents;
   private final StageControl control;
-  private final AsyncCallback<Returned> returned;
+  private final AsyncCallback<ReadResult> readCompleted;
   private final AsyncCallback<Cursor> woken;
   private final AsyncCallback<Throwable> crashed;
 
   private final List<Cursor> cursors = new ArrayList<>();
-  private final ArrayDeque<Cursor> wanting = new ArrayDeque<>();
+  private final ArrayDeque<Cursor> readQueue = new ArrayDeque<>();
   private final ArrayDeque<Cursor> ready = new ArrayDeque<>();
   private @Nullable Partitions partitions;
   private @Nullable Executor executor;
@@ -109,9 +104,9 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
     this.out = shape.out();
     this.settings = settings;
     this.run = run;
-    this.found = createAsyncCallback(this::onFound);
-    this.grouped = createAsyncCallback(this::onGroup);
-    this.returned = createAsyncCallback(this::onReturned);
+    this.lookedUp = createAsyncCallback(this::onLookup);
+    this.groupEvents = createAsyncCallback(this::onGroup);
+    this.readCompleted = createAsyncCallback(this::onRead);
     this.woken = createAsyncCallback(this::onWoken);
     this.crashed = createAsyncCallback(this::failStage);
     AsyncCallback<Boolean> ending = createAsyncCallback(any -> completeStage());
@@ -138,37 +133,29 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
     if (subscription != null) {
       subscription
           .get()
-          .whenComplete((partitions, failure) -> found.invoke(new Found(partitions, failure)));
+          .whenComplete((partitions, failure) -> lookedUp.invoke(new Lookup(partitions, failure)));
     } else if (run.session() != null) {
-      run.session().start(grouped::invoke);
+      run.session().start(groupEvents::invoke);
     }
   }
 
   private void onGroup(GroupSession.Event event) {
-    if (event instanceof GroupSession.Assigned given) {
-      if (run.handler() != null) {
-        run.handler().onAssign(names(given.partitions()));
-      }
-      given.partitions().forEach(this::add);
+    if (event instanceof GroupSession.Assigned assigned) {
+      run.notifyAssigned(assigned);
+      assigned.partitions().forEach(this::add);
       startReads();
-    } else if (event instanceof GroupSession.Revoked taken) {
+    } else if (event instanceof GroupSession.Revoked revoked) {
       cursors.removeIf(
           cursor -> {
-            boolean isTaken = taken.partitions().contains(cursor.assigned.name());
-            if (isTaken) {
+            boolean isRevoked = revoked.partitions().contains(cursor.assigned.name());
+            if (isRevoked) {
               drop(cursor);
             }
-            return isTaken;
+            return isRevoked;
           });
-      if (run.handler() != null) {
-        if (taken.isLost()) {
-          run.handler().onLost(taken.partitions());
-        } else {
-          run.handler().onRevoke(taken.partitions());
-        }
-      }
-      if (run.session() != null && !taken.isLost()) {
-        run.session().released(taken.partitions());
+      run.notifyRevoked(revoked);
+      if (run.session() != null && !revoked.isLost()) {
+        run.session().released(revoked.partitions());
       }
       emit();
     } else if (event instanceof GroupSession.Failed failed) {
@@ -178,16 +165,12 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
     }
   }
 
-  static Set<TopicPartition> names(List<AssignedPartition> partitions) {
-    return partitions.stream().map(AssignedPartition::name).collect(Collectors.toSet());
-  }
-
   /// Forgets a partition: nothing of it is emitted any more.
   private void drop(Cursor cursor) {
-    cursor.isGone = true;
+    cursor.isDropped = true;
     stopWaiting(cursor);
     cancelTimer(cursor);
-    wanting.remove(cursor);
+    readQueue.remove(cursor);
     ready.remove(cursor);
     if (cursor.equals(current)) {
       current = null;
@@ -199,7 +182,7 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
     cursor.batches.clear();
   }
 
-  private void onFound(Found result) {
+  private void onLookup(Lookup result) {
     Partitions all = result.partitions();
     Throwable failure = result.failure();
     if (all == null) {
@@ -228,8 +211,8 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
 
   @Override
   public void onTimer(Object key) {
-    if (key instanceof Cursor rested) {
-      wanting.add(rested);
+    if (key instanceof Cursor cursor) {
+      readQueue.add(cursor);
     } else if (partitions != null) {
       partitions.added().forEach(this::add);
     }
@@ -239,15 +222,15 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
   private void add(AssignedPartition assigned) {
     Cursor cursor = new Cursor(assigned);
     cursors.add(cursor);
-    wanting.add(cursor);
+    readQueue.add(cursor);
   }
 
   private void startReads() {
     if (!hasDemanded || executor == null) {
       return;
     }
-    while (!wanting.isEmpty() && bufferedBytes + reservedBytes <= settings.bufferBytesMax() / 2) {
-      Cursor cursor = wanting.remove();
+    while (!readQueue.isEmpty() && bufferedBytes + reservedBytes <= settings.bufferBytesMax() / 2) {
+      Cursor cursor = readQueue.remove();
       reservedBytes += settings.fetchBytesMax();
       AssignedPartition assigned = cursor.assigned;
       StartAt from = cursor.readAt;
@@ -256,39 +239,40 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
               .read(assigned, from, settings.fetchBytesMax(), executor)
               .<Void>handle(
                   (outcome, failure) -> {
-                    returned(cursor, outcome, failure);
+                    readCompleted(cursor, outcome, failure);
                     return null;
                   })
               .toCompletableFuture();
     }
   }
 
-  /// On any thread. What a read throws must come back too, or the cursor would stand still; an
-  /// `Error` fails the stream.
-  private void returned(
+  /// Runs on any thread. A failed read must be reported too, or the cursor would stall. An `Error`
+  /// fails the stream.
+  private void readCompleted(
       Cursor cursor, PartitionReader.@Nullable Outcome outcome, @Nullable Throwable failure) {
     if (outcome != null) {
-      returned.invoke(new Returned(cursor, outcome));
+      readCompleted.invoke(new ReadResult(cursor, outcome));
       return;
     }
     Throwable cause = ClientErrors.unwrap(failure);
     if (cause instanceof Error error) {
       crashed.invoke(error);
     } else {
-      returned.invoke(new Returned(cursor, new PartitionReader.TryAgain("read failed: " + cause)));
+      readCompleted.invoke(
+          new ReadResult(cursor, new PartitionReader.TryAgain("read failed: " + cause)));
     }
   }
 
-  private void onReturned(Returned result) {
+  private void onRead(ReadResult result) {
     Cursor cursor = result.cursor();
     reservedBytes -= settings.fetchBytesMax();
-    if (cursor.isGone) {
+    if (cursor.isDropped) {
       startReads();
       return;
     }
     PartitionReader.Outcome outcome = result.outcome();
     if (outcome instanceof PartitionReader.Data data) {
-      settle(cursor);
+      clearFailures(cursor);
       cursor.hasRead = true;
       cursor.readAt = data.next();
       for (PartitionReader.Batch batch : data.batches()) {
@@ -297,7 +281,7 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
       }
       enqueue(cursor);
       if (data.failure() == null) {
-        wanting.add(cursor);
+        readQueue.add(cursor);
       } else {
         cursor.failure = data.failure();
       }
@@ -307,24 +291,26 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
       cursor.readAt = atEnd.place();
       await(cursor, atEnd.place().value());
     } else if (outcome instanceof PartitionReader.EpochEnded ended) {
-      settle(cursor);
+      clearFailures(cursor);
       LOG.atWarn()
           .addKeyValue("topic", cursor.assigned.name().topic())
           .addKeyValue("partition", cursor.assigned.name().partition())
           .addKeyValue("offset", ended.endOffset())
-          .log("the log has lost its records from here to {}; going on here", ended.offset());
+          .log(
+              "the log was truncated below the read position {}; resuming at the end of the epoch",
+              ended.offset());
       cursor.readAt = StartAt.offset(ended.endOffset());
-      wanting.add(cursor);
+      readQueue.add(cursor);
     } else if (outcome instanceof PartitionReader.OutOfRange outside) {
       if (cursor.hasRead && outside.offset() > outside.logEndOffset()) {
-        // What was read was committed: a node says this that has not heard of it yet.
-        rest(cursor, "the node's log ends at " + outside.logEndOffset());
+        // The records read so far were committed, so this node is lagging.
+        backOff(cursor, "the node's log ends at " + outside.logEndOffset());
       } else {
-        settle(cursor);
+        clearFailures(cursor);
         reset(cursor, outside);
       }
     } else if (outcome instanceof PartitionReader.TryAgain failed) {
-      rest(cursor, failed.message());
+      backOff(cursor, failed.message());
     } else if (outcome instanceof PartitionReader.Failed failed) {
       fail(cursor, failed.failure());
     } else {
@@ -334,15 +320,15 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
     emit();
   }
 
-  private static void settle(Cursor cursor) {
+  private static void clearFailures(Cursor cursor) {
     cursor.failingSinceNanos = -1;
-    cursor.wokeInVain = false;
+    cursor.wasWokenWithoutData = false;
   }
 
   private void await(Cursor cursor, long offset) {
-    if (cursor.wokeInVain) {
-      // A partition that stands still wakes its waiters at once; do not spin on it.
-      cursor.wokeInVain = false;
+    if (cursor.wasWokenWithoutData) {
+      // A partition that is not being served wakes its waiters at once; do not spin on it.
+      cursor.wasWokenWithoutData = false;
       scheduleOnce(cursor, settings.retryBackoff());
     } else {
       cursor.wait = run.log().awaitBeyond(cursor.assigned.id(), offset, () -> woken.invoke(cursor));
@@ -350,12 +336,12 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
   }
 
   private void onWoken(Cursor cursor) {
-    if (cursor.isGone) {
+    if (cursor.isDropped) {
       return;
     }
     stopWaiting(cursor);
-    cursor.wokeInVain = true;
-    wanting.add(cursor);
+    cursor.wasWokenWithoutData = true;
+    readQueue.add(cursor);
     startReads();
   }
 
@@ -369,13 +355,13 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
 
   private void reset(Cursor cursor, PartitionReader.OutOfRange outside) {
     boolean isEarliest = cursor.readAt instanceof StartAt.Earliest;
-    // "Earliest" was looked up just before retention moved it: that is not the reader's fault.
+    // Retention advanced the log start just after "earliest" was resolved.
     if (isEarliest || settings.outOfRange() == OutOfRangePolicy.EARLIEST) {
       cursor.readAt = StartAt.offset(outside.logStartOffset());
-      wanting.add(cursor);
+      readQueue.add(cursor);
     } else if (settings.outOfRange() == OutOfRangePolicy.LATEST) {
       cursor.readAt = StartAt.offset(outside.highWatermark());
-      wanting.add(cursor);
+      readQueue.add(cursor);
     } else {
       fail(
           cursor,
@@ -387,7 +373,7 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
     }
   }
 
-  private void rest(Cursor cursor, String message) {
+  private void backOff(Cursor cursor, String message) {
     long now = System.nanoTime();
     if (cursor.failingSinceNanos < 0) {
       cursor.failingSinceNanos = now;
@@ -436,8 +422,8 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
     startReads();
   }
 
-  /// Opens the next batch of the next cursor; false when there is none, or when a failure's turn
-  /// has come.
+  /// Opens the next cursor's next batch; returns false if there is none. Throws the cursor's
+  /// failure when no batch precedes it.
   private boolean openNext() {
     Cursor next = ready.poll();
     if (next == null) {

@@ -4,6 +4,7 @@ import io.floe.client.GroupOptions;
 import io.floe.client.RebalanceHandler;
 import io.floe.client.Subscription;
 import io.floe.client.TopicPartition;
+import io.floe.client.internal.connection.AssignedPartition;
 import io.floe.client.internal.connection.LogClient;
 import io.floe.client.internal.group.GroupSession;
 import io.floe.model.Exhaustive;
@@ -12,12 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// What one run of a source reads.
 ///
-/// @param partitions looks up what to read; null when the group says it
-/// @param session the run's part in a group; null without
+/// @param partitions resolves the subscription; null if the group assigns the partitions
+/// @param session null without a group
 public record SourceRun<T>(
     LogClient log,
     @Nullable Supplier<CompletionStage<Partitions>> partitions,
@@ -25,7 +27,7 @@ public record SourceRun<T>(
     @Nullable RebalanceHandler handler,
     SourceStage.Decoder<T> decoder) {
 
-  /// Certain partitions, without a group.
+  /// Reads fixed partitions, without a group.
   static <T> SourceRun<T> of(
       LogClient log,
       Supplier<CompletionStage<Partitions>> partitions,
@@ -33,8 +35,7 @@ public record SourceRun<T>(
     return new SourceRun<>(log, partitions, null, null, decoder);
   }
 
-  /// Without commits. Whole topics are read as a member of the group that the settings name, if
-  /// they name one.
+  /// Does not commit. A subscription to topics joins the group if there is a group id.
   public static <T> SourceRun<T> plain(
       LogClient log,
       GroupOptions group,
@@ -45,7 +46,7 @@ public record SourceRun<T>(
         : of(log, () -> Partitions.lookUp(log, subscription), decoder);
   }
 
-  /// With commits to the group that the settings name.
+  /// Commits to the group.
   public static <T> SourceRun<T> committable(
       LogClient log,
       GroupOptions group,
@@ -61,16 +62,16 @@ public record SourceRun<T>(
     throw Exhaustive.unhandled(Subscription.class, subscription);
   }
 
-  /// As a member of the group that the settings name.
+  /// Joins the group.
   ///
-  /// @param known offsets that go before the committed ones; null for none
+  /// @param applicationOffsets take precedence over committed offsets; null for none
   public static <T> SourceRun<T> member(
       LogClient log,
       GroupOptions group,
       Subscription.Topics topics,
-      GroupSession.@Nullable OffsetsOnAssign known,
+      GroupSession.@Nullable OffsetsOnAssign applicationOffsets,
       Function<GroupSession, SourceStage.Decoder<T>> decoder) {
-    GroupSession session = new GroupSession(log, required(group), topics, known);
+    GroupSession session = new GroupSession(log, required(group), topics, applicationOffsets);
     return new SourceRun<>(log, null, session, topics.handler(), decoder.apply(session));
   }
 
@@ -81,6 +82,24 @@ public record SourceRun<T>(
     return group;
   }
 
+  void notifyAssigned(GroupSession.Assigned assigned) {
+    if (handler != null) {
+      handler.onAssign(
+          assigned.partitions().stream().map(AssignedPartition::name).collect(Collectors.toSet()));
+    }
+  }
+
+  void notifyRevoked(GroupSession.Revoked revoked) {
+    if (handler == null) {
+      return;
+    }
+    if (revoked.isLost()) {
+      handler.onLost(revoked.partitions());
+    } else {
+      handler.onRevoke(revoked.partitions());
+    }
+  }
+
   /// A control that ends the session with the stage.
   StageControl control(Runnable end) {
     return new StageControl(end, session);
@@ -88,7 +107,7 @@ public record SourceRun<T>(
 
   /// The stage has ended.
   ///
-  /// @param reads completes when none of its reads is under way
+  /// @param reads completes when none of its reads is in flight
   void ended(StageControl control, CompletableFuture<Void> reads) {
     if (session == null) {
       control.ended(reads);

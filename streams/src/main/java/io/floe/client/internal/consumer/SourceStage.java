@@ -14,14 +14,13 @@ import org.apache.pekko.stream.stage.AbstractGraphStageWithMaterializedValue;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
-/// The stage of the sources over partitions of a node. A blueprint: all that changes is in
-/// [SourceLogic].
+/// The blueprint of a source. [SourceLogic] holds the state of each run.
 ///
 /// @param <T> what it emits: records or whole batches
 public final class SourceStage<T>
     extends AbstractGraphStageWithMaterializedValue<SourceShape<T>, Consumer.Control> {
 
-  /// Makes elements of batches.
+  /// Turns batches into elements.
   @FunctionalInterface
   public interface Decoder<T> {
     Decoder<ConsumerBatch> WHOLE_BATCHES =
@@ -42,7 +41,7 @@ public final class SourceStage<T>
           };
         };
 
-    /// Opens the next batch; the elements of the one before are not used any more.
+    /// Opens a batch. This invalidates the elements of the previous batch.
     ///
     /// @param fromOffset records before it are left out
     Elements<T> open(TopicPartition partition, ByteBuffer batch, long fromOffset);
@@ -52,7 +51,7 @@ public final class SourceStage<T>
   @FunctionalInterface
   public interface Elements<T> {
 
-    /// The next one, or null behind the last.
+    /// The next element, or null after the last.
     @Nullable T next();
   }
 

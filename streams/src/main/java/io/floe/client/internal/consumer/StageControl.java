@@ -8,9 +8,9 @@ import java.util.concurrent.Executor;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
-/// The control of a stage that ends at once when it is told to.
+/// The control that a source materializes.
 ///
-/// Thread-safety: any thread; the stage completes it from its own.
+/// Thread-safety: any thread.
 final class StageControl implements Consumer.Control {
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
   private final CompletableFuture<Done> shutdown = new CompletableFuture<>();
@@ -54,7 +54,7 @@ final class StageControl implements Consumer.Control {
     return drained;
   }
 
-  /// The stream has ended: no commit is still to come.
+  /// The stream has completed, so no further commit will arrive.
   private <S extends @Nullable Object> void drained(
       CompletableFuture<S> drained, S result, @Nullable Throwable failure) {
     if (session != null) {

@@ -11,20 +11,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One partition's way out of a producer: the batch that is being filled and the batches that are
-/// not acknowledged, in the order of their sequences.
+/// A producer's batches for one partition: the batch being filled, and the unacknowledged batches
+/// in sequence order.
 ///
 /// ```
-///             seal                  send                    Acked
-///   (filling) ----> (closed, waits) ----> (on the way) ----------> gone
-///                        ^                     |
-///                        +---------------------+  Refused for now, Unknown: all that were on the way
-///                                                 come back first, then the oldest goes alone
+///             close             send                  acknowledged
+///   (filling) -----> (queued) --------> (in flight) --------------> removed
+///                       ^                    |
+///                       +--------------------+  retriable error or unknown outcome
 /// ```
 ///
-/// The log takes a producer's batches only in the order of their sequences, and one that it does
-/// not know at its word when it repeats a batch. So until something of this lane was acknowledged,
-/// and again after anything came back, one batch at a time is on the way.
+/// The log accepts a producer's batches only in sequence order, which it cannot check for a
+/// producer that it does not know yet. Therefore only one batch is in flight until the first
+/// acknowledgement. After an error the queue waits for all responses, then again sends the oldest
+/// batch alone.
 ///
 /// Thread-safety: none; belongs to one stage.
 final class BatchQueue {
@@ -33,7 +33,7 @@ final class BatchQueue {
 
   private static final int HEADER_OVERHEAD_BYTES = 10;
 
-  /// A record in its bytes.
+  /// A serialized record.
   ///
   /// @param part which record of the envelope it is
   record Item(
@@ -59,47 +59,48 @@ final class BatchQueue {
     }
   }
 
-  /// A closed batch. Its bytes and its sequence never change: sent again, it is the same batch.
+  /// A closed batch. Its bytes and sequence never change, so the log recognizes a retry.
   static final class Batch {
     final ByteBuffer bytes;
     final BatchInfo info;
     final List<Item> items;
     final long itemBytes;
-    final long begunNanos;
+    final long createdNanos;
 
-    /// Its place among all batches of the lane.
+    /// Its position among all batches of the queue.
     final long number;
 
-    boolean isOnTheWay;
+    boolean isInFlight;
 
-    /// Nothing that was not acked was before it when it was sent last.
+    /// Whether it was the oldest unacknowledged batch when it was last sent.
     boolean isFirst;
 
-    Batch(ByteBuffer bytes, List<Item> items, long itemBytes, long begunNanos, long number) {
+    Batch(ByteBuffer bytes, List<Item> items, long itemBytes, long createdNanos, long number) {
       this.bytes = bytes;
       this.number = number;
       this.info = BatchInfo.of(bytes, 0);
       this.items = items;
       this.itemBytes = itemBytes;
-      this.begunNanos = begunNanos;
+      this.createdNanos = createdNanos;
     }
   }
 
   final TopicPartition name;
   final PartitionId id;
   final ArrayDeque<Batch> unacked = new ArrayDeque<>();
-  int onTheWay;
+  int inFlight;
 
-  /// Whether the log has acknowledged a batch since this lane began or last had one back.
-  boolean isProven;
+  /// Whether several batches may be in flight: one was acknowledged since the start or the last
+  /// error.
+  boolean isPipelining;
 
-  /// A batch came back: nothing is sent until all have.
-  boolean hasReturns;
+  /// A batch must be retried. Nothing is sent until all responses have arrived.
+  boolean hasRetries;
 
-  /// All came back: nothing is sent until the pause is over.
-  boolean isResting;
+  /// All responses have arrived, and the retry backoff is running.
+  boolean isBackingOff;
 
-  String lastRefusal = "no answer";
+  String lastError = "no response";
 
   private List<Item> filling = new ArrayList<>();
   private long fillingBytes;
@@ -133,7 +134,7 @@ final class BatchQueue {
   }
 
   /// Closes the batch that is being filled: from now on its bytes and its sequence are fixed.
-  void seal(BatchBuilder builder, long producerId) {
+  void close(BatchBuilder builder, long producerId) {
     builder.begin(0).producer(producerId, (short) 0, nextSequence);
     for (Item item : filling) {
       builder.append(item.timestamp(), item.key(), item.value(), item.headers());
@@ -149,10 +150,10 @@ final class BatchQueue {
     fillingBytes = 0;
   }
 
-  /// Whether what is sent next follows the oldest batch without an answer within so many.
+  /// Whether the next batch is fewer than `batches` positions after the oldest unacknowledged one.
   ///
-  /// An answer may overtake an earlier one, so that few are on the way and yet many were written
-  /// behind a batch that has to be sent again. The log would not know it any more.
+  /// Responses can be reordered, so the in-flight count alone does not bound that distance. The log
+  /// remembers only a producer's last few batches and would not recognize an older retry.
   boolean isNextWithin(int batches) {
     Batch oldest = unacked.peek();
     if (oldest == null) {
@@ -164,18 +165,18 @@ final class BatchQueue {
 
   @Nullable Batch nextToSend() {
     for (Batch batch : unacked) {
-      if (!batch.isOnTheWay) {
+      if (!batch.isInFlight) {
         return batch;
       }
     }
     return null;
   }
 
-  /// When the oldest record here was taken in, in nanoseconds; null when there is none.
+  /// When the oldest record was accepted, in nanoseconds; null if there is none.
   @Nullable Long oldestNanos() {
     Batch oldest = unacked.peek();
     if (oldest != null) {
-      return oldest.begunNanos;
+      return oldest.createdNanos;
     }
     return isFilling() ? fillingSinceNanos : null;
   }

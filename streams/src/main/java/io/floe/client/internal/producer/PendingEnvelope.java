@@ -16,20 +16,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An envelope that a producer has taken in and not answered.
+/// An envelope that a producer has accepted and whose result it has not emitted yet.
 ///
 /// Thread-safety: none; belongs to one stage.
 final class PendingEnvelope<K, V, P extends @Nullable Object> {
   private final Envelope<K, V, P> envelope;
-  private final List<@Nullable RecordMetadata> places;
+  private final List<@Nullable RecordMetadata> metadata;
   private int missing;
 
   PendingEnvelope(Envelope<K, V, P> envelope) {
     this.envelope = envelope;
     this.missing = records().size();
-    this.places = new ArrayList<>(missing);
+    this.metadata = new ArrayList<>(missing);
     for (int i = 0; i < missing; i++) {
-      places.add(null);
+      metadata.add(null);
     }
   }
 
@@ -44,8 +44,8 @@ final class PendingEnvelope<K, V, P extends @Nullable Object> {
     throw Exhaustive.unhandled(Envelope.class, envelope);
   }
 
-  void acked(int part, RecordMetadata place) {
-    if (places.set(part, place) == null) {
+  void acked(int part, RecordMetadata acked) {
+    if (metadata.set(part, acked) == null) {
       missing--;
     }
   }
@@ -56,11 +56,11 @@ final class PendingEnvelope<K, V, P extends @Nullable Object> {
 
   Results<K, V, P> results() {
     if (envelope instanceof Message<K, V, P> one) {
-      return new Result<>(place(0), one);
+      return new Result<>(metadataOf(0), one);
     } else if (envelope instanceof MultiMessage<K, V, P> many) {
-      List<MultiResultPart<K, V>> parts = new ArrayList<>(places.size());
-      for (int i = 0; i < places.size(); i++) {
-        parts.add(new MultiResultPart<>(place(i), many.records().get(i)));
+      List<MultiResultPart<K, V>> parts = new ArrayList<>(metadata.size());
+      for (int i = 0; i < metadata.size(); i++) {
+        parts.add(new MultiResultPart<>(metadataOf(i), many.records().get(i)));
       }
       return new MultiResult<>(parts, many.passThrough());
     } else if (envelope instanceof PassThroughMessage) {
@@ -69,11 +69,12 @@ final class PendingEnvelope<K, V, P extends @Nullable Object> {
     throw Exhaustive.unhandled(Envelope.class, envelope);
   }
 
-  private RecordMetadata place(int part) {
-    RecordMetadata place = places.get(part);
-    if (place == null) {
-      throw new IllegalStateException("record " + part + " of " + envelope + " has no place yet");
+  private RecordMetadata metadataOf(int part) {
+    RecordMetadata acked = metadata.get(part);
+    if (acked == null) {
+      throw new IllegalStateException(
+          "record " + part + " of " + envelope + " is not acknowledged");
     }
-    return place;
+    return acked;
   }
 }

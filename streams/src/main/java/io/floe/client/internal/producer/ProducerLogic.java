@@ -36,11 +36,11 @@ import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a producer: takes envelopes in, lays their records into the [BatchQueue] of their
-/// partition, sends the lanes' batches and gives results out in the order of the envelopes.
+/// One run of a producer. It adds each envelope's records to their partitions' [BatchQueue]s, sends
+/// the batches, and emits results in the order of the envelopes.
 ///
-/// Thread-safety: as every stage, its own callbacks only; the log's answers come back by
-/// [AsyncCallback], which drops what arrives after the end.
+/// Thread-safety: the stage's own callbacks only. Responses return through an [AsyncCallback],
+/// which drops messages after the stage has stopped.
 @SuppressWarnings("serial") // The lambdas for Pekko are serializable, but never serialized.
 final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphStageLogic {
   private static final Object LINGER = new Object();
@@ -49,11 +49,11 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
   private static final int EXPIRY_CHECKS = 4;
   private static final long NO_PRODUCER_ID = -1;
 
-  private record Answer(BatchQueue lane, BatchQueue.Batch batch, AppendOutcome answer) {}
+  private record Response(BatchQueue queue, BatchQueue.Batch batch, AppendOutcome outcome) {}
 
-  private record IdReply(@Nullable Long id, @Nullable Throwable failure) {}
+  private record ProducerIdResult(@Nullable Long id, @Nullable Throwable failure) {}
 
-  /// A topic as records are spread over it.
+  /// The partitioning state of one topic.
   private static final class Target {
     TopicsSnapshot seen;
     TopicInfo topic;
@@ -61,15 +61,15 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     /// Bytes of records at which a batch is closed.
     int batchBytesMax;
 
-    /// Partition of the records without a key until its batch is closed: they fill whole batches
-    /// instead of a sliver in each partition.
+    /// The sticky partition: records without a key go here until its batch closes, so they fill
+    /// whole batches.
     int sticky;
 
     Target(TopicsSnapshot seen, TopicInfo topic, int batchBytesMax) {
       this.seen = seen;
       this.topic = topic;
       this.batchBytesMax = batchBytesMax;
-      // Not the same beginning for every producer.
+      // Producers must not all start with the same partition.
       this.sticky = ThreadLocalRandom.current().nextInt(topic.partitions());
     }
   }
@@ -79,17 +79,17 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
   private final ProducerSettings<K, V> settings;
   private final LogClient log;
   private final BatchBuilder builder;
-  private final AsyncCallback<Answer> answered;
-  private final AsyncCallback<IdReply> identified;
+  private final AsyncCallback<Response> responses;
+  private final AsyncCallback<ProducerIdResult> producerIdResults;
   private final AsyncCallback<Boolean> refreshed;
 
   private final ArrayDeque<PendingEnvelope<K, V, P>> pending = new ArrayDeque<>();
-  private final Map<PartitionId, BatchQueue> lanes = new HashMap<>();
+  private final Map<PartitionId, BatchQueue> queues = new HashMap<>();
   private final Map<String, Target> targets = new HashMap<>();
   private long producerId = NO_PRODUCER_ID;
-  private long takenBytes;
+  private long bufferedBytes;
 
-  /// Taken from upstream while its topic is looked for.
+  /// An envelope that waits for a metadata refresh.
   private @Nullable Envelope<K, V, P> held;
 
   private boolean isFinishing;
@@ -105,8 +105,8 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     this.settings = settings;
     this.log = log;
     this.builder = new BatchBuilder(settings.compression(), settings.batchBytesMax());
-    this.answered = createAsyncCallback(this::onAnswer);
-    this.identified = createAsyncCallback(this::onProducerId);
+    this.responses = createAsyncCallback(this::onResponse);
+    this.producerIdResults = createAsyncCallback(this::onProducerId);
     this.refreshed = createAsyncCallback(any -> takeHeld());
     setHandlers(
         in,
@@ -143,14 +143,14 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
 
   @Override
   public void preStart() {
-    log.nextProducerId().whenComplete((id, failure) -> identified.invoke(new IdReply(id, failure)));
+    log.nextProducerId()
+        .whenComplete((id, failure) -> producerIdResults.invoke(new ProducerIdResult(id, failure)));
     Duration quarter = settings.deliveryTimeout().dividedBy(EXPIRY_CHECKS);
     Duration check = quarter.compareTo(EXPIRY_CHECK_MAX) < 0 ? quarter : EXPIRY_CHECK_MAX;
     scheduleWithFixedDelay(EXPIRY, check, check);
   }
 
-  /// Whether all of its topics and partitions are. Another node, or a remote one, may have heard of
-  /// one that was just made.
+  /// Whether the metadata has all of the envelope's topics and partitions. If not, it may be stale.
   private boolean isKnown(Envelope<K, V, P> envelope) {
     TopicsSnapshot topics = log.topics();
     for (ProducerRecord<K, V> record : new PendingEnvelope<>(envelope).records()) {
@@ -181,7 +181,7 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     proceed();
   }
 
-  private void onProducerId(IdReply reply) {
+  private void onProducerId(ProducerIdResult reply) {
     Long id = reply.id();
     if (id == null) {
       failStage(
@@ -189,7 +189,7 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
               Reason.NO_PRODUCER_ID,
               "",
               -1,
-              "the node gave no producer id: " + reply.failure(),
+              "cannot allocate a producer id: " + reply.failure(),
               reply.failure()));
       return;
     }
@@ -199,25 +199,25 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
 
   private void finish() {
     isFinishing = true;
-    lanes.values().forEach(this::send);
+    queues.values().forEach(this::send);
     proceed();
   }
 
   @Override
   public void onTimer(Object key) {
-    if (key instanceof BatchQueue rested) {
-      rested.isResting = false;
-      rested.hasReturns = false;
-      send(rested);
+    if (key instanceof BatchQueue queue) {
+      queue.isBackingOff = false;
+      queue.hasRetries = false;
+      send(queue);
     } else if (key == LINGER) {
-      lanes.values().forEach(this::send);
+      queues.values().forEach(this::send);
       scheduleLinger();
     } else {
       expire();
     }
   }
 
-  /// Gives out what is complete, takes in what there is room for, ends when all is done.
+  /// Emits a completed result, pulls if there is room, and stops when everything is done.
   private void proceed() {
     PendingEnvelope<K, V, P> head = pending.peek();
     if (head != null && head.isComplete() && isAvailable(out)) {
@@ -232,7 +232,7 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
       }
     } else if (producerId != NO_PRODUCER_ID
         && pending.size() < settings.parallelism()
-        && takenBytes < settings.bufferBytesMax()
+        && bufferedBytes < settings.bufferBytesMax()
         && held == null
         && !isClosed(in)
         && !hasBeenPulled(in)) {
@@ -274,19 +274,19 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
           partition,
           "a record of " + size + " bytes, record-bytes-max is " + settings.recordBytesMax());
     }
-    BatchQueue lane = laneOf(target, partition);
-    if (lane.isFilling() && lane.fillingBytes() + size > target.batchBytesMax) {
-      seal(lane);
+    BatchQueue queue = queueOf(target, partition);
+    if (queue.isFilling() && queue.fillingBytes() + size > target.batchBytesMax) {
+      close(queue);
     }
-    boolean wasEmpty = !lane.isFilling();
-    lane.add(item, System.nanoTime());
-    takenBytes += size;
-    if (lane.fillingBytes() >= target.batchBytesMax) {
-      seal(lane);
+    boolean wasEmpty = !queue.isFilling();
+    queue.add(item, System.nanoTime());
+    bufferedBytes += size;
+    if (queue.fillingBytes() >= target.batchBytesMax) {
+      close(queue);
     } else if (wasEmpty && !settings.linger().isZero() && !isTimerActive(LINGER)) {
       scheduleOnce(LINGER, settings.linger());
     }
-    send(lane);
+    send(queue);
   }
 
   private static List<RecordHeader> headers(List<Header> headers) {
@@ -312,7 +312,8 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
             Reason.UNKNOWN_PARTITION, topic, -1, "there is no such topic");
       }
       int batchBytesMax =
-          Math.min(settings.batchBytesMax(), room(metadata.batchBytesMax(record.id())));
+          Math.min(
+              settings.batchBytesMax(), recordBytesThatFit(metadata.batchBytesMax(record.id())));
       if (target == null) {
         target = new Target(metadata, record, batchBytesMax);
         targets.put(topic, target);
@@ -325,79 +326,79 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     return target;
   }
 
-  /// Bytes of records that surely fit in a batch of so many: compressions make what they cannot
-  /// compress larger, by far less than is left out here.
-  private static int room(int batchBytes) {
+  /// The record bytes that always fit in a batch of `batchBytes`. Compression expands
+  /// incompressible data by much less than this margin.
+  private static int recordBytesThatFit(int batchBytes) {
     return batchBytes - BatchHeader.SIZE_BYTES - batchBytes / 64;
   }
 
   private int partitionOf(Target target, ProducerRecord<K, V> record, byte @Nullable [] key) {
     int partitions = target.topic.partitions();
-    Integer wanted = record.partition();
-    if (wanted != null) {
-      if (wanted >= partitions) {
+    Integer requested = record.partition();
+    if (requested != null) {
+      if (requested >= partitions) {
         throw ClientErrors.FACTORY.notProduced(
             Reason.UNKNOWN_PARTITION,
             record.topic(),
-            wanted,
+            requested,
             "the topic has " + partitions + " partitions");
       }
-      return wanted;
+      return requested;
     }
     return key == null ? target.sticky % partitions : Partitioner.partitionOf(key, partitions);
   }
 
-  private BatchQueue laneOf(Target target, int partition) {
-    return lanes.computeIfAbsent(
+  private BatchQueue queueOf(Target target, int partition) {
+    return queues.computeIfAbsent(
         new PartitionId(target.topic.id(), partition),
         id -> new BatchQueue(new TopicPartition(target.topic.name(), partition), id));
   }
 
-  private void seal(BatchQueue lane) {
-    lane.seal(builder, producerId);
-    Target target = targets.get(lane.name.topic());
+  private void close(BatchQueue queue) {
+    queue.close(builder, producerId);
+    Target target = targets.get(queue.name.topic());
     if (target != null) {
       int partitions = target.topic.partitions();
-      if (target.sticky % partitions == lane.name.partition()) {
+      if (target.sticky % partitions == queue.name.partition()) {
         target.sticky = (target.sticky + 1) % partitions;
       }
     }
   }
 
-  private void send(BatchQueue lane) {
-    while (!lane.hasReturns
-        && lane.onTheWay < (lane.isProven ? settings.maxInFlightBatches() : 1)
-        && lane.isNextWithin(settings.maxInFlightBatches())) {
-      BatchQueue.Batch batch = lane.nextToSend();
+  private void send(BatchQueue queue) {
+    while (!queue.hasRetries
+        && queue.inFlight < (queue.isPipelining ? settings.maxInFlightBatches() : 1)
+        && queue.isNextWithin(settings.maxInFlightBatches())) {
+      BatchQueue.Batch batch = queue.nextToSend();
       if (batch == null) {
-        if (!isDue(lane)) {
+        if (!isDue(queue)) {
           return;
         }
-        seal(lane);
+        close(queue);
       } else {
-        append(lane, batch);
+        append(queue, batch);
       }
     }
   }
 
   /// Whether a batch that is not full goes now.
-  private boolean isDue(BatchQueue lane) {
-    if (!lane.isFilling()) {
+  private boolean isDue(BatchQueue queue) {
+    if (!queue.isFilling()) {
       return false;
     }
     return isFinishing
         || (settings.linger().isZero()
-            ? lane.unacked.isEmpty()
-            : System.nanoTime() - lane.fillingSinceNanos() >= settings.linger().toNanos());
+            ? queue.unacked.isEmpty()
+            : System.nanoTime() - queue.fillingSinceNanos() >= settings.linger().toNanos());
   }
 
   private void scheduleLinger() {
     long now = System.nanoTime();
     long oldestAge = -1;
-    for (BatchQueue lane : lanes.values()) {
-      // One that is due by now waits for an answer, not for the clock.
-      if (lane.isFilling() && !isDue(lane)) {
-        oldestAge = Math.max(oldestAge, now - lane.fillingSinceNanos());
+    for (BatchQueue queue : queues.values()) {
+      // A batch that is due already waits for a response, not for the timer.
+      if (queue.isFilling() && !isDue(queue)) {
+        oldestAge = Math.max(oldestAge, now - queue.fillingSinceNanos());
       }
     }
     if (oldestAge >= 0) {
@@ -405,105 +406,105 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     }
   }
 
-  private void append(BatchQueue lane, BatchQueue.Batch batch) {
-    batch.isOnTheWay = true;
-    batch.isFirst = lane.unacked.peek() == batch;
-    lane.onTheWay++;
+  private void append(BatchQueue queue, BatchQueue.Batch batch) {
+    batch.isInFlight = true;
+    batch.isFirst = queue.unacked.peek() == batch;
+    queue.inFlight++;
     log.append(
-        lane.id,
+        queue.id,
         batch.bytes.duplicate(),
-        answer -> answered.invoke(new Answer(lane, batch, answer)));
+        outcome -> responses.invoke(new Response(queue, batch, outcome)));
   }
 
-  private void onAnswer(Answer answer) {
-    BatchQueue lane = answer.lane();
-    BatchQueue.Batch batch = answer.batch();
-    lane.onTheWay--;
-    batch.isOnTheWay = false;
+  private void onResponse(Response response) {
+    BatchQueue queue = response.queue();
+    BatchQueue.Batch batch = response.batch();
+    queue.inFlight--;
+    batch.isInFlight = false;
     AppendResult result;
-    AppendOutcome appended = answer.answer();
+    AppendOutcome appended = response.outcome();
     if (appended instanceof AppendOutcome.Of of) {
       result = of.result();
     } else if (appended instanceof AppendOutcome.Invalid invalid) {
       failStage(
           ClientErrors.FACTORY.notProduced(
-              Reason.INVALID_BATCH, lane.name.topic(), lane.name.partition(), invalid.message()));
+              Reason.INVALID_BATCH, queue.name.topic(), queue.name.partition(), invalid.message()));
       return;
     } else {
       throw Exhaustive.unhandled(AppendOutcome.class, appended);
     }
     if (result instanceof AppendResult.Acked acked) {
-      acked(lane, batch, acked.baseOffset());
+      acked(queue, batch, acked.baseOffset());
     } else if (result instanceof AppendResult.Unknown unknown) {
-      returned(lane, unknown.message());
+      retry(queue, unknown.message());
     } else if (result instanceof AppendResult.Refused refused) {
-      Reason fatal = fatalReason(lane, batch, refused.reason());
+      Reason fatal = fatalReason(queue, batch, refused.reason());
       if (fatal != null) {
         failStage(
             ClientErrors.FACTORY.notProduced(
-                fatal, lane.name.topic(), lane.name.partition(), refused.message()));
+                fatal, queue.name.topic(), queue.name.partition(), refused.message()));
         return;
       }
-      returned(lane, refused.reason() + ": " + refused.message());
+      retry(queue, refused.reason() + ": " + refused.message());
     } else {
       throw Exhaustive.unhandled(AppendResult.class, result);
     }
-    if (lane.hasReturns && lane.onTheWay == 0 && !lane.isResting) {
-      lane.isResting = true;
-      scheduleOnce(lane, settings.retryBackoff());
+    if (queue.hasRetries && queue.inFlight == 0 && !queue.isBackingOff) {
+      queue.isBackingOff = true;
+      scheduleOnce(queue, settings.retryBackoff());
     }
-    send(lane);
+    send(queue);
     proceed();
   }
 
-  private void acked(BatchQueue lane, BatchQueue.Batch batch, long baseOffset) {
-    lane.unacked.remove(batch);
-    lane.isProven = !lane.hasReturns;
-    takenBytes -= batch.itemBytes;
+  private void acked(BatchQueue queue, BatchQueue.Batch batch, long baseOffset) {
+    queue.unacked.remove(batch);
+    queue.isPipelining = !queue.hasRetries;
+    bufferedBytes -= batch.itemBytes;
     for (int i = 0; i < batch.items.size(); i++) {
       BatchQueue.Item item = batch.items.get(i);
       long offset = baseOffset < 0 ? RecordMetadata.UNKNOWN_OFFSET : baseOffset + i;
-      item.envelope().acked(item.part(), new RecordMetadata(lane.name, offset, item.timestamp()));
+      item.envelope().acked(item.part(), new RecordMetadata(queue.name, offset, item.timestamp()));
     }
   }
 
-  private static void returned(BatchQueue lane, String message) {
-    lane.hasReturns = true;
-    lane.isProven = false;
-    lane.lastRefusal = message;
+  private static void retry(BatchQueue queue, String message) {
+    queue.hasRetries = true;
+    queue.isPipelining = false;
+    queue.lastError = message;
   }
 
-  /// What the stream fails with, or null when the batch may be sent again.
+  /// The reason to fail the stream, or null if the batch can be retried.
   private @Nullable Reason fatalReason(
-      BatchQueue lane, BatchQueue.Batch batch, AppendResult.Reason reason) {
+      BatchQueue queue, BatchQueue.Batch batch, AppendResult.Reason reason) {
     return switch (reason) {
       // A node whose store failed stops, and another takes its partitions over.
       case NOT_WRITER, OVERLOADED, NO_SPACE, STORE_FAILED -> null;
       case UNKNOWN_PARTITION ->
           // Its node may not have caught up with a topic that was just created.
-          log.topics().has(lane.id) ? null : Reason.UNKNOWN_PARTITION;
-      // Behind a batch that was refused, or that they overtook on the way, all that follow are out
-      // of order: they come again after it.
+          log.topics().has(queue.id) ? null : Reason.UNKNOWN_PARTITION;
+      // Batches that follow or overtook a refused batch are out of order too; they are retried
+      // after it.
       case OUT_OF_ORDER_SEQUENCE ->
-          batch.isFirst && lane.unacked.peek() == batch ? Reason.OUT_OF_ORDER_SEQUENCE : null;
+          batch.isFirst && queue.unacked.peek() == batch ? Reason.OUT_OF_ORDER_SEQUENCE : null;
       case PRODUCER_FENCED -> Reason.PRODUCER_FENCED;
     };
   }
 
   private void expire() {
     long now = System.nanoTime();
-    for (BatchQueue lane : lanes.values()) {
-      Long oldest = lane.oldestNanos();
+    for (BatchQueue queue : queues.values()) {
+      Long oldest = queue.oldestNanos();
       if (oldest != null && now - oldest > settings.deliveryTimeout().toNanos()) {
         failStage(
             ClientErrors.FACTORY.notProduced(
                 Reason.DELIVERY_TIMEOUT,
-                lane.name.topic(),
-                lane.name.partition(),
+                queue.name.topic(),
+                queue.name.partition(),
                 "not acknowledged within "
                     + settings.deliveryTimeout()
-                    + "; last: "
-                    + lane.lastRefusal));
+                    + "; last error: "
+                    + queue.lastError));
         return;
       }
     }

@@ -12,7 +12,7 @@ import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
-/// The stage of the producers. A blueprint: all that changes is in [ProducerLogic].
+/// The blueprint of a producer. [ProducerLogic] holds the state of each run.
 public final class ProducerStage<K, V, P extends @Nullable Object>
     extends GraphStage<FlowShape<Envelope<K, V, P>, Results<K, V, P>>> {
   private final Inlet<Envelope<K, V, P>> in = Inlet.create("FloeProducer.in");
