@@ -30,9 +30,7 @@ final class DocumentationLinksTest {
   @Test
   void everyReferenceInTheRepositoryResolves() throws IOException {
     assertThat(ROOT.resolve("docs/README.md")).exists();
-    assertThat(brokenReferences(ROOT))
-        .filteredOn(broken -> !broken.matches(".*\\b(cli|configuration)\\.md"))
-        .isEmpty();
+    assertThat(brokenReferences(ROOT)).isEmpty();
   }
 
   @Test
