@@ -72,7 +72,7 @@ final class EmbeddedClusterTest {
       Set<String> listeners = Set.of(started.ready().kafka(), String.valueOf(embedded.kafka()));
       eventually(() -> listeners(kafka).equals(listeners));
       // Or all partitions would go to the other one.
-      eventually(() -> embedded.node().log().isLive(new NodeId(1)));
+      eventually(() -> embedded.node().log().log().isLive(new NodeId(1)));
       embedded.createTopic(TOPIC, PARTITIONS);
       eventually(() -> leaders(kafka).equals(List.of(1, 1, 2, 2)));
       ProducerSettings<String, String> out =

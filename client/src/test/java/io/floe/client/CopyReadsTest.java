@@ -3,9 +3,13 @@ package io.floe.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
+import io.floe.api.group.Groups;
+import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
+import io.floe.api.peer.PeerRpc;
 import io.floe.client.internal.connection.AssignedPartition;
 import io.floe.client.internal.connection.InNodeLog;
 import io.floe.client.internal.connection.PartitionReader;
@@ -32,7 +36,38 @@ final class CopyReadsTest extends StreamFixture {
   private static final Subscription ALL = Subscriptions.topics(TOPIC);
 
   /// The second node: it has a copy and writes nothing.
-  private record Neighbour(InMemoryLog writer, InMemoryPartition copied) implements LogService {
+  private record Neighbour(InMemoryLog writer, InMemoryPartition copied)
+      implements LogService, Log {
+    @Override
+    public Log log() {
+      return this;
+    }
+
+    @Override
+    public boolean isLive(NodeId node) {
+      return writer.isLive(node);
+    }
+
+    @Override
+    public CompletionStage<Boolean> awaitMetadata(NodeId node) {
+      return writer.awaitMetadata(node);
+    }
+
+    @Override
+    public Groups groups() {
+      return writer.groups();
+    }
+
+    @Override
+    public void provideGroups(Groups provided) {
+      throw new AssertionError("not used here");
+    }
+
+    @Override
+    public PeerRpc peers() {
+      throw new AssertionError("not used here");
+    }
+
     @Override
     public NodeId nodeId() {
       return new NodeId(2);
@@ -59,17 +94,17 @@ final class CopyReadsTest extends StreamFixture {
     }
 
     @Override
-    public CompletionStage<Long> nextProducerId() {
-      return writer.nextProducerId();
+    public CompletionStage<Long> nextProducerId(Caller caller) {
+      return writer.nextProducerId(caller);
     }
 
     @Override
-    public @Nullable PartitionLog partition(PartitionId id) {
+    public @Nullable PartitionLog partition(Caller caller, PartitionId id) {
       return null;
     }
 
     @Override
-    public PartitionReplica copy(PartitionId id) {
+    public PartitionReplica replica(Caller caller, PartitionId id) {
       return new PartitionReplica(copied, 0);
     }
   }

@@ -3,6 +3,7 @@ package io.floe.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.api.Caller;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupError;
 import io.floe.api.group.GroupException;
@@ -488,7 +489,9 @@ class GroupSourceTest extends StreamFixture {
             .run(system);
     eventually(() -> log.groups.committing == 1);
     // First in the order of their names, so that it gets the first partition.
-    get(log.groups.heartbeat(GroupHeartbeat.join("g", "!", List.of(TOPIC), 60_000)));
+    get(
+        log.groups.heartbeat(
+            Caller.ANONYMOUS, GroupHeartbeat.join("g", "!", List.of(TOPIC), 60_000)));
     assertThat(get(revoked)).containsExactly(new TopicPartition(TOPIC, 0));
     log.groups.releaseCommits();
     eventually(() -> !seen.isEmpty());
@@ -551,6 +554,7 @@ class GroupSourceTest extends StreamFixture {
     topic(1, 10);
     get(
         log.groups.commit(
+            Caller.ANONYMOUS,
             new OffsetCommit(
                 "g",
                 null,
@@ -732,7 +736,11 @@ class GroupSourceTest extends StreamFixture {
                     ALL,
                     given -> {
                       // Over the connection on which the assignment came.
-                      get(client.client().groups().committed(OffsetQuery.all("g")));
+                      get(
+                          client
+                              .client()
+                              .groups()
+                              .committed(Caller.ANONYMOUS, OffsetQuery.all("g")));
                       return CompletableFuture.completedStage(
                           Map.of(new TopicPartition(TOPIC, 0), 8L));
                     })

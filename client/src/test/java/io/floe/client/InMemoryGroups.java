@@ -2,6 +2,7 @@ package io.floe.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.Caller;
 import io.floe.api.group.CommitResult;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupError;
@@ -124,7 +125,7 @@ public final class InMemoryGroups implements Groups {
   // ---- Groups
 
   @Override
-  public CompletionStage<CommitResult> commit(OffsetCommit commit) {
+  public CompletionStage<CommitResult> commit(Caller caller, OffsetCommit commit) {
     CompletableFuture<CommitResult> answer = new CompletableFuture<>();
     synchronized (this) {
       committing++;
@@ -169,7 +170,7 @@ public final class InMemoryGroups implements Groups {
 
   @Override
   public synchronized CompletionStage<Map<GroupPartition, CommittedOffset>> committed(
-      OffsetQuery query) {
+      Caller caller, OffsetQuery query) {
     GroupError refusal = lookupRefusals.poll();
     if (refusal != null) {
       return CompletableFuture.failedStage(new GroupException(refusal, "refused"));
@@ -187,7 +188,7 @@ public final class InMemoryGroups implements Groups {
   }
 
   @Override
-  public synchronized CompletionStage<Membership> heartbeat(GroupHeartbeat beat) {
+  public synchronized CompletionStage<Membership> heartbeat(Caller caller, GroupHeartbeat beat) {
     GroupError refusal = beatRefusals.poll();
     if (refusal != null) {
       return CompletableFuture.failedStage(new GroupException(refusal, "refused"));

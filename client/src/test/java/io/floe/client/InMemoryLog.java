@@ -2,9 +2,13 @@ package io.floe.client;
 
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
+import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.group.Groups;
+import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.log.PartitionReplica;
+import io.floe.api.peer.PeerRpc;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
@@ -35,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// A node's log in memory that keeps the contracts of [LogService] and [PartitionLog], counts what
 /// it has given out, and can be told to misbehave within them. Its metadata is the real state
 /// machine.
-public final class InMemoryLog implements LogService, AutoCloseable {
+public final class InMemoryLog implements LogService, Log, AutoCloseable {
   private static final NodeId NODE = new NodeId(1);
 
   final AtomicInteger openSlices = new AtomicInteger();
@@ -154,6 +158,36 @@ public final class InMemoryLog implements LogService, AutoCloseable {
   }
 
   @Override
+  public Log log() {
+    return this;
+  }
+
+  @Override
+  public boolean isLive(NodeId node) {
+    return true;
+  }
+
+  @Override
+  public CompletionStage<Boolean> awaitMetadata(NodeId node) {
+    return CompletableFuture.completedStage(true);
+  }
+
+  @Override
+  public @Nullable PartitionReplica replica(Caller caller, PartitionId id) {
+    return null;
+  }
+
+  @Override
+  public void provideGroups(Groups provided) {
+    throw new AssertionError("not used here");
+  }
+
+  @Override
+  public PeerRpc peers() {
+    throw new AssertionError("not used here");
+  }
+
+  @Override
   public NodeId nodeId() {
     return NODE;
   }
@@ -186,7 +220,7 @@ public final class InMemoryLog implements LogService, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<Long> nextProducerId() {
+  public CompletionStage<Long> nextProducerId(Caller caller) {
     producerIdsGiven.incrementAndGet();
     return hasProducerIds
         ? CompletableFuture.supplyAsync(nextProducerId::getAndIncrement, thread)
@@ -194,7 +228,7 @@ public final class InMemoryLog implements LogService, AutoCloseable {
   }
 
   @Override
-  public @Nullable PartitionLog partition(PartitionId id) {
+  public @Nullable PartitionLog partition(Caller caller, PartitionId id) {
     return partitions.get(id);
   }
 

@@ -3,6 +3,8 @@ package io.floe.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
+import io.floe.api.log.Log;
 import io.floe.api.log.LogRead;
 import io.floe.api.wire.Frame;
 import io.floe.api.wire.FrameReader;
@@ -195,11 +197,13 @@ final class NativeServerTest {
     Object broken =
         Proxy.newProxyInstance(
             LogService.class.getClassLoader(),
-            new Class<?>[] {LogService.class},
-            (_, method, arguments) ->
-                method.getName().equals(name) && isBroken.getAsBoolean()
-                    ? instead.get()
-                    : method.invoke(log, arguments));
+            new Class<?>[] {LogService.class, Log.class},
+            (proxy, method, arguments) ->
+                method.getName().equals("log")
+                    ? proxy
+                    : method.getName().equals(name) && isBroken.getAsBoolean()
+                        ? instead.get()
+                        : method.invoke(log, arguments));
     NativeServer serving = Remote.serve((LogService) broken, "");
     server = serving;
     return serving;
@@ -415,7 +419,10 @@ final class NativeServerTest {
       BatchHeader.setMaxTimestamp(batch, 0, -1);
       raw.send(1, new Request.Produce(partition(), batch));
       assertThat(raw.receive().reply()).isEqualTo(new Reply.Appended(0, 0, false));
-      LogRead read = Objects.requireNonNull(log.partition(partition())).read(0, 1 << 10).join();
+      LogRead read =
+          Objects.requireNonNull(log.partition(Caller.ANONYMOUS, partition()))
+              .read(0, 1 << 10)
+              .join();
       try (var slice = ((LogRead.Batches) read).slice()) {
         ByteBuffer stored = slice.asBuffer();
         assertThat(BatchHeader.maxTimestamp(stored, stored.position())).isEqualTo(7);

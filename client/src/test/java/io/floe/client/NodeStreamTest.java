@@ -117,7 +117,7 @@ final class NodeStreamTest {
         assertThat(read.get(i).value()).isEqualTo(i + large);
         assertThat(read.get(i).offset()).isEqualTo(i);
       }
-      assertThat(node.log().metadata().segmentCount()).isGreaterThan(2);
+      assertThat(node.log().log().metadata().segmentCount()).isGreaterThan(2);
     }
   }
 }

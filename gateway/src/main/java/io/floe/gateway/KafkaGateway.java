@@ -27,10 +27,10 @@ public final class KafkaGateway implements AutoCloseable {
 
   /// Serves a bound socket, which the gateway then owns, as it does the group coordinator.
   public static KafkaGateway start(
-      LogService log, GatewaySettings settings, ConsumerGroups groups, ListenSocket socket)
+      LogService node, GatewaySettings settings, ConsumerGroups groups, ListenSocket socket)
       throws IOException {
     ResponseMemory responseMemory = new ResponseMemory(settings.responseMemoryBytes());
-    KafkaRequests requests = new KafkaRequests(log, settings, groups, responseMemory);
+    KafkaRequests requests = new KafkaRequests(node, settings, groups, responseMemory);
     SocketServer server =
         new SocketServer(socket.channel(), settings.network(), responseMemory, requests);
     server.start();

@@ -2,6 +2,7 @@ package io.floe.gateway;
 
 import io.floe.actors.log.LogService;
 import io.floe.api.admin.Admin;
+import io.floe.api.log.Log;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Map;
@@ -50,7 +51,11 @@ public final class LogFaults {
                     faults
                         .getOrDefault(method.getName(), Callable::call)
                         .invoke(() -> method.invoke(real, arguments));
-                return result instanceof Admin admin ? decorate(Admin.class, admin) : result;
+                return switch (method.getName()) {
+                  case "log" -> decorate(Log.class, (Log) result);
+                  case "admin" -> decorate(Admin.class, (Admin) result);
+                  default -> result;
+                };
               } catch (InvocationTargetException e) {
                 throw e.getCause();
               }

@@ -1,8 +1,10 @@
 package io.floe.gateway;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.group.Groups;
+import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
 import io.floe.api.peer.PeerRpc;
@@ -42,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A node in memory: the real metadata state machine, and partitions that keep their batches on the
 /// heap. Everything that a real node does on its own threads happens on one thread here.
-public final class MemoryLog implements LogService, AutoCloseable {
+public final class MemoryLog implements LogService, Log, AutoCloseable {
   public static final NodeId NODE = new NodeId(7);
 
   private final ExecutorService thread =
@@ -178,6 +180,16 @@ public final class MemoryLog implements LogService, AutoCloseable {
   }
 
   @Override
+  public Log log() {
+    return this;
+  }
+
+  @Override
+  public @Nullable String nativeAddress(NodeId node) {
+    return null;
+  }
+
+  @Override
   public NodeId nodeId() {
     return NODE;
   }
@@ -193,7 +205,7 @@ public final class MemoryLog implements LogService, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<Long> nextProducerId() {
+  public CompletionStage<Long> nextProducerId(Caller caller) {
     return CompletableFuture.supplyAsync(producerIds::getAndIncrement, thread);
   }
 
@@ -293,16 +305,16 @@ public final class MemoryLog implements LogService, AutoCloseable {
   }
 
   @Override
-  public @Nullable PartitionReplica copy(PartitionId id) {
+  public @Nullable PartitionReplica replica(Caller caller, PartitionId id) {
     return copies.get(id);
   }
 
   @Override
-  public CompletionStage<Boolean> shownBy(NodeId node) {
+  public CompletionStage<Boolean> awaitMetadata(NodeId node) {
     return shown;
   }
 
-  /// What [#shownBy] answers from now on.
+  /// What [#awaitMetadata] answers from now on.
   public void shown(CompletionStage<Boolean> answer) {
     shown = answer;
   }
@@ -342,7 +354,7 @@ public final class MemoryLog implements LogService, AutoCloseable {
   }
 
   @Override
-  public @Nullable PartitionLog partition(PartitionId id) {
+  public @Nullable PartitionLog partition(Caller caller, PartitionId id) {
     return isServing ? partitions.get(id) : null;
   }
 

@@ -5,9 +5,11 @@ import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.partition.PartitionDirectory;
 import io.floe.actors.partition.ReplicaPartitions;
+import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.Upkeep;
 import io.floe.api.group.Groups;
+import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
 import io.floe.api.peer.PeerRpc;
@@ -32,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The node's log for the edges in its process. The guardian publishes, everybody reads.
-final class NodeLog implements LogService {
+/// The node's API for the listeners and streams in its process. The guardian publishes its state.
+final class NodeLog implements LogService, Log {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLog.class);
 
   /// A command whose answer takes longer has an unknown outcome.
@@ -43,7 +45,7 @@ final class NodeLog implements LogService {
 
   private final NodeId nodeId;
   private final PartitionDirectory partitions;
-  private final ReplicaPartitions copies;
+  private final ReplicaPartitions replicas;
   private final List<Runnable> metadataWakes = new CopyOnWriteArrayList<>();
   private final ActorRef<MetadataProtocol> metadataLog;
   private final Scheduler scheduler;
@@ -61,7 +63,7 @@ final class NodeLog implements LogService {
       NodeId nodeId,
       MetadataState metadata,
       PartitionDirectory partitions,
-      ReplicaPartitions copies,
+      ReplicaPartitions replicas,
       SegmentStore store,
       ActorRef<MetadataProtocol> metadataLog,
       Scheduler scheduler,
@@ -74,7 +76,7 @@ final class NodeLog implements LogService {
     this.nodeId = nodeId;
     this.metadata = metadata;
     this.partitions = partitions;
-    this.copies = copies;
+    this.replicas = replicas;
     this.metadataLog = metadataLog;
     this.scheduler = scheduler;
     this.livenessView = livenessView;
@@ -99,8 +101,8 @@ final class NodeLog implements LogService {
       try {
         wake.run();
       } catch (RuntimeException e) {
-        // A mistake of an edge must not end the node.
-        LOG.atError().setCause(e).log("a callback of an edge failed");
+        // A bug in a listener must not stop the node.
+        LOG.atError().setCause(e).log("a metadata listener failed");
       }
     }
   }
@@ -126,6 +128,11 @@ final class NodeLog implements LogService {
   }
 
   @Override
+  public Log log() {
+    return this;
+  }
+
+  @Override
   public NodeId nodeId() {
     return nodeId;
   }
@@ -136,7 +143,7 @@ final class NodeLog implements LogService {
   }
 
   @Override
-  public CompletionStage<Boolean> shownBy(NodeId node) {
+  public CompletionStage<Boolean> awaitMetadata(NodeId node) {
     long version = metadata.version();
     return AskPattern.<MetadataProtocol, Boolean>ask(
             metadataLog,
@@ -160,7 +167,7 @@ final class NodeLog implements LogService {
   }
 
   @Override
-  public CompletionStage<Long> nextProducerId() {
+  public CompletionStage<Long> nextProducerId(Caller caller) {
     return producerIds.next();
   }
 
@@ -185,12 +192,12 @@ final class NodeLog implements LogService {
   }
 
   @Override
-  public @Nullable PartitionLog partition(PartitionId id) {
+  public @Nullable PartitionLog partition(Caller caller, PartitionId id) {
     return partitions.get(id);
   }
 
   @Override
-  public @Nullable PartitionReplica copy(PartitionId id) {
-    return copies.get(id);
+  public @Nullable PartitionReplica replica(Caller caller, PartitionId id) {
+    return replicas.get(id);
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.ConfigFactory;
+import io.floe.api.Caller;
 import io.floe.api.log.PartitionLog;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.PartitionId;
@@ -58,7 +59,7 @@ final class AddressedNodesTest {
         ThreeNodes.eventually(
             () ->
                 nodes.stream()
-                    .map(node -> node.log().partition(partition))
+                    .map(node -> node.log().log().partition(Caller.ANONYMOUS, partition))
                     .filter(Objects::nonNull)
                     .findAny()
                     .orElse(null));

@@ -14,6 +14,7 @@ import com.typesafe.config.ConfigFactory;
 import io.floe.actors.admin.NodeAdmin;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.RaftActor;
+import io.floe.api.Caller;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
@@ -145,7 +146,7 @@ class FloeNodeTest {
     String config = "pekko.extensions = [\"" + SystemSeen.class.getName() + "\"]";
     try (FloeNode node = FloeNode.start(TestNode.settings(dir, config), opener)) {
       assertThat(isDeleted).isTrue();
-      assertThat(node.log().metadata().topic("t")).isNull();
+      assertThat(node.log().log().metadata().topic("t")).isNull();
     }
   }
 
@@ -226,7 +227,8 @@ class FloeNodeTest {
         result.get(60, TimeUnit.SECONDS);
       }
       assertThat(deletion.get()).isInstanceOf(CommandResult.Applied.class);
-      assertThat(node.log().partition(new PartitionId(topic.id(), 0))).isNull();
+      assertThat(node.log().log().partition(Caller.ANONYMOUS, new PartitionId(topic.id(), 0)))
+          .isNull();
       results.add(append(held, "too late"));
       for (CompletableFuture<AppendResult> result : results) {
         AppendResult end = result.get(60, TimeUnit.SECONDS);
@@ -243,7 +245,7 @@ class FloeNodeTest {
       }
     }
     try (FloeNode node = start()) {
-      assertThat(node.log().metadata().topicCount()).isZero();
+      assertThat(node.log().log().metadata().topicCount()).isZero();
     }
   }
 

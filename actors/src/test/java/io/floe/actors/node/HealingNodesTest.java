@@ -242,7 +242,10 @@ class HealingNodesTest {
                 : null);
     var log =
         Objects.requireNonNull(
-            Objects.requireNonNull(cluster.nodes.get(leader)).log().partition(partition));
+            Objects.requireNonNull(cluster.nodes.get(leader))
+                .log()
+                .log()
+                .partition(Caller.ANONYMOUS, partition));
     assertThat(log.read(0, 1 << 20).join()).isInstanceOf(LogRead.Batches.class);
     assertThat(TestNode.recordsOf(log, 0)).hasSize(60);
   }

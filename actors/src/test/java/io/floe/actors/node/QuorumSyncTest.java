@@ -130,7 +130,7 @@ class QuorumSyncTest {
 
     assertThat(result).as("synced only on node " + syncing).isNotDone();
     assertThat(cluster.nodes.values())
-        .allSatisfy(node -> assertThat(node.log().metadata().topic(topic)).isNull());
+        .allSatisfy(node -> assertThat(node.log().log().metadata().topic(topic)).isNull());
 
     disks.of(held.getFirst()).syncs().release();
     assertThat(result.get(60, TimeUnit.SECONDS)).isInstanceOf(AdminResult.Done.class);

@@ -132,13 +132,13 @@ class ReplicatedNodesTest {
   }
 
   private PartitionRecord record(PartitionId partition) {
-    return Objects.requireNonNull(any().log().metadata().partition(partition));
+    return Objects.requireNonNull(any().log().log().metadata().partition(partition));
   }
 
   /// The partition where it is written now.
   private @Nullable PartitionLog leader(PartitionId partition) {
     for (FloeNode node : nodes.values()) {
-      PartitionLog log = node.log().partition(partition);
+      PartitionLog log = node.log().log().partition(Caller.ANONYMOUS, partition);
       if (log != null) {
         return log;
       }
@@ -220,7 +220,8 @@ class ReplicatedNodesTest {
         () -> {
           // Nothing is given away while the one that came back is not heard by this one yet.
           node.handOverPartitions();
-          PartitionRecord seen = Objects.requireNonNull(node.log().metadata().partition(partition));
+          PartitionRecord seen =
+              Objects.requireNonNull(node.log().log().metadata().partition(partition));
           return seen.last().writer().node().value() == stopping ? null : seen;
         });
     expected.put(appendSomewhere(partition, ++sequence), "record " + sequence);
@@ -421,16 +422,21 @@ class ReplicatedNodesTest {
       expected.put(appendSomewhere(partition, sequence), "record " + sequence);
     }
     NodeId writer = last(partition).writer().node();
-    assertThat(node(writer).log().copy(partition)).as("the writer has no other copy").isNull();
+    assertThat(node(writer).log().log().replica(Caller.ANONYMOUS, partition))
+        .as("the writer has no other copy")
+        .isNull();
     List<NodeId> others = new ArrayList<>();
     nodes.values().forEach(node -> others.add(node.nodeId()));
     others.remove(writer);
-    PartitionLog written = Objects.requireNonNull(node(writer).log().partition(partition));
+    PartitionLog written =
+        Objects.requireNonNull(node(writer).log().log().partition(Caller.ANONYMOUS, partition));
     assertThat(eventually(() -> written.holders(39).size() == 2 ? written.holders(39) : null))
         .containsExactlyInAnyOrderElementsOf(others);
     assertThat(written.holders(40)).as("nobody has what is not there").isEmpty();
     for (NodeId other : others) {
-      PartitionLog copy = Objects.requireNonNull(node(other).log().copy(partition)).log();
+      PartitionLog copy =
+          Objects.requireNonNull(node(other).log().log().replica(Caller.ANONYMOUS, partition))
+              .log();
       eventually(() -> copy.highWatermark() == 40 ? copy : null);
       assertThat(recordsOf(copy, 0)).containsExactlyEntriesOf(expected);
       assertThat(copy.epoch()).isEqualTo(last(partition).epoch());
@@ -438,7 +444,10 @@ class ReplicatedNodesTest {
           .isInstanceOf(AppendResult.Refused.class);
     }
     // Whoever waits at the end of a copy is woken by what is committed next.
-    PartitionLog copy = Objects.requireNonNull(node(others.getFirst()).log().copy(partition)).log();
+    PartitionLog copy =
+        Objects.requireNonNull(
+                node(others.getFirst()).log().log().replica(Caller.ANONYMOUS, partition))
+            .log();
     CompletableFuture<Boolean> woken = new CompletableFuture<>();
     try (PartitionLog.Wait _ = copy.awaitBeyond(40, () -> woken.complete(true))) {
       assertThat(woken.isDone()).isFalse();
@@ -471,7 +480,11 @@ class ReplicatedNodesTest {
     }
     assertThat(submit(any(), new MetadataCommand.DeleteTopic(topic.id())))
         .isInstanceOf(CommandResult.Applied.class);
-    eventually(() -> node(others.getFirst()).log().copy(partition) == null ? partition : null);
+    eventually(
+        () ->
+            node(others.getFirst()).log().log().replica(Caller.ANONYMOUS, partition) == null
+                ? partition
+                : null);
     assertThat(copy.read(0, 1 << 20).join()).isInstanceOf(LogRead.Failed.class);
     everyNodeHearsWhichCopyIsBehind();
   }

@@ -28,7 +28,7 @@ final class StartMeasurement {
         System.out.printf(
             "life %d: start %d ms, heap %d MiB%n", life, millisSince(begin), heapMebibytes());
         begin = System.nanoTime();
-        if (node.log().metadata().topicCount() == 0) {
+        if (node.log().log().metadata().topicCount() == 0) {
           Deque<CompletionStage<?>> created = new ArrayDeque<>();
           for (int i = 0; i < topics; i++) {
             created.add(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.admin.NodeAdmin;
+import io.floe.api.Caller;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
@@ -62,12 +63,14 @@ final class TestNode {
   }
 
   static TopicRecord topic(FloeNode node, String name) {
-    return Objects.requireNonNull(node.log().metadata().topic(name));
+    return Objects.requireNonNull(node.log().log().metadata().topic(name));
   }
 
   static PartitionLog partition(FloeNode node, String topic, int index) {
     return Objects.requireNonNull(
-        node.log().partition(new PartitionId(topic(node, topic).id(), index)));
+        node.log()
+            .log()
+            .partition(Caller.ANONYMOUS, new PartitionId(topic(node, topic).id(), index)));
   }
 
   static CompletableFuture<AppendResult> append(PartitionLog partition, ByteBuffer batch) {

@@ -165,7 +165,7 @@ final class ThreeNodes implements AutoCloseable {
   void awaitFormed() {
     for (FloeNode node : nodes.values()) {
       eventually(
-          () -> node.log().metadata().nodes().size() == 3 && voters(node) == 3 ? node : null);
+          () -> node.log().log().metadata().nodes().size() == 3 && voters(node) == 3 ? node : null);
     }
   }
 
@@ -206,7 +206,7 @@ final class ThreeNodes implements AutoCloseable {
   }
 
   PartitionRecord record(PartitionId partition) {
-    return Objects.requireNonNull(any().log().metadata().partition(partition));
+    return Objects.requireNonNull(any().log().log().metadata().partition(partition));
   }
 
   SegmentRecord last(PartitionId partition) {
@@ -227,7 +227,7 @@ final class ThreeNodes implements AutoCloseable {
 
   @Nullable PartitionLog leader(PartitionId partition) {
     for (FloeNode node : nodes.values()) {
-      PartitionLog log = node.log().partition(partition);
+      PartitionLog log = node.log().log().partition(Caller.ANONYMOUS, partition);
       if (log != null) {
         return log;
       }

@@ -215,7 +215,7 @@ class WalrusMistakesTest {
           return last;
         });
     FloeNode asked = Objects.requireNonNull(cluster.nodes.get(victim));
-    PartitionLog log = eventually(() -> asked.log().partition(partition));
+    PartitionLog log = eventually(() -> asked.log().log().partition(Caller.ANONYMOUS, partition));
     assertThat(TestNode.recordsOf(log, 0)).isEqualTo(acknowledged);
   }
 }

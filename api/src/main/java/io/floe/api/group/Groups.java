@@ -1,5 +1,6 @@
 package io.floe.api.group;
 
+import io.floe.api.Caller;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,11 +39,11 @@ public interface Groups {
   ///
   /// When the outcome is unknown the stage fails with [GroupError#COORDINATOR_UNAVAILABLE], and the
   /// same commit may be sent again.
-  CompletionStage<CommitResult> commit(OffsetCommit commit);
+  CompletionStage<CommitResult> commit(Caller caller, OffsetCommit commit);
 
   /// What was committed last. Partitions without a committed offset are not in the answer. Never
   /// older than any commit that was acknowledged before the call, by whichever node.
-  CompletionStage<Map<GroupPartition, CommittedOffset>> committed(OffsetQuery query);
+  CompletionStage<Map<GroupPartition, CommittedOffset>> committed(Caller caller, OffsetQuery query);
 
   /// Joins a group, stays in it, or leaves it, in the shape of KIP-848: one kind of call, repeated
   /// every [Membership#heartbeatIntervalMillis()].
@@ -61,7 +62,7 @@ public interface Groups {
   ///
   /// [GroupError#FENCED_EPOCH] and [GroupError#UNKNOWN_MEMBER]: the member is out; it stops reading
   /// at once and joins anew with epoch 0. What it had not committed may be read again by others.
-  CompletionStage<Membership> heartbeat(GroupHeartbeat heartbeat);
+  CompletionStage<Membership> heartbeat(Caller caller, GroupHeartbeat heartbeat);
 
   /// Refuses everything.
   final class NoGroups implements Groups {
@@ -75,17 +76,18 @@ public interface Groups {
     }
 
     @Override
-    public CompletionStage<CommitResult> commit(OffsetCommit commit) {
+    public CompletionStage<CommitResult> commit(Caller caller, OffsetCommit commit) {
       return refused();
     }
 
     @Override
-    public CompletionStage<Map<GroupPartition, CommittedOffset>> committed(OffsetQuery query) {
+    public CompletionStage<Map<GroupPartition, CommittedOffset>> committed(
+        Caller caller, OffsetQuery query) {
       return refused();
     }
 
     @Override
-    public CompletionStage<Membership> heartbeat(GroupHeartbeat heartbeat) {
+    public CompletionStage<Membership> heartbeat(Caller caller, GroupHeartbeat heartbeat) {
       return refused();
     }
   }

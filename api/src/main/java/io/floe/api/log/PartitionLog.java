@@ -42,8 +42,8 @@ public interface PartitionLog {
     return CompletableFuture.completedStage(true);
   }
 
-  /// Other nodes whose copy has the record at `offset`, as the writer knows: they may be read
-  /// instead ([LogService#copy]).
+  /// Other nodes whose replica has the record at `offset`, as the writer knows: they may be read
+  /// instead ([Log#replica]).
   default List<NodeId> holders(long offset) {
     return List.of();
   }
@@ -56,8 +56,9 @@ public interface PartitionLog {
   /// @param onResult called once, on a thread of the log, and must not block
   void append(ByteBuffer batch, BatchInfo info, Consumer<AppendResult> onResult);
 
-  /// Appends as above, for an edge whose producers repeat several batches at once, and that needs
-  /// the batch's memory back before the result: that takes as long as too few replicas answer.
+  /// Appends as above, for a listener whose producers repeat several batches at once, and that
+  /// needs the batch's memory back before the result: that takes as long as too few replicas
+  /// answer.
   ///
   /// @param connection above 0, and the same only for batches that came over one connection
   /// @param onTaken called once when the batch belongs to the caller again, at the latest with the
@@ -77,8 +78,9 @@ public interface PartitionLog {
         });
   }
 
-  /// Tells that the edge has refused a producer's first batch for what it is, and the producer will
-  /// send it again, or in parts. Its next one, which may be on its way, must not pass as its first.
+  /// Tells that the listener has refused a producer's first batch for what it is, and the producer
+  /// will send it again, or in parts. Its next one, which may be on its way, must not pass as its
+  /// first.
   ///
   /// @param onTold called once, on a thread of the log, and must not block
   default void refused(BatchInfo first, Runnable onTold) {

@@ -1,8 +1,8 @@
 package io.floe.api.log;
 
-/// A copy of a partition that another node writes, to read from.
+/// A follower's replica of a partition, for reading.
 ///
-/// @param log what the copy knows: its high watermark is the end of what it was told is committed
-///   and has itself, which comes a little later than at the writer; takes no appends
-/// @param quietNanos how long ago that end moved
+/// @param log takes no appends. Its high watermark is the end of what the follower has and knows to
+///   be committed, which trails the leader's
+/// @param quietNanos the time since that high watermark advanced
 public record PartitionReplica(PartitionLog log, long quietNanos) {}

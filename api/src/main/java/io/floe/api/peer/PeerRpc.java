@@ -3,11 +3,10 @@ package io.floe.api.peer;
 import io.floe.model.NodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// Questions that an edge of this node asks the same edge of another node, over the data plane. For
-/// edges whose clients cannot be sent to the right node themselves.
+/// Calls from a listener on this node to the same listener on another node, over the data plane.
+/// For protocols whose clients cannot be redirected.
 ///
 /// A call arrives at most once. Bounded: at most [#OPEN_MAX] calls of this node wait for an answer,
 /// and a node works on at most as many of others; beyond that a call fails as undone.
@@ -16,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 public interface PeerRpc {
   int OPEN_MAX = 4_096;
 
-  /// Asks.
+  /// Sends a request.
   ///
   /// @param node may be this one
   /// @param request belongs to the callee until the stage is complete
@@ -27,30 +26,16 @@ public interface PeerRpc {
   /// Takes calls from now on; what came before was refused.
   void serve(PeerService service, Handler handler);
 
-  /// Whoever answers.
+  /// Serves the calls of one service.
   @FunctionalInterface
   interface Handler {
     /// Takes a call, on a thread of the data plane: must not block.
     void onCall(NodeId from, ByteBuffer request, Reply reply);
   }
 
-  /// The way back; to be used once.
+  /// Sends the response; call it once.
   @FunctionalInterface
   interface Reply {
     void send(ByteBuffer answer);
   }
-
-  /// There is no other node.
-  PeerRpc NONE =
-      new PeerRpc() {
-        @Override
-        public CompletionStage<ByteBuffer> call(
-            NodeId node, PeerService service, ByteBuffer request, Duration timeout) {
-          return CompletableFuture.failedStage(
-              new PeerRpcException("no way to node " + node, true));
-        }
-
-        @Override
-        public void serve(PeerService service, Handler handler) {}
-      };
 }

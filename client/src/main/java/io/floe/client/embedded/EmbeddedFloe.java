@@ -143,7 +143,7 @@ public final class EmbeddedFloe implements AutoCloseable {
   ///
   /// @param configs by Kafka's names
   public void createTopic(String name, int partitions, Map<String, String> configs) {
-    if (node.log().metadata().topic(name) != null) {
+    if (node.log().log().metadata().topic(name) != null) {
       return;
     }
     AdminResult reply;
@@ -158,7 +158,8 @@ public final class EmbeddedFloe implements AutoCloseable {
     } catch (CompletionException e) {
       throw new IllegalStateException("it is not known whether topic " + name + " was made", e);
     }
-    if (reply instanceof AdminResult.Refused refused && node.log().metadata().topic(name) == null) {
+    if (reply instanceof AdminResult.Refused refused
+        && node.log().log().metadata().topic(name) == null) {
       throw new IllegalArgumentException("topic " + name + ": " + refused.message());
     }
   }

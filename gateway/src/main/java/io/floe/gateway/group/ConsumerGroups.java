@@ -2,8 +2,10 @@ package io.floe.gateway.group;
 
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.TopicSpec;
+import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.gateway.walrus.GroupCursorStore;
 import io.floe.gateway.walrus.WriterSide;
@@ -86,7 +88,8 @@ public final class ConsumerGroups implements AutoCloseable {
           "segment.bytes",
           Integer.toString(16 << 20));
 
-  private final LogService log;
+  private final Log log;
+  private final Admin admin;
   private final GroupSettings settings;
   private final GroupCoordinatorService service;
   private final OffsetsLog offsets;
@@ -117,8 +120,9 @@ public final class ConsumerGroups implements AutoCloseable {
   private volatile boolean isStarted;
   private @Nullable TopicId topicId;
 
-  private ConsumerGroups(LogService log, GroupSettings settings, LongSupplier clockMillis) {
-    this.log = log;
+  private ConsumerGroups(LogService node, GroupSettings settings, LongSupplier clockMillis) {
+    this.log = node.log();
+    this.admin = node.admin();
     this.settings = settings;
     loaders =
         new ThreadPoolExecutor(
@@ -132,12 +136,17 @@ public final class ConsumerGroups implements AutoCloseable {
     thread = new ScheduledThreadPoolExecutor(1, daemons("floe-groups-"));
     offsets =
         new OffsetsLog(
-            log, loaders, settings.checkpointBytes(), settings.skipsDamage(), this::onTrouble);
+            log,
+            node.admin(),
+            loaders,
+            settings.checkpointBytes(),
+            settings.skipsDamage(),
+            this::onTrouble);
     GroupCoordinatorConfig coordinator = settings.coordinator();
     configs = new GroupConfigs(coordinator, settings.kafka());
     service = service(log.nodeId().value(), coordinator, new CoordinatorTime(clockMillis));
-    groups = new NodeGroups(log, this);
-    cursors = WriterSide.start(log, new GroupCursorStore(log));
+    groups = new NodeGroups(log, node.peers(), this);
+    cursors = WriterSide.start(log, node.peers(), new GroupCursorStore(log, groups));
     cursorMoves = new CursorMoves(log, cursors);
     cursorCommits = new CursorCommits(service);
     pace = new HeartbeatPace(settings.rebalanceHeartbeatInterval(), System.nanoTime());
@@ -174,16 +183,16 @@ public final class ConsumerGroups implements AutoCloseable {
   }
 
   /// Starts the coordinator of a node that serves, and makes it the node's [LogService#groups()].
-  public static ConsumerGroups start(LogService log, GroupSettings settings) {
-    return start(log, settings, System::currentTimeMillis);
+  public static ConsumerGroups start(LogService node, GroupSettings settings) {
+    return start(node, settings, System::currentTimeMillis);
   }
 
   /// @param clockMillis time of day, since 1970
-  static ConsumerGroups start(LogService log, GroupSettings settings, LongSupplier clockMillis) {
-    ConsumerGroups groups = new ConsumerGroups(log, settings, clockMillis);
+  static ConsumerGroups start(LogService node, GroupSettings settings, LongSupplier clockMillis) {
+    ConsumerGroups groups = new ConsumerGroups(node, settings, clockMillis);
     groups.groups.serve();
-    log.provideGroups(groups.groups);
-    log.onMetadataChange(groups::followSoon);
+    node.provideGroups(groups.groups);
+    node.log().onMetadataChange(groups::followSoon);
     groups.followSoon();
     return groups;
   }
@@ -265,7 +274,7 @@ public final class ConsumerGroups implements AutoCloseable {
                     settings.partitions(),
                     settings.replicationFactor(),
                     TOPIC_CONFIGS))
-            .thenCompose(topic -> log.admin().createTopic(Caller.NODE, topic, false))
+            .thenCompose(topic -> admin.createTopic(Caller.NODE, topic, false))
             .whenComplete(
                 (result, failure) -> {
                   if (failure != null || result instanceof AdminResult.Refused) {
@@ -462,7 +471,7 @@ public final class ConsumerGroups implements AutoCloseable {
 
   private void follow(TopicRecord topic, PartitionRecord partition) {
     int index = partition.index();
-    PartitionLog served = log.partition(new PartitionId(topic.id(), index));
+    PartitionLog served = log.partition(Caller.NODE, new PartitionId(topic.id(), index));
     int epoch = partition.last().epoch();
     boolean isWriter =
         served != null

@@ -1,6 +1,6 @@
 package io.floe.gateway.group;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.log.MetadataView;
 import io.floe.gateway.walrus.GroupCursorStore;
 import io.floe.gateway.walrus.WriterSide;
 import io.floe.model.metadata.TopicRecord;
@@ -27,10 +27,10 @@ final class CursorMoves {
   /// Less than a question between two nodes may take.
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-  private final LogService log;
+  private final MetadataView log;
   private final WriterSide cursors;
 
-  CursorMoves(LogService log, WriterSide cursors) {
+  CursorMoves(MetadataView log, WriterSide cursors) {
     this.log = log;
     this.cursors = cursors;
   }

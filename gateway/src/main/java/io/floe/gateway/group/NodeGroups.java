@@ -1,6 +1,6 @@
 package io.floe.gateway.group;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.api.group.CommitResult;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupError;
@@ -12,6 +12,8 @@ import io.floe.api.group.Groups;
 import io.floe.api.group.Membership;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
+import io.floe.api.log.MetadataView;
+import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.NodeRecord;
@@ -47,11 +49,13 @@ final class NodeGroups implements Groups {
   /// Of the coordinator's own node; [Groups#CALL_TIMEOUT_SECONDS] bounds it all.
   private static final Duration REMOTE_TIMEOUT = Duration.ofSeconds(10);
 
-  private final LogService log;
+  private final MetadataView log;
+  private final PeerRpc peers;
   private final ConsumerGroups groups;
 
-  NodeGroups(LogService log, ConsumerGroups groups) {
+  NodeGroups(MetadataView log, PeerRpc peers, ConsumerGroups groups) {
     this.log = log;
+    this.peers = peers;
     this.groups = groups;
   }
 
@@ -59,14 +63,13 @@ final class NodeGroups implements Groups {
   void serve() {
     // The class comes with the first question: with it come the messages of Kafka's whole protocol,
     // 600 classes, and a node inside of a test often has no groups.
-    log.peers()
-        .serve(
-            PeerService.GROUPS,
-            (from, question, reply) -> new GroupQuestions(groups).answer(from, question, reply));
+    peers.serve(
+        PeerService.GROUPS,
+        (from, question, reply) -> new GroupQuestions(groups).answer(from, question, reply));
   }
 
   @Override
-  public CompletionStage<CommitResult> commit(OffsetCommit commit) {
+  public CompletionStage<CommitResult> commit(Caller caller, OffsetCommit commit) {
     OffsetCommitRequestData request =
         new OffsetCommitRequestData().setGroupId(commit.groupId()).setRetentionTimeMs(-1);
     GroupMember member = commit.member();
@@ -120,7 +123,8 @@ final class NodeGroups implements Groups {
   }
 
   @Override
-  public CompletionStage<Map<GroupPartition, CommittedOffset>> committed(OffsetQuery query) {
+  public CompletionStage<Map<GroupPartition, CommittedOffset>> committed(
+      Caller caller, OffsetQuery query) {
     OffsetFetchRequestGroup request = new OffsetFetchRequestGroup().setGroupId(query.groupId());
     GroupMember member = query.member();
     if (member != null) {
@@ -166,7 +170,7 @@ final class NodeGroups implements Groups {
   }
 
   @Override
-  public CompletionStage<Membership> heartbeat(GroupHeartbeat heartbeat) {
+  public CompletionStage<Membership> heartbeat(Caller caller, GroupHeartbeat heartbeat) {
     SortedSet<String> topics = heartbeat.topics();
     ConsumerGroupHeartbeatRequestData request =
         new ConsumerGroupHeartbeatRequestData()
@@ -257,7 +261,7 @@ final class NodeGroups implements Groups {
               }
               return node.id().equals(log.nodeId())
                   ? kind.ask(groups, question)
-                  : log.peers()
+                  : peers
                       .call(node.id(), PeerService.GROUPS, kind.encode(question), REMOTE_TIMEOUT)
                       .thenApply(kind::decodeAnswer)
                       .toCompletableFuture();

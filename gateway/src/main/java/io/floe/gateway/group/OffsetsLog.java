@@ -1,8 +1,9 @@
 package io.floe.gateway.group;
 
-import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.admin.Admin;
 import io.floe.api.admin.TrimResult;
+import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.gateway.group.OffsetsReplay.Loaded;
 import java.util.Map;
@@ -37,7 +38,8 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
   private static final Logger LOG = LoggerFactory.getLogger(OffsetsLog.class);
   private static final long PRODUCER_ID_TIMEOUT_SECONDS = 10;
 
-  private final LogService log;
+  private final Log log;
+  private final Admin admin;
   private final Executor loaders;
   private final long checkpointBytes;
   private final boolean skipsDamage;
@@ -76,12 +78,14 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
   /// @param onTrouble told the election and the reason when a load failed or a leadership had to
   ///   end
   OffsetsLog(
-      LogService log,
+      Log log,
+      Admin admin,
       Executor loaders,
       long checkpointBytes,
       boolean skipsDamage,
       BiConsumer<Elected, String> onTrouble) {
     this.log = log;
+    this.admin = admin;
     this.loaders = loaders;
     this.checkpointBytes = checkpointBytes;
     this.skipsDamage = skipsDamage;
@@ -149,7 +153,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
     var _ =
         CompletableFuture.allOf()
             // Inside a stage, so that an exception fails the load.
-            .thenCompose(_ -> log.nextProducerId())
+            .thenCompose(_ -> log.nextProducerId(Caller.NODE))
             .orTimeout(PRODUCER_ID_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .thenComposeAsync(
                 producerId -> {
@@ -220,7 +224,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
   /// nothing, the next checkpoint does it.
   private void deleteBelow(PartitionLog partition, long checkpointStart) {
     var _ =
-        log.admin()
+        admin
             .deleteRecords(Caller.NODE, Map.of(partition.id(), checkpointStart))
             .thenAccept(
                 results -> {

@@ -1,6 +1,8 @@
 package io.floe.gateway.kafka;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.admin.Admin;
+import io.floe.api.log.Log;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.admin.BrokerConfigs;
 import io.floe.gateway.kafka.admin.ClusterRequests;
@@ -130,10 +132,12 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
   ///
   /// @param coordinator closed with the requests
   public KafkaRequests(
-      LogService log,
+      LogService node,
       GatewaySettings settings,
       ConsumerGroups coordinator,
       ResponseMemory responseMemory) {
+    Log log = node.log();
+    Admin admin = node.admin();
     this.coordinator = coordinator;
     otherRequestBytesMax = settings.otherRequestBytesMax();
     readers =
@@ -152,18 +156,19 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     producerIds = new ProducerIdRequests(log);
     fetch = new FetchRequests(log, settings, responseMemory, readers, timer);
     offsets = new OffsetRequests(log, readers);
-    topics = new TopicRequests(log, settings, coordinator);
-    metadata = new MetadataRequests(log, settings, topics);
+    topics = new TopicRequests(log, admin, settings, coordinator);
+    metadata = new MetadataRequests(log, admin, settings, topics);
     coordinators = new CoordinatorRequests(coordinator);
     groups = new GroupRequests(log, coordinator, topics);
-    topicPartitions = new TopicPartitionsRequests(log);
-    cluster = new ClusterRequests(log);
-    logDirs = new LogDirsRequests(log, readers);
-    partitionAdmin = new PartitionAdminRequests(log, readers);
+    topicPartitions = new TopicPartitionsRequests(log, admin);
+    cluster = new ClusterRequests(log, admin);
+    logDirs = new LogDirsRequests(log, admin, readers);
+    partitionAdmin = new PartitionAdminRequests(log, admin, readers);
     configResources = new ConfigResourceRequests(log);
-    configs = new ConfigRequests(log, new BrokerConfigs(log, settings), coordinator.configs());
+    configs =
+        new ConfigRequests(log, admin, new BrokerConfigs(log, settings), coordinator.configs());
     replacedConfigs = new ReplaceConfigsRequests(configs, coordinator.configs());
-    deleteRecords = new DeleteRecordsRequests(log);
+    deleteRecords = new DeleteRecordsRequests(log, admin);
   }
 
   private static ThreadFactory daemons(String prefix) {

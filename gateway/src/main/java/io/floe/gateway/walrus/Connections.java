@@ -1,6 +1,7 @@
 package io.floe.gateway.walrus;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.log.MetadataView;
+import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
@@ -31,12 +32,14 @@ final class Connections {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private final LogService log;
+  private final MetadataView log;
+  private final PeerRpc peers;
   private final AtomicLong last = new AtomicLong();
   private final Set<Long> open = ConcurrentHashMap.newKeySet();
 
-  Connections(LogService log) {
+  Connections(MetadataView log, PeerRpc peers) {
     this.log = log;
+    this.peers = peers;
   }
 
   /// A new connection's name in the cluster. No later one has the same.
@@ -58,7 +61,7 @@ final class Connections {
   CompletionStage<Set<Holder>> gone(NodeId node, Set<Holder> holders) {
     ByteBuffer question = ByteBuffer.allocate(1 + holders.size() * Long.BYTES).put(QUESTION);
     holders.forEach(holder -> question.putLong(holder.connection()));
-    return log.peers()
+    return peers
         .call(node, PeerService.WALRUS, question.flip(), TIMEOUT)
         .thenApply(
             answer -> {

@@ -1,10 +1,12 @@
 package io.floe.gateway.walrus;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupPartition;
+import io.floe.api.group.Groups;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
+import io.floe.api.log.MetadataView;
 import io.floe.model.metadata.TopicNames;
 import java.util.List;
 import java.util.Map;
@@ -33,10 +35,12 @@ public final class GroupCursorStore implements CursorStore {
 
   private static final Pattern WORDS = Pattern.compile("walrus moves=(\\d{1,18})");
 
-  private final LogService log;
+  private final MetadataView log;
+  private final Groups groups;
 
-  public GroupCursorStore(LogService log) {
+  public GroupCursorStore(MetadataView log, Groups groups) {
     this.log = log;
+    this.groups = groups;
   }
 
   /// Whether an offset with these words was committed by a [CursorStore].
@@ -52,8 +56,8 @@ public final class GroupCursorStore implements CursorStore {
   @Override
   public CompletionStage<Optional<Place>> load(String topic) {
     GroupPartition partition = new GroupPartition(topic, 0);
-    return log.groups()
-        .committed(OffsetQuery.of(GROUP, List.of(partition)))
+    return groups
+        .committed(Caller.NODE, OffsetQuery.of(GROUP, List.of(partition)))
         .thenApply(
             offsets -> Optional.ofNullable(offsets.get(partition)).map(GroupCursorStore::place));
   }
@@ -64,8 +68,8 @@ public final class GroupCursorStore implements CursorStore {
     if (log.metadata().topic(TopicNames.GROUP_OFFSETS) == null) {
       return CompletableFuture.completedStage(Set.of());
     }
-    return log.groups()
-        .committed(OffsetQuery.all(GROUP))
+    return groups
+        .committed(Caller.NODE, OffsetQuery.all(GROUP))
         .thenApply(
             offsets -> {
               Set<String> topics = new TreeSet<>();
@@ -78,8 +82,9 @@ public final class GroupCursorStore implements CursorStore {
   public CompletionStage<Void> save(String topic, int epoch, Place place) {
     CommittedOffset offset =
         new CommittedOffset(place.offset(), epoch, "walrus moves=" + place.moves());
-    return log.groups()
-        .commit(OffsetCommit.plain(GROUP, Map.of(new GroupPartition(topic, 0), offset)))
+    return groups
+        .commit(
+            Caller.NODE, OffsetCommit.plain(GROUP, Map.of(new GroupPartition(topic, 0), offset)))
         .thenAccept(
             result -> {
               if (!result.isComplete()) {

@@ -1,6 +1,7 @@
 package io.floe.gateway.walrus;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
+import io.floe.api.log.Log;
 import io.floe.model.TopicId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
@@ -21,15 +22,15 @@ import java.util.concurrent.TimeoutException;
 ///
 /// Thread-safety: any thread that may block.
 final class ProducerSessions {
-  /// Without an id in that time (the metadata group has no leader) a `PUT` goes without one.
+  /// Without an id in that time (the metadata quorum has no leader) a `PUT` goes without one.
   private static final Duration ID_TIMEOUT = Duration.ofSeconds(2);
 
   private static final int IDLE_MAX = 256;
 
-  private final LogService log;
+  private final Log log;
   private final Map<TopicId, Deque<Session>> idle = new ConcurrentHashMap<>();
 
-  ProducerSessions(LogService log) {
+  ProducerSessions(Log log) {
     this.log = log;
   }
 
@@ -58,15 +59,15 @@ final class ProducerSessions {
     }
   }
 
-  Session borrow(TopicId topic) {
+  Session borrow(Caller caller, TopicId topic) {
     Deque<Session> kept = idle.get(topic);
     Session session = kept == null ? null : kept.pollLast();
-    return session == null ? new Session(topic, newId()) : session;
+    return session == null ? new Session(topic, newId(caller)) : session;
   }
 
-  private long newId() {
+  private long newId(Caller caller) {
     try {
-      return log.nextProducerId()
+      return log.nextProducerId(caller)
           .toCompletableFuture()
           .get(ID_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {

@@ -1,10 +1,11 @@
 package io.floe.gateway.walrus;
 
-import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ClusterView;
 import io.floe.api.admin.TopicSpec;
+import io.floe.api.log.Log;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
@@ -24,15 +25,18 @@ final class WalrusCommands {
   /// Topics of Floe itself begin so.
   private static final String INTERNAL = "__";
 
-  private final LogService log;
+  private final Log log;
+  private final Admin admin;
   private final WalrusSettings settings;
   private final WriterRoute route;
   private final ProducerSessions sessions;
   private final Counters counters;
   private final Connections connections;
 
-  WalrusCommands(LogService log, WalrusSettings settings, WriterSide here, Counters counters) {
+  WalrusCommands(
+      Log log, Admin admin, WalrusSettings settings, WriterSide here, Counters counters) {
     this.log = log;
+    this.admin = admin;
     this.settings = settings;
     this.counters = counters;
     this.connections = here.connections();
@@ -51,15 +55,15 @@ final class WalrusCommands {
   }
 
   /// Everything but `GET`.
-  Reply execute(WalrusCommand command) {
+  Reply execute(Caller caller, WalrusCommand command) {
     Reply reply =
         switch (command) {
-          case WalrusCommand.Register register -> register(register.topic());
-          case WalrusCommand.Put put -> put(put.topic(), put.payload());
+          case WalrusCommand.Register register -> register(caller, register.topic());
+          case WalrusCommand.Put put -> put(caller, put.topic(), put.payload());
           case WalrusCommand.State state -> state(state.topic());
           case WalrusCommand.Metrics metrics ->
-              metrics.isOfFloe() ? Reply.text(counters.json()) : metrics();
-          case WalrusCommand.Fetch fetch -> fetch(fetch);
+              metrics.isOfFloe() ? Reply.text(counters.json()) : metrics(caller);
+          case WalrusCommand.Fetch fetch -> fetch(caller, fetch);
           case WalrusCommand.Invalid invalid -> Reply.error(invalid.error());
           case WalrusCommand.Get _ -> throw new IllegalArgumentException("GET needs a receipt");
         };
@@ -97,7 +101,7 @@ final class WalrusCommands {
                 + " partitions, this protocol knows only one");
   }
 
-  private Reply register(String name) {
+  private Reply register(Caller caller, String name) {
     if (name.startsWith(INTERNAL)) {
       return Reply.error("topic names that begin with " + INTERNAL + " belong to Floe itself");
     }
@@ -111,7 +115,7 @@ final class WalrusCommands {
     configs.put(TopicConfigs.RETENTION_MS.name(), "-1");
     TopicSpec spec = TopicSpec.of(name, 1, settings.replicationFactor(), configs);
     CompletableFuture<AdminResult> created =
-        log.admin().createTopic(Caller.ANONYMOUS, spec, false).toCompletableFuture();
+        admin.createTopic(caller, spec, false).toCompletableFuture();
     try {
       return switch (created.get(settings.commandTimeout().toNanos(), TimeUnit.NANOSECONDS)) {
         case AdminResult.Done _ -> Reply.ok();
@@ -130,17 +134,18 @@ final class WalrusCommands {
     }
   }
 
-  private Reply put(String name, ByteBuffer payload) {
+  private Reply put(Caller caller, String name, ByteBuffer payload) {
     TopicRecord topic = topic(name);
     Reply problem = problem(name, topic);
     if (problem != null || topic == null) {
       return problem == null ? Reply.error("unknown topic " + name) : problem;
     }
     long deadlineNanos = deadline();
-    ProducerSessions.Session session = sessions.borrow(topic.id());
+    ProducerSessions.Session session = sessions.borrow(caller, topic.id());
     ByteBuffer batch = session.batch(payload, System.currentTimeMillis());
     WriterRoute.Outcome outcome =
         route.ask(
+            caller,
             () -> new WriterRequest.Append(topic.id(), batch.duplicate()),
             session.isIdempotent(),
             deadlineNanos);
@@ -165,7 +170,8 @@ final class WalrusCommands {
   ///
   /// @param sequence of the connection's calls, larger each time it is asked
   /// @param last record of this topic that the connection has received, if there is one
-  Reply get(String name, Holder holder, AtomicLong sequence, @Nullable Delivery last) {
+  Reply get(
+      Caller caller, String name, Holder holder, AtomicLong sequence, @Nullable Delivery last) {
     TopicRecord topic = topic(name);
     Reply problem = problem(name, topic);
     if (problem != null || topic == null) {
@@ -175,6 +181,7 @@ final class WalrusCommands {
     long moves = last == null ? 0 : last.moves();
     WriterRoute.Outcome outcome =
         route.ask(
+            caller,
             () ->
                 new WriterRequest.Get(
                     topic.id(), holder, sequence.incrementAndGet(), receipt, moves),
@@ -201,12 +208,13 @@ final class WalrusCommands {
 
   /// Tells the writer that a record has arrived, or will not. Blocks until it knows, or for as long
   /// as a command may take; whoever cannot be told finds out that the connection is gone.
-  void settle(Holder holder, Delivery delivery, boolean isReceived) {
+  void settle(Caller caller, Holder holder, Delivery delivery, boolean isReceived) {
     if (!isReceived) {
       counters.unreceived.increment();
     }
     var _ =
         route.ask(
+            caller,
             () ->
                 new WriterRequest.Settle(
                     delivery.topic(), holder, delivery.offset(), delivery.moves(), isReceived),
@@ -214,7 +222,7 @@ final class WalrusCommands {
             deadline());
   }
 
-  private Reply fetch(WalrusCommand.Fetch fetch) {
+  private Reply fetch(Caller caller, WalrusCommand.Fetch fetch) {
     TopicRecord topic = topic(fetch.topic());
     Reply problem = problem(fetch.topic(), topic);
     if (problem != null || topic == null) {
@@ -222,6 +230,7 @@ final class WalrusCommands {
     }
     WriterRoute.Outcome outcome =
         route.ask(
+            caller,
             () -> new WriterRequest.Fetch(topic.id(), fetch.segment(), fetch.offset()),
             true,
             deadline());
@@ -243,11 +252,11 @@ final class WalrusCommands {
     return topic == null ? Reply.error("unknown topic " + name) : Reply.text(StateReply.of(topic));
   }
 
-  private Reply metrics() {
+  private Reply metrics(Caller caller) {
     try {
       ClusterView view =
-          log.admin()
-              .cluster(Caller.ANONYMOUS)
+          admin
+              .cluster(caller)
               .toCompletableFuture()
               .get(settings.commandTimeout().toNanos(), TimeUnit.NANOSECONDS);
       return Reply.text(MetricsReply.of(log.nodeId(), view, log.metadata()));

@@ -1,5 +1,6 @@
 package io.floe.gateway.walrus;
 
+import io.floe.api.Caller;
 import io.floe.model.TopicId;
 import java.io.EOFException;
 import java.io.IOException;
@@ -34,6 +35,10 @@ final class WalrusConnection implements Runnable {
   private final WalrusSettings settings;
   private final Counters counters;
   private final Holder holder;
+
+  /// The protocol has no authentication.
+  private final Caller caller = Caller.ANONYMOUS;
+
   private final AtomicLong sequence = new AtomicLong();
   private final byte[] lengthBytes = new byte[Frames.LENGTH_BYTES];
   private final Map<TopicId, Delivery> receipts =
@@ -74,7 +79,7 @@ final class WalrusConnection implements Runnable {
       try {
         Delivery last = current;
         if (last != null) {
-          commands.settle(holder, last, isReceived);
+          commands.settle(caller, holder, last, isReceived);
         }
       } finally {
         abort();
@@ -150,7 +155,9 @@ final class WalrusConnection implements Runnable {
   private Reply execute(ByteBuffer frame) throws IOException {
     try {
       WalrusCommand command = CommandParser.parse(frame);
-      return command instanceof WalrusCommand.Get get ? get(get) : commands.execute(command);
+      return command instanceof WalrusCommand.Get get
+          ? get(get)
+          : commands.execute(caller, command);
     } catch (RuntimeException | Error e) {
       counters.errors.increment();
       write(Reply.error("internal error; the command may have been carried out").bytes());
@@ -165,7 +172,8 @@ final class WalrusConnection implements Runnable {
 
   private Reply get(WalrusCommand.Get get) {
     TopicId topic = commands.topicId(get.topic());
-    return commands.get(get.topic(), holder, sequence, topic == null ? null : receipts.get(topic));
+    return commands.get(
+        caller, get.topic(), holder, sequence, topic == null ? null : receipts.get(topic));
   }
 
   /// A whole frame came: the client has what was handed out before it.
@@ -179,7 +187,9 @@ final class WalrusConnection implements Runnable {
     // The next GET of this topic takes the receipt along; if there is none for long, or of another
     // topic, others must not wait for it.
     receipt =
-        Thread.ofVirtual().name("walrus-receipt").start(() -> commands.settle(holder, last, true));
+        Thread.ofVirtual()
+            .name("walrus-receipt")
+            .start(() -> commands.settle(caller, holder, last, true));
   }
 
   private void refuse() throws IOException {

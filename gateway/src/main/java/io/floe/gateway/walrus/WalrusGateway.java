@@ -36,12 +36,12 @@ public final class WalrusGateway implements AutoCloseable {
   private volatile boolean isClosing;
 
   private WalrusGateway(
-      ServerSocketChannel listening, LogService log, WalrusSettings settings, WriterSide here)
+      ServerSocketChannel listening, LogService node, WalrusSettings settings, WriterSide here)
       throws IOException {
     this.listening = listening;
     this.address = (InetSocketAddress) listening.getLocalAddress();
     this.settings = settings;
-    this.commands = new WalrusCommands(log, settings, here, counters);
+    this.commands = new WalrusCommands(node.log(), node.admin(), settings, here, counters);
     this.acceptor =
         Thread.ofPlatform().daemon().name("floe-walrus-acceptor").unstarted(this::accept);
     this.sweeper = Thread.ofVirtual().name("floe-walrus-sweeper").unstarted(this::sweep);
@@ -51,9 +51,9 @@ public final class WalrusGateway implements AutoCloseable {
   ///
   /// @param here the same node's
   public static WalrusGateway start(
-      LogService log, WalrusSettings settings, WriterSide here, ServerSocketChannel listening)
+      LogService node, WalrusSettings settings, WriterSide here, ServerSocketChannel listening)
       throws IOException {
-    WalrusGateway gateway = new WalrusGateway(listening, log, settings, here);
+    WalrusGateway gateway = new WalrusGateway(listening, node, settings, here);
     gateway.acceptor.start();
     gateway.sweeper.start();
     return gateway;

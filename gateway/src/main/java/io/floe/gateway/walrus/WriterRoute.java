@@ -1,6 +1,8 @@
 package io.floe.gateway.walrus;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
+import io.floe.api.log.MetadataView;
+import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
 import io.floe.model.NodeId;
@@ -24,13 +26,15 @@ final class WriterRoute {
   private static final Duration PAUSE_MIN = Duration.ofMillis(5);
   private static final Duration PAUSE_MAX = Duration.ofMillis(200);
 
-  private final LogService log;
+  private final MetadataView log;
+  private final PeerRpc peers;
   private final WriterSide here;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
-  WriterRoute(LogService log, WriterSide here) {
+  WriterRoute(MetadataView log, PeerRpc peers, WriterSide here) {
     this.log = log;
+    this.peers = peers;
     this.here = here;
     log.onMetadataChange(this::wake);
   }
@@ -53,11 +57,12 @@ final class WriterRoute {
   ///
   /// @param request made anew for each attempt
   /// @param isRepeatable whether it may be done twice: then an unknown outcome is not the last word
-  Outcome ask(Supplier<WriterRequest> request, boolean isRepeatable, long deadlineNanos) {
+  Outcome ask(
+      Caller caller, Supplier<WriterRequest> request, boolean isRepeatable, long deadlineNanos) {
     boolean isInDoubt = false;
     Duration pause = PAUSE_MIN;
     while (true) {
-      WriterReply reply = attempt(request.get(), deadlineNanos);
+      WriterReply reply = attempt(caller, request.get(), deadlineNanos);
       if (!(reply instanceof WriterReply.NotNow || reply instanceof WriterReply.Unknown)) {
         return new Outcome(reply, isInDoubt);
       }
@@ -73,19 +78,19 @@ final class WriterRoute {
     }
   }
 
-  private WriterReply attempt(WriterRequest request, long deadlineNanos) {
+  private WriterReply attempt(Caller caller, WriterRequest request, long deadlineNanos) {
     TopicRecord topic = log.metadata().topic(request.topic());
     if (topic == null) {
       return new WriterReply.Failed("the topic was deleted");
     }
     NodeId writer = topic.partitions().getFirst().last().writer().node();
     if (writer.equals(log.nodeId())) {
-      return here.handle(request);
+      return here.handle(caller, request);
     }
     Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
     try {
       return WriterReply.decode(
-          log.peers()
+          peers
               .call(
                   writer,
                   PeerService.WALRUS,

@@ -1,8 +1,9 @@
 package io.floe.gateway.walrus;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
+import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
@@ -47,7 +48,7 @@ public final class WriterSide implements AutoCloseable {
   /// A small part of the week after which a group's offsets are forgotten.
   private static final Duration REFRESH_PAUSE = Duration.ofHours(6);
 
-  private final LogService log;
+  private final Log log;
   private final Admission admission = new Admission();
   private final CursorStore store;
   private final Connections connections;
@@ -56,18 +57,18 @@ public final class WriterSide implements AutoCloseable {
   private final Thread keeper;
   private volatile boolean isClosed;
 
-  private WriterSide(LogService log, CursorStore store) {
+  private WriterSide(Log log, PeerRpc peers, CursorStore store) {
     this.log = log;
     this.store = store;
-    this.connections = new Connections(log);
-    this.route = new WriterRoute(log, this);
+    this.connections = new Connections(log, peers);
+    this.route = new WriterRoute(log, peers, this);
     this.keeper = Thread.ofVirtual().name("floe-walrus-keeper").unstarted(this::keep);
   }
 
   /// From now on this node answers the others.
-  public static WriterSide start(LogService log, CursorStore store) {
-    WriterSide side = new WriterSide(log, store);
-    log.peers().serve(PeerService.WALRUS, side::onCall);
+  public static WriterSide start(Log log, PeerRpc peers, CursorStore store) {
+    WriterSide side = new WriterSide(log, peers, store);
+    peers.serve(PeerService.WALRUS, side::onCall);
     side.keeper.start();
     return side;
   }
@@ -93,7 +94,8 @@ public final class WriterSide implements AutoCloseable {
 
   private WriterReply answer(ByteBuffer request) {
     try {
-      return handle(WriterRequest.decode(request));
+      // A forwarded request does not say who sent it.
+      return handle(Caller.ANONYMOUS, WriterRequest.decode(request));
     } catch (RuntimeException | Error e) {
       return new WriterReply.Unknown(e.toString());
     }
@@ -131,12 +133,12 @@ public final class WriterSide implements AutoCloseable {
   }
 
   /// Does what is asked, or says why not. Blocks.
-  WriterReply handle(WriterRequest request) {
+  WriterReply handle(Caller caller, WriterRequest request) {
     TopicRecord topic = log.metadata().topic(request.topic());
     if (topic == null) {
       return new WriterReply.NotNow("the topic is not here (yet, or any more)");
     }
-    PartitionLog partition = log.partition(partitionOf(topic.id()));
+    PartitionLog partition = log.partition(caller, partitionOf(topic.id()));
     if (partition == null) {
       return new WriterReply.NotNow(notLeader(topic));
     }
@@ -250,7 +252,9 @@ public final class WriterSide implements AutoCloseable {
   ///
   /// @return whether it is there for good; if not, it may get there later
   public boolean move(TopicId topic, long offset, long deadlineNanos) {
-    return route.ask(() -> new WriterRequest.Move(topic, offset), true, deadlineNanos).reply()
+    return route
+            .ask(Caller.NODE, () -> new WriterRequest.Move(topic, offset), true, deadlineNanos)
+            .reply()
         instanceof WriterReply.Done;
   }
 
@@ -284,7 +288,7 @@ public final class WriterSide implements AutoCloseable {
     slots.forEach(
         (id, slot) -> {
           TopicCursor cursor = slot.cursor;
-          if (log.partition(id) == null) {
+          if (log.partition(Caller.NODE, id) == null) {
             slots.remove(id, slot);
           } else if (cursor != null) {
             cursor.release(holder -> isGone(state, holder));
@@ -319,7 +323,8 @@ public final class WriterSide implements AutoCloseable {
       for (String name :
           store.topics().toCompletableFuture().get(LIST_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         TopicRecord topic = log.metadata().topic(name);
-        PartitionLog partition = topic == null ? null : log.partition(partitionOf(topic.id()));
+        PartitionLog partition =
+            topic == null ? null : log.partition(Caller.NODE, partitionOf(topic.id()));
         if (topic != null && partition != null) {
           cursor(topic, partition).refresh();
         }

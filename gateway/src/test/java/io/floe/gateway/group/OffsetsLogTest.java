@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.api.Caller;
 import io.floe.api.log.AppendResult;
 import io.floe.gateway.MemoryLog;
 import io.floe.gateway.MemoryPartition;
@@ -107,7 +108,13 @@ final class OffsetsLogTest {
 
   private OffsetsLog offsets(long checkpointBytes) {
     OffsetsLog offsets =
-        new OffsetsLog(log, Runnable::run, checkpointBytes, false, (as, why) -> troubles.add(why));
+        new OffsetsLog(
+            log,
+            log.admin(),
+            Runnable::run,
+            checkpointBytes,
+            false,
+            (as, why) -> troubles.add(why));
     offsets.elect(0, election());
     return offsets;
   }
@@ -115,7 +122,8 @@ final class OffsetsLogTest {
   private OffsetsLog.Elected election() {
     return new OffsetsLog.Elected(
         Objects.requireNonNull(
-            log.partition(new PartitionId(log.topic(TopicNames.GROUP_OFFSETS).id(), 0))),
+            log.partition(
+                Caller.ANONYMOUS, new PartitionId(log.topic(TopicNames.GROUP_OFFSETS).id(), 0))),
         EPOCH);
   }
 
@@ -175,7 +183,12 @@ final class OffsetsLogTest {
     try {
       OffsetsLog offsets =
           new OffsetsLog(
-              log, loader, 1 << 20, skipsCheckpointLookup, (as, why) -> troubles.add(why));
+              log,
+              log.admin(),
+              loader,
+              1 << 20,
+              skipsCheckpointLookup,
+              (as, why) -> troubles.add(why));
       offsets.elect(0, election());
       Replayed replayed = new Replayed();
       var load = offsets.load(NAME, replayed);
@@ -202,7 +215,8 @@ final class OffsetsLogTest {
         .hasMessageContaining("floe.groups.skip-damage = true");
     assertThat(troubles).hasSize(1);
     OffsetsLog skipping =
-        new OffsetsLog(log, Runnable::run, 1 << 20, true, (as, why) -> troubles.add(why));
+        new OffsetsLog(
+            log, log.admin(), Runnable::run, 1 << 20, true, (as, why) -> troubles.add(why));
     skipping.elect(0, election());
     Replayed left =
         new Replayed() {
@@ -228,7 +242,8 @@ final class OffsetsLogTest {
   void onlyTheNewestOfTwoLoadsCounts() throws Exception {
     List<Runnable> loads = new CopyOnWriteArrayList<>();
     OffsetsLog offsets =
-        new OffsetsLog(log, loads::add, 1 << 20, false, (as, why) -> troubles.add(why));
+        new OffsetsLog(
+            log, log.admin(), loads::add, 1 << 20, false, (as, why) -> troubles.add(why));
     offsets.elect(0, election());
     var former = offsets.load(NAME, new Replayed());
     until(() -> loads.size() == 1);
@@ -490,7 +505,7 @@ final class OffsetsLogTest {
       assertThat(partition.logStartOffset()).isEqualTo(start);
       partition.commitOneHeld();
       // Comes behind the commit, on the same thread.
-      var _ = log.nextProducerId().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      var _ = log.nextProducerId(Caller.ANONYMOUS).toCompletableFuture().get(60, TimeUnit.SECONDS);
       if (BatchHeader.maxTimestamp(batch, 0) >= Checkpoint.MARKER_TIME) {
         start = BatchHeader.maxTimestamp(batch, 0) - Checkpoint.MARKER_TIME;
         checkpoints++;

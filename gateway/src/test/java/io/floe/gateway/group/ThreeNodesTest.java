@@ -180,13 +180,15 @@ final class ThreeNodesTest {
       String name = names.get(i);
       int via = 1 + i % 3;
       long offset = 100L + i;
-      assertThat(askUntil(() -> via(via).commit(plain(name, offset))).isComplete()).isTrue();
+      assertThat(
+              askUntil(() -> via(via).commit(Caller.ANONYMOUS, plain(name, offset))).isComplete())
+          .isTrue();
     }
     for (int id = 1; id <= 3; id++) {
       for (int i = 0; i < names.size(); i++) {
         int via = id;
         String name = names.get(i);
-        assertThat(askUntil(() -> via(via).committed(OffsetQuery.all(name))))
+        assertThat(askUntil(() -> via(via).committed(Caller.ANONYMOUS, OffsetQuery.all(name))))
             .isEqualTo(Map.of(partition(0), new CommittedOffset(100 + i, 3, "m" + (100 + i))));
       }
     }
@@ -201,7 +203,12 @@ final class ThreeNodesTest {
     for (int id : nodes.keySet()) {
       for (int i = 0; i < names.size(); i++) {
         String name = names.get(i);
-        assertThat(askUntil(() -> via(id).committed(OffsetQuery.of(name, List.of(partition(0))))))
+        assertThat(
+                askUntil(
+                    () ->
+                        via(id)
+                            .committed(
+                                Caller.ANONYMOUS, OffsetQuery.of(name, List.of(partition(0))))))
             .isEqualTo(Map.of(partition(0), new CommittedOffset(100 + i, 3, "m" + (100 + i))));
       }
     }
@@ -209,8 +216,10 @@ final class ThreeNodesTest {
         "RESULT all groups answered %d ms after the end of a coordinator%n",
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
     int left = nodes.firstKey();
-    assertThat(askUntil(() -> via(left).commit(plain("a", 500))).isComplete()).isTrue();
-    assertThat(askUntil(() -> via(nodes.lastKey()).committed(OffsetQuery.all("a"))))
+    assertThat(askUntil(() -> via(left).commit(Caller.ANONYMOUS, plain("a", 500))).isComplete())
+        .isTrue();
+    assertThat(
+            askUntil(() -> via(nodes.lastKey()).committed(Caller.ANONYMOUS, OffsetQuery.all("a"))))
         .containsEntry(partition(0), new CommittedOffset(500, 3, "m500"));
   }
 
@@ -218,9 +227,9 @@ final class ThreeNodesTest {
   void whatIsBelowACheckpointGoesAndTheNextCoordinatorMissesNothing() throws Exception {
     startThree();
     createTopic("t", 3);
-    askUntil(() -> via(1).commit(plain("quiet", 1)));
+    askUntil(() -> via(1).commit(Caller.ANONYMOUS, plain("quiet", 1)));
     TopicRecord internal =
-        Objects.requireNonNull(log(1).metadata().topic(TopicNames.GROUP_OFFSETS));
+        Objects.requireNonNull(log(1).log().metadata().topic(TopicNames.GROUP_OFFSETS));
     assertThat(
             ask(
                 log(1)
@@ -247,7 +256,7 @@ final class ThreeNodesTest {
     while (offsets(1, index).chain().get(0).baseOffset() == 0) {
       assertThat(System.nanoTime()).as("waited too long").isLessThan(deadline);
       long next = ++offset;
-      askUntil(() -> via(1).commit(plain(busy, next)));
+      askUntil(() -> via(1).commit(Caller.ANONYMOUS, plain(busy, next)));
     }
     assertThat(offsets(1, index).logStartOffset()).isGreaterThan(50);
 
@@ -255,14 +264,14 @@ final class ThreeNodesTest {
     Objects.requireNonNull(groups.remove(ended)).close();
     Objects.requireNonNull(nodes.remove(ended)).close();
     int left = nodes.firstKey();
-    assertThat(askUntil(() -> via(left).committed(OffsetQuery.all("quiet"))))
+    assertThat(askUntil(() -> via(left).committed(Caller.ANONYMOUS, OffsetQuery.all("quiet"))))
         .isEqualTo(Map.of(partition(0), new CommittedOffset(1, 3, "m1")));
-    assertThat(askUntil(() -> via(left).committed(OffsetQuery.all(busy))))
+    assertThat(askUntil(() -> via(left).committed(Caller.ANONYMOUS, OffsetQuery.all(busy))))
         .isEqualTo(Map.of(partition(0), new CommittedOffset(offset, 3, "m" + offset)));
   }
 
   private PartitionRecord offsets(int node, int index) {
-    return Objects.requireNonNull(log(node).metadata().topic(TopicNames.GROUP_OFFSETS))
+    return Objects.requireNonNull(log(node).log().metadata().topic(TopicNames.GROUP_OFFSETS))
         .partitions()
         .get(index);
   }
@@ -274,11 +283,19 @@ final class ThreeNodesTest {
     String one = UUID.randomUUID().toString();
     String two = UUID.randomUUID().toString();
     Membership first =
-        askUntil(() -> via(1).heartbeat(GroupHeartbeat.join("g", one, List.of("t"), 5_000)));
+        askUntil(
+            () ->
+                via(1)
+                    .heartbeat(
+                        Caller.ANONYMOUS, GroupHeartbeat.join("g", one, List.of("t"), 5_000)));
     assertThat(first.memberEpoch()).isPositive();
     Membership all = beatUntil(1, one, first, 2);
     Membership second =
-        askUntil(() -> via(2).heartbeat(GroupHeartbeat.join("g", two, List.of("t"), 5_000)));
+        askUntil(
+            () ->
+                via(2)
+                    .heartbeat(
+                        Caller.ANONYMOUS, GroupHeartbeat.join("g", two, List.of("t"), 5_000)));
     Membership half = beatUntil(1, one, all, 1);
     Membership other = beatUntil(2, two, second, 1);
     Set<GroupPartition> together = new TreeSet<>(Objects.requireNonNull(half.assignment()));
@@ -290,6 +307,7 @@ final class ThreeNodesTest {
                     () ->
                         via(3)
                             .commit(
+                                Caller.ANONYMOUS,
                                 OffsetCommit.by(
                                     new GroupMember(two, other.memberEpoch()),
                                     "g",
@@ -300,16 +318,18 @@ final class ThreeNodesTest {
         GroupError.UNKNOWN_MEMBER,
         via(3)
             .commit(
+                Caller.ANONYMOUS,
                 OffsetCommit.by(
                     new GroupMember("nobody", 1),
                     "g",
                     Map.of(partition(1), CommittedOffset.of(1)))));
-    refused(GroupError.UNKNOWN_MEMBER, via(3).commit(plain("g", 1)));
+    refused(GroupError.UNKNOWN_MEMBER, via(3).commit(Caller.ANONYMOUS, plain("g", 1)));
     GroupPartition lost = Objects.requireNonNull(other.assignment()).iterator().next();
     refused(
         GroupError.STALE_EPOCH,
         via(1)
             .commit(
+                Caller.ANONYMOUS,
                 OffsetCommit.by(
                     new GroupMember(one, half.memberEpoch() - 1),
                     "g",
@@ -319,16 +339,18 @@ final class ThreeNodesTest {
                     () ->
                         via(1)
                             .commit(
+                                Caller.ANONYMOUS,
                                 OffsetCommit.by(
                                     new GroupMember(two, other.memberEpoch()),
                                     "g",
                                     Map.of(new GroupPartition("none", 0), CommittedOffset.of(1)))))
                 .refused())
         .containsEntry(new GroupPartition("none", 0), GroupError.UNKNOWN_PARTITION);
-    ask(via(3).heartbeat(GroupHeartbeat.leave("g", two)));
+    ask(via(3).heartbeat(Caller.ANONYMOUS, GroupHeartbeat.leave("g", two)));
     refused(
         GroupError.UNKNOWN_MEMBER,
-        via(2).heartbeat(GroupHeartbeat.beat("g", two, other.memberEpoch(), null)));
+        via(2)
+            .heartbeat(Caller.ANONYMOUS, GroupHeartbeat.beat("g", two, other.memberEpoch(), null)));
     beatUntil(1, one, half, 2);
   }
 
@@ -354,7 +376,11 @@ final class ThreeNodesTest {
       Thread.sleep(100);
       int epoch = now.memberEpoch();
       List<GroupPartition> holds = List.copyOf(owned);
-      now = askUntil(() -> via(via).heartbeat(GroupHeartbeat.beat("g", member, epoch, holds)));
+      now =
+          askUntil(
+              () ->
+                  via(via)
+                      .heartbeat(Caller.ANONYMOUS, GroupHeartbeat.beat("g", member, epoch, holds)));
       if (now.assignment() != null) {
         owned = new TreeSet<>(now.assignment());
       }
@@ -362,7 +388,10 @@ final class ThreeNodesTest {
     int epoch = now.memberEpoch();
     List<GroupPartition> holds = List.copyOf(owned);
     Membership last =
-        askUntil(() -> via(via).heartbeat(GroupHeartbeat.beat("g", member, epoch, holds)));
+        askUntil(
+            () ->
+                via(via)
+                    .heartbeat(Caller.ANONYMOUS, GroupHeartbeat.beat("g", member, epoch, holds)));
     return new Membership(member, last.memberEpoch(), last.heartbeatIntervalMillis(), owned);
   }
 }

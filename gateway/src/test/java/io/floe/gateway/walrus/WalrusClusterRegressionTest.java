@@ -3,6 +3,7 @@ package io.floe.gateway.walrus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.admin.NodeAdmin;
+import io.floe.api.Caller;
 import io.floe.api.group.CommitResult;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupException;
@@ -369,6 +370,7 @@ class WalrusClusterRegressionTest {
               .log(node)
               .groups()
               .commit(
+                  Caller.ANONYMOUS,
                   OffsetCommit.plain(
                       GroupCursorStore.GROUP,
                       Map.of(new GroupPartition("reset", 0), CommittedOffset.of(4 + node))))
@@ -388,7 +390,7 @@ class WalrusClusterRegressionTest {
     }
     assertThat(drain(1, "former")).isEqualTo(names("r", 0, 15));
     int former =
-        Objects.requireNonNull(cluster.log(1).metadata().topic("former"))
+        Objects.requireNonNull(cluster.log(1).log().metadata().topic("former"))
             .partitions()
             .getFirst()
             .chain()
@@ -397,7 +399,8 @@ class WalrusClusterRegressionTest {
     // The coordinator knows of the newer one from its log alone.
     cluster.restart();
     for (int node = 1; node <= 3; node++) {
-      GroupCursorStore store = new GroupCursorStore(cluster.log(node));
+      GroupCursorStore store =
+          new GroupCursorStore(cluster.log(node).log(), cluster.log(node).groups());
       assertThat(save(store, "former", former, 9)).isFalse();
       assertThat(saved(store, "former")).isEqualTo(15);
     }
@@ -407,8 +410,8 @@ class WalrusClusterRegressionTest {
   @Test
   void theNewerOfTwoWritersThatSaveTogetherWins() throws Exception {
     register("together");
-    GroupCursorStore one = new GroupCursorStore(cluster.log(1));
-    GroupCursorStore two = new GroupCursorStore(cluster.log(2));
+    GroupCursorStore one = new GroupCursorStore(cluster.log(1).log(), cluster.log(1).groups());
+    GroupCursorStore two = new GroupCursorStore(cluster.log(2).log(), cluster.log(2).groups());
     for (int epoch = 1_000; epoch < 1_100; epoch += 2) {
       int newer = epoch + 1;
       CompletableFuture<Boolean> saving =

@@ -2,8 +2,12 @@ package io.floe.gateway.walrus;
 
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
+import io.floe.api.group.Groups;
+import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.log.PartitionReplica;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
@@ -55,7 +59,8 @@ final class WalrusNodes implements AutoCloseable {
   }
 
   private void start(NodeId node) throws IOException {
-    sides.put(node, WriterSide.start(new View(node), cursors));
+    View view = new View(node);
+    sides.put(node, WriterSide.start(view, view.peers(), cursors));
     listen(node);
   }
 
@@ -113,11 +118,41 @@ final class WalrusNodes implements AutoCloseable {
   }
 
   /// The log as one of the nodes sees it.
-  private final class View implements LogService {
+  private final class View implements LogService, Log {
     private final NodeId self;
 
     View(NodeId self) {
       this.self = self;
+    }
+
+    @Override
+    public Log log() {
+      return this;
+    }
+
+    @Override
+    public @Nullable String nativeAddress(NodeId node) {
+      return null;
+    }
+
+    @Override
+    public CompletionStage<Boolean> awaitMetadata(NodeId node) {
+      return log.awaitMetadata(node);
+    }
+
+    @Override
+    public @Nullable PartitionReplica replica(Caller caller, PartitionId id) {
+      return null;
+    }
+
+    @Override
+    public Groups groups() {
+      return log.groups();
+    }
+
+    @Override
+    public void provideGroups(Groups provided) {
+      throw new AssertionError("not used here");
     }
 
     @Override
@@ -146,13 +181,13 @@ final class WalrusNodes implements AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Long> nextProducerId() {
-      return log.nextProducerId();
+    public CompletionStage<Long> nextProducerId(Caller caller) {
+      return log.nextProducerId(caller);
     }
 
     @Override
-    public @Nullable PartitionLog partition(PartitionId id) {
-      return self.equals(MemoryLog.NODE) ? log.partition(id) : null;
+    public @Nullable PartitionLog partition(Caller caller, PartitionId id) {
+      return self.equals(MemoryLog.NODE) ? log.partition(caller, id) : null;
     }
 
     @Override

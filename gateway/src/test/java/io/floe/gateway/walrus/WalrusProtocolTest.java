@@ -59,7 +59,7 @@ class WalrusProtocolTest {
 
   @Test
   void aCommandThatThrowsGetsAnErrorReplyBeforeTheConnectionCloses() throws Exception {
-    nodes.faults.breakLinkage("submit");
+    nodes.faults.breakLinkage("createTopic");
     try (WalrusClient client = nodes.client()) {
       assertThat(client.ask("REGISTER logs")).startsWith("ERR internal error");
       assertThat(client.rest()).isEmpty();

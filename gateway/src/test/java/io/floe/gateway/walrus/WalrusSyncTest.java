@@ -23,7 +23,8 @@ final class WalrusSyncTest {
                 .withFallback(ConfigFactory.defaultReference())
                 .resolve());
     try (NodeOnSimulatedDisk node = new NodeOnSimulatedDisk(dir);
-        WriterSide writer = WriterSide.start(node.log(), new MemoryCursors());
+        WriterSide writer =
+            WriterSide.start(node.log().log(), node.log().peers(), new MemoryCursors());
         WalrusGateway gateway =
             WalrusGateway.start(node.log(), settings, writer, WalrusGateway.bind(settings));
         WalrusClient client = new WalrusClient(gateway.boundAddress());

@@ -1,8 +1,9 @@
 package io.floe.server.listener;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
+import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
@@ -17,10 +18,12 @@ import java.util.function.Consumer;
 /// Thread-safety: any thread. Each connection calls it on its own reading thread, so decompression
 /// delays no other connection's requests and the connection's batches keep their order.
 final class AppendHandler {
-  private final LogService log;
+  private final Caller caller;
+  private final Log log;
   private final Admission admission;
 
-  AppendHandler(LogService log, int batchBytesMax) {
+  AppendHandler(Caller caller, Log log, int batchBytesMax) {
+    this.caller = caller;
     this.log = log;
     this.admission = new Admission(batchBytesMax);
   }
@@ -42,7 +45,7 @@ final class AppendHandler {
   }
 
   private void append(PartitionId id, ByteBuffer batch, BatchInfo info, Consumer<Reply> answer) {
-    PartitionLog partition = log.partition(id);
+    PartitionLog partition = log.partition(caller, id);
     if (partition == null) {
       answer.accept(
           new Reply.AppendRefused(

@@ -1,8 +1,9 @@
 package io.floe.server.listener;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.api.group.GroupError;
 import io.floe.api.group.GroupException;
+import io.floe.api.group.Groups;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
 import java.util.TreeMap;
@@ -16,25 +17,27 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: stateless.
 final class GroupHandler {
-  private final LogService log;
+  private final Caller caller;
+  private final Groups groups;
 
-  GroupHandler(LogService log) {
-    this.log = log;
+  GroupHandler(Caller caller, Groups groups) {
+    this.caller = caller;
+    this.groups = groups;
   }
 
   void commit(Request.Commit commit, Consumer<Reply> answer) {
-    answer(log.groups().commit(commit.commit()), Reply.CommitDone::new, answer);
+    answer(groups.commit(caller, commit.commit()), Reply.CommitDone::new, answer);
   }
 
   void committed(Request.Committed committed, Consumer<Reply> answer) {
     answer(
-        log.groups().committed(committed.query()),
+        groups.committed(caller, committed.query()),
         offsets -> new Reply.Committed(new TreeMap<>(offsets)),
         answer);
   }
 
   void heartbeat(Request.Heartbeat beat, Consumer<Reply> answer) {
-    answer(log.groups().heartbeat(beat.heartbeat()), Reply.Member::new, answer);
+    answer(groups.heartbeat(caller, beat.heartbeat()), Reply.Member::new, answer);
   }
 
   private static <T> void answer(

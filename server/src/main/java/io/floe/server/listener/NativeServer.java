@@ -31,7 +31,7 @@ public final class NativeServer implements AutoCloseable {
   private static final long SWEEP_MILLIS = 500;
   private static final long REFUSAL_LOG_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private final LogService log;
+  private final LogService node;
   private final NativeServerSettings settings;
   private final NativeListener listener;
   private final ByteBound requestMemory;
@@ -43,8 +43,8 @@ public final class NativeServer implements AutoCloseable {
   private long nextRefusalLogNanos = System.nanoTime();
   private volatile boolean isClosing;
 
-  private NativeServer(LogService log, NativeServerSettings settings, NativeListener listener) {
-    this.log = log;
+  private NativeServer(LogService node, NativeServerSettings settings, NativeListener listener) {
+    this.node = node;
     this.settings = settings;
     this.listener = listener;
     this.requestMemory = new ByteBound(settings.requestMemoryBytes());
@@ -56,9 +56,9 @@ public final class NativeServer implements AutoCloseable {
 
   /// Serves a bound listener, which the server then owns.
   public static NativeServer start(
-      LogService log, NativeServerSettings settings, NativeListener listener) {
-    NativeServer server = new NativeServer(log, settings, listener);
-    log.onMetadataChange(server.changed::release);
+      LogService node, NativeServerSettings settings, NativeListener listener) {
+    NativeServer server = new NativeServer(node, settings, listener);
+    node.log().onMetadataChange(server.changed::release);
     server.accepting.start();
     server.telling.start();
     return server;
@@ -107,7 +107,8 @@ public final class NativeServer implements AutoCloseable {
       connection =
           new ServerConnection(
               nextNumber++,
-              log,
+              node.log(),
+              node.groups(),
               settings,
               channel,
               requestMemory,

@@ -1,6 +1,7 @@
 package io.floe.server.listener;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
+import io.floe.api.log.Log;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.LogReadException;
 import io.floe.api.log.PartitionLog;
@@ -36,7 +37,8 @@ final class ReadHandler {
     void run() throws IOException;
   }
 
-  private final LogService log;
+  private final Caller caller;
+  private final Log log;
   private final int fetchBytesMax;
   private final WritableByteChannel channel;
   private final FrameWriter out;
@@ -51,7 +53,8 @@ final class ReadHandler {
   /// @param writer queues a job for the writing thread, from any thread
   /// @param onAnswered called after each response
   ReadHandler(
-      LogService log,
+      Caller caller,
+      Log log,
       int fetchBytesMax,
       WritableByteChannel channel,
       FrameWriter out,
@@ -61,6 +64,7 @@ final class ReadHandler {
     this.writer = writer;
     this.onAnswered = onAnswered;
     this.onLarge = onLarge;
+    this.caller = caller;
     this.log = log;
     this.fetchBytesMax = fetchBytesMax;
     this.channel = channel;
@@ -68,7 +72,7 @@ final class ReadHandler {
   }
 
   void fetch(int correlation, Request.Fetch fetch) throws IOException {
-    PartitionLog partition = log.partition(fetch.partition());
+    PartitionLog partition = log.partition(caller, fetch.partition());
     if (partition == null) {
       out.put(ReplyCodec.encode(correlation, notServed(log, fetch.partition())));
       onAnswered.run();
@@ -170,7 +174,7 @@ final class ReadHandler {
   }
 
   private CompletableFuture<Reply> located(Request.Locate locate) {
-    PartitionLog partition = log.partition(locate.partition());
+    PartitionLog partition = log.partition(caller, locate.partition());
     if (partition == null) {
       return CompletableFuture.completedFuture(notServed(log, locate.partition()));
     }
@@ -201,7 +205,7 @@ final class ReadHandler {
     return new Reply.Located(partition.highWatermark(), partition.epoch());
   }
 
-  static Reply.NotRead notServed(LogService log, PartitionId partition) {
+  static Reply.NotRead notServed(Log log, PartitionId partition) {
     return log.metadata().partition(partition) == null
         ? Reply.NotRead.of(Reply.Trouble.UNKNOWN_PARTITION, "there is no such partition")
         : Reply.NotRead.of(

@@ -1,6 +1,8 @@
 package io.floe.server.listener;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
+import io.floe.api.group.Groups;
+import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.wire.FrameReader;
 import io.floe.api.wire.FrameWriter;
@@ -36,7 +38,10 @@ final class ServerConnection {
   /// Of a client that keeps up: 16 KiB a second.
   private static final long NANOS_PER_BYTE_MAX = TimeUnit.SECONDS.toNanos(1) / (16 << 10);
 
-  private final LogService log;
+  /// The protocol has no authentication.
+  private final Caller caller = Caller.ANONYMOUS;
+
+  private final Log log;
   private final NativeServerSettings settings;
   private final SocketChannel channel;
   private final String peer;
@@ -72,7 +77,8 @@ final class ServerConnection {
 
   ServerConnection(
       int number,
-      LogService log,
+      Log log,
+      Groups groups,
       NativeServerSettings settings,
       SocketChannel channel,
       ByteBound allBytes,
@@ -85,12 +91,13 @@ final class ServerConnection {
     this.allBytes = allBytes;
     this.ownBytes = new ByteBound(settings.connectionBytesMax());
     this.onEnd = onEnd;
-    this.appends = new AppendHandler(log, settings.batchBytesMax());
+    this.appends = new AppendHandler(caller, log, settings.batchBytesMax());
     this.in = new FrameReader(this::receive, settings.frameBytesMax(), this::admit);
     this.out = new FrameWriter(channel);
     this.requests = new Semaphore(settings.requestsMax());
     this.reads =
         new ReadHandler(
+            caller,
             log,
             settings.fetchBytesMax(),
             channel,
@@ -100,7 +107,7 @@ final class ServerConnection {
             requests::release);
     this.awaits = new Awaits(settings.awaitsMax(), this::woken);
     this.topics = new TopicTeller(log);
-    this.groups = new GroupHandler(log);
+    this.groups = new GroupHandler(caller, groups);
     this.reading = thread(this::read, "floe-native-" + number + "-in");
     this.writing = thread(this::write, "floe-native-" + number + "-out");
   }
@@ -207,7 +214,7 @@ final class ServerConnection {
       case Request.Ping _ -> reply(correlation, new Reply.Pong());
       case Request.Topics wanted -> topics(correlation, wanted.mayWait());
       case Request.ProducerId _ ->
-          log.nextProducerId()
+          log.nextProducerId(caller)
               .whenComplete(
                   (id, failure) ->
                       reply(
@@ -267,7 +274,7 @@ final class ServerConnection {
   }
 
   private void locate(int correlation, Request.Locate locate) {
-    PartitionLog partition = log.partition(locate.partition());
+    PartitionLog partition = log.partition(caller, locate.partition());
     if (partition == null || locate.place() != Request.Place.LATEST) {
       jobs.add(() -> reads.locate(correlation, locate));
       return;
@@ -289,7 +296,7 @@ final class ServerConnection {
   }
 
   private void await(int correlation, Request.Await await) {
-    PartitionLog partition = log.partition(await.partition());
+    PartitionLog partition = log.partition(caller, await.partition());
     if (partition == null || awaits.isFull()) {
       // Let the client look: its fetch hears why, or finds nothing and comes back after a pause.
       reply(correlation, new Reply.Woken());

@@ -1,7 +1,7 @@
 package io.floe.server.listener;
 
-import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
+import io.floe.api.log.MetadataView;
 import io.floe.api.wire.Reply;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
@@ -20,13 +20,13 @@ final class TopicTeller {
 
   private static final int TOPICS_MAX = 1_000;
 
-  private final LogService log;
+  private final MetadataView log;
   private final ArrayDeque<Reply.Topic> changed = new ArrayDeque<>();
   private final ArrayDeque<TopicId> gone = new ArrayDeque<>();
   private @Nullable MetadataState told;
   private List<Reply.Node> toldNodes = List.of();
 
-  TopicTeller(LogService log) {
+  TopicTeller(MetadataView log) {
     this.log = log;
   }
 

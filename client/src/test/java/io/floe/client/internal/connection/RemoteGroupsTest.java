@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.floe.api.Caller;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupError;
 import io.floe.api.group.GroupPartition;
@@ -56,7 +57,7 @@ final class RemoteGroupsTest {
   private static Map<GroupPartition, CommittedOffset> committed(RemoteGroups groups) {
     while (true) {
       try {
-        return StreamFixture.get(groups.committed(OffsetQuery.all("g")));
+        return StreamFixture.get(groups.committed(Caller.ANONYMOUS, OffsetQuery.all("g")));
       } catch (CompletionException e) {
         assertThat(e).hasMessageContaining("COORDINATOR_UNAVAILABLE");
         StreamFixture.pause(1);

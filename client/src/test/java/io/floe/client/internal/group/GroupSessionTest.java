@@ -2,6 +2,7 @@ package io.floe.client.internal.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.Caller;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupHeartbeat;
 import io.floe.client.GroupOptions;
@@ -54,7 +55,8 @@ final class GroupSessionTest {
 
   private void otherJoins() {
     StreamFixture.get(
-        log.groups.heartbeat(GroupHeartbeat.join("g", OTHER, List.of(TOPIC), 60_000)));
+        log.groups.heartbeat(
+            Caller.ANONYMOUS, GroupHeartbeat.join("g", OTHER, List.of(TOPIC), 60_000)));
   }
 
   private static TopicPartition partition(int index) {

@@ -2,7 +2,6 @@ package io.floe.gateway.kafka.admin;
 
 import static io.floe.gateway.kafka.admin.Outcomes.refused;
 
-import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
@@ -10,6 +9,7 @@ import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.api.admin.tunnel.NodeOperation;
 import io.floe.api.admin.tunnel.ReportCodec;
+import io.floe.api.log.MetadataView;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
@@ -51,17 +51,18 @@ import org.jspecify.annotations.Nullable;
 final class AdminTunnel {
   private static final int OPERATION_TIMEOUT_MILLIS = 10_000;
 
-  private final LogService log;
+  private final MetadataView log;
+  private final Admin admin;
 
-  AdminTunnel(LogService log) {
+  AdminTunnel(MetadataView log, Admin admin) {
     this.log = log;
+    this.admin = admin;
   }
 
   // Reports
 
   /// Returns the text of a report; empty if there is none of this name.
   CompletionStage<Optional<String>> report(Caller caller, String name) {
-    Admin admin = log.admin();
     if (name.startsWith(AdminConfigs.SEGMENTS_OF)) {
       return admin
           .segments(caller, name.substring(AdminConfigs.SEGMENTS_OF.length()))
@@ -78,7 +79,7 @@ final class AdminTunnel {
 
   /// The value of `floe.verify.report`; empty if there was no run, or the node does not answer.
   CompletableFuture<String> verifyReport(Caller caller) {
-    return log.admin()
+    return admin
         .verifications(caller)
         .thenApply(ReportCodec::encodeVerifications)
         .exceptionally(_ -> "")
@@ -110,7 +111,6 @@ final class AdminTunnel {
 
   private CompletionStage<AdminResult> run(
       Caller caller, NodeOperation operation, boolean validateOnly) {
-    Admin admin = log.admin();
     CompletionStage<AdminResult> valid = CompletableFuture.completedStage(AdminResult.DONE);
     return switch (operation) {
       case NodeOperation.Verify(var token, var topic) ->
@@ -137,7 +137,7 @@ final class AdminTunnel {
       Caller caller, String token, @Nullable TopicId topic, boolean validateOnly) {
     return validateOnly
         ? CompletableFuture.completedStage(AdminResult.DONE)
-        : log.admin().verifyReplicas(caller, token, topic).thenApply(_ -> AdminResult.DONE);
+        : admin.verifyReplicas(caller, token, topic).thenApply(_ -> AdminResult.DONE);
   }
 
   private CompletionStage<AdminResult> onPartition(
@@ -243,7 +243,7 @@ final class AdminTunnel {
       return CompletableFuture.completedStage(AdminResult.DONE);
     }
     Map.Entry<NodeId, Boolean> change = changes.next();
-    return log.admin()
+    return admin
         .setDraining(caller, change.getKey(), change.getValue())
         .thenCompose(
             result ->

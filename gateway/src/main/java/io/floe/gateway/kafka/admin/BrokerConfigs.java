@@ -1,7 +1,7 @@
 package io.floe.gateway.kafka.admin;
 
-import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
+import io.floe.api.log.MetadataView;
 import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.TopicConfig;
@@ -16,13 +16,13 @@ import org.apache.kafka.common.utils.AppInfoParser;
 /// What this node shows of its settings to tools that ask for a broker's configs: those that have a
 /// Kafka name, under that name. To look at only; they are set in the node's configuration.
 public final class BrokerConfigs {
-  private final LogService log;
+  private final MetadataView log;
   private final List<Entry> entries;
 
   /// One setting.
   record Entry(String name, String value, ConfigType type, String describe) {}
 
-  public BrokerConfigs(LogService log, GatewaySettings settings) {
+  public BrokerConfigs(MetadataView log, GatewaySettings settings) {
     this.log = log;
     entries =
         List.of(
@@ -122,7 +122,7 @@ public final class BrokerConfigs {
   }
 
   /// Who this node is, by its record in the metadata.
-  private static List<Entry> ofNode(LogService log) {
+  private static List<Entry> ofNode(MetadataView log) {
     String id = log.nodeId().toString();
     List<Entry> entries =
         new ArrayList<>(

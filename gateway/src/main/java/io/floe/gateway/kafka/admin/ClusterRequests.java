@@ -2,11 +2,12 @@ package io.floe.gateway.kafka.admin;
 
 import static io.floe.gateway.kafka.admin.Outcomes.refused;
 
-import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterView;
+import io.floe.api.log.MetadataView;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.Topology;
@@ -55,12 +56,14 @@ public final class ClusterRequests {
   private static final int PARTITION = 0;
   private static final long UNKNOWN = -1;
 
-  private final LogService log;
+  private final MetadataView log;
+  private final Admin admin;
   private final ReplicationFactorRequests factors;
 
-  public ClusterRequests(LogService log) {
+  public ClusterRequests(MetadataView log, Admin admin) {
     this.log = log;
-    factors = new ReplicationFactorRequests(log);
+    this.admin = admin;
+    factors = new ReplicationFactorRequests(log, admin);
   }
 
   public void describe(Call<DescribeQuorumRequest> call) {
@@ -77,7 +80,7 @@ public final class ClusterRequests {
       return;
     }
     call.whenComplete(
-        log.admin().cluster(call.caller()),
+        admin.cluster(call.caller()),
         (view, failure) -> {
           if (view == null) {
             call.refuse(Errors.REQUEST_TIMED_OUT.exception("the node is busy"));
@@ -199,7 +202,7 @@ public final class ClusterRequests {
     if (node == null) {
       return refused(Errors.INVALID_REQUEST, "a node id is 0 or more");
     }
-    return log.admin()
+    return admin
         .changeCluster(caller, change, node)
         .handle(
             (result, _) ->

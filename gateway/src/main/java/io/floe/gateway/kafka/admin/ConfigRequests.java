@@ -2,12 +2,13 @@ package io.floe.gateway.kafka.admin;
 
 import static io.floe.gateway.kafka.admin.Outcomes.refused;
 
-import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.admin.Admin;
 import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.TopicChange;
 import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.api.admin.tunnel.NodeOperation;
+import io.floe.api.log.MetadataView;
 import io.floe.gateway.group.GroupConfigs;
 import io.floe.gateway.kafka.admin.TopicStatusConfigs.Entry;
 import io.floe.gateway.kafka.protocol.Call;
@@ -50,16 +51,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: stateless.
 public final class ConfigRequests {
-  private final LogService log;
+  private final MetadataView log;
+  private final Admin admin;
   private final BrokerConfigs brokerConfigs;
   private final AdminTunnel tunnel;
   private final GroupConfigRequests groups;
 
-  public ConfigRequests(LogService log, BrokerConfigs brokerConfigs, GroupConfigs groups) {
+  public ConfigRequests(
+      MetadataView log, Admin admin, BrokerConfigs brokerConfigs, GroupConfigs groups) {
     this.log = log;
+    this.admin = admin;
     this.brokerConfigs = brokerConfigs;
-    tunnel = new AdminTunnel(log);
-    this.groups = new GroupConfigRequests(log, groups);
+    tunnel = new AdminTunnel(log, admin);
+    this.groups = new GroupConfigRequests(log, admin, groups);
   }
 
   static ConfigSource source(boolean isSet) {
@@ -338,7 +342,7 @@ public final class ConfigRequests {
         new TopicChange(
             topic.id(), expectedVersion, changes, TopicStatusConfigs.replicationFactor(status));
     return Outcomes.await(
-        Outcomes.ALTER_TIMEOUT_MILLIS, () -> log.admin().alterTopic(caller, change, validateOnly));
+        Outcomes.ALTER_TIMEOUT_MILLIS, () -> admin.alterTopic(caller, change, validateOnly));
   }
 
   private CompletableFuture<ApiError> alterThisNode(

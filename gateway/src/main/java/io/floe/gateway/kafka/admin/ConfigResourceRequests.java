@@ -1,6 +1,6 @@
 package io.floe.gateway.kafka.admin;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.log.MetadataView;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.metadata.MetadataState;
@@ -31,9 +31,9 @@ public final class ConfigResourceRequests {
           ConfigResource.Type.CLIENT_METRICS,
           ConfigResource.Type.GROUP);
 
-  private final LogService log;
+  private final MetadataView log;
 
-  public ConfigResourceRequests(LogService log) {
+  public ConfigResourceRequests(MetadataView log) {
     this.log = log;
   }
 

@@ -1,7 +1,9 @@
 package io.floe.gateway.kafka.admin;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
+import io.floe.api.admin.Admin;
 import io.floe.api.admin.TrimResult;
+import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.gateway.kafka.protocol.AdminTimeouts;
 import io.floe.gateway.kafka.protocol.Call;
@@ -29,11 +31,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread.
 public final class DeleteRecordsRequests {
-  private final LogService log;
+  private final Log log;
+  private final Admin admin;
   private final Partitions partitions;
 
-  public DeleteRecordsRequests(LogService log) {
+  public DeleteRecordsRequests(Log log, Admin admin) {
     this.log = log;
+    this.admin = admin;
     this.partitions = new Partitions(log);
   }
 
@@ -43,7 +47,7 @@ public final class DeleteRecordsRequests {
     for (DeleteRecordsTopic topic : call.request().data().topics()) {
       for (DeleteRecordsPartition partition : topic.partitions()) {
         if (!Topic.isInternal(topic.name())
-            && partitions.find(topic.name(), partition.partitionIndex())
+            && partitions.find(call.caller(), topic.name(), partition.partitionIndex())
                 instanceof Lookup.Served(PartitionLog served, var _, var _)
             && wanted.putIfAbsent(served.id(), partition.offset()) != null) {
           repeated.add(served.id());
@@ -52,33 +56,35 @@ public final class DeleteRecordsRequests {
     }
     repeated.forEach(wanted::remove);
     if (wanted.isEmpty()) {
-      call.answer(answer(call.request(), repeated, Map.of()));
+      call.answer(answer(call, repeated, Map.of()));
       return;
     }
     int waitMillis = AdminTimeouts.waitMillis(call.request().data().timeoutMs());
     call.answerWhen(
-        log.admin()
+        admin
             .deleteRecords(call.caller(), wanted)
             .toCompletableFuture()
             .copy()
             .orTimeout(waitMillis, TimeUnit.MILLISECONDS)
             // A partition without a result is reported as timed out.
             .exceptionally(_ -> Map.of()),
-        results -> answer(call.request(), repeated, results));
+        results -> answer(call, repeated, results));
   }
 
   private DeleteRecordsResponse answer(
-      DeleteRecordsRequest request,
+      Call<DeleteRecordsRequest> call,
       Set<PartitionId> repeated,
       Map<PartitionId, TrimResult> results) {
     DeleteRecordsResponseData data = new DeleteRecordsResponseData();
-    for (DeleteRecordsTopic topic : request.data().topics()) {
+    for (DeleteRecordsTopic topic : call.request().data().topics()) {
       DeleteRecordsTopicResult answered = new DeleteRecordsTopicResult().setName(topic.name());
       for (DeleteRecordsPartition partition : topic.partitions()) {
         if (answered.partitions().find(partition.partitionIndex()) == null) {
           answered
               .partitions()
-              .add(answer(topic.name(), partition.partitionIndex(), repeated, results));
+              .add(
+                  answer(
+                      call.caller(), topic.name(), partition.partitionIndex(), repeated, results));
         }
       }
       data.topics().add(answered);
@@ -87,7 +93,11 @@ public final class DeleteRecordsRequests {
   }
 
   private DeleteRecordsPartitionResult answer(
-      String topic, int index, Set<PartitionId> repeated, Map<PartitionId, TrimResult> results) {
+      Caller caller,
+      String topic,
+      int index,
+      Set<PartitionId> repeated,
+      Map<PartitionId, TrimResult> results) {
     DeleteRecordsPartitionResult answer =
         new DeleteRecordsPartitionResult()
             .setPartitionIndex(index)
@@ -95,7 +105,7 @@ public final class DeleteRecordsRequests {
     if (Topic.isInternal(topic)) {
       return answer.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code());
     }
-    return switch (partitions.find(topic, index)) {
+    return switch (partitions.find(caller, topic, index)) {
       case Lookup.NotServed not -> answer.setErrorCode(not.error().code());
       case Lookup.Served served ->
           repeated.contains(served.log().id())

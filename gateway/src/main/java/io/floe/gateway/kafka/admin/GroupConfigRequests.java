@@ -2,9 +2,10 @@ package io.floe.gateway.kafka.admin;
 
 import static io.floe.gateway.kafka.admin.Outcomes.refused;
 
-import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.admin.Admin;
 import io.floe.api.admin.ConfigUpdate;
+import io.floe.api.log.MetadataView;
 import io.floe.gateway.group.GroupConfigs;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,11 +29,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: stateless.
 final class GroupConfigRequests {
-  private final LogService log;
+  private final MetadataView log;
+  private final Admin admin;
   private final GroupConfigs configs;
 
-  GroupConfigRequests(LogService log, GroupConfigs configs) {
+  GroupConfigRequests(MetadataView log, Admin admin, GroupConfigs configs) {
     this.log = log;
+    this.admin = admin;
     this.configs = configs;
   }
 
@@ -103,7 +106,6 @@ final class GroupConfigRequests {
     }
     return Outcomes.await(
         Outcomes.ALTER_TIMEOUT_MILLIS,
-        () ->
-            log.admin().alterGroupConfigs(caller, resource.resourceName(), changes, validateOnly));
+        () -> admin.alterGroupConfigs(caller, resource.resourceName(), changes, validateOnly));
   }
 }

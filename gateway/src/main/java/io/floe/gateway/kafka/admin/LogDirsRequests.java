@@ -1,7 +1,8 @@
 package io.floe.gateway.kafka.admin;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.admin.Admin;
 import io.floe.api.admin.StoreUsage;
+import io.floe.api.log.MetadataView;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
@@ -34,11 +35,13 @@ import org.slf4j.LoggerFactory;
 public final class LogDirsRequests {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirsRequests.class);
 
-  private final LogService log;
+  private final MetadataView log;
+  private final Admin admin;
   private final Executor readers;
 
-  public LogDirsRequests(LogService log, Executor readers) {
+  public LogDirsRequests(MetadataView log, Admin admin, Executor readers) {
     this.log = log;
+    this.admin = admin;
     this.readers = readers;
   }
 
@@ -47,7 +50,7 @@ public final class LogDirsRequests {
     call.inTurn(
         () ->
             call.whenComplete(
-                log.admin().storeUsage(call.caller()),
+                admin.storeUsage(call.caller()),
                 (usage, failure) -> {
                   if (failure == null) {
                     call.runOn(readers, () -> answer(call, usage));

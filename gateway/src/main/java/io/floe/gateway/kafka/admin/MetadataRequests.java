@@ -1,7 +1,8 @@
 package io.floe.gateway.kafka.admin;
 
-import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.admin.Admin;
+import io.floe.api.log.MetadataView;
 import io.floe.gateway.kafka.protocol.AuthorizedOperations;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
@@ -45,12 +46,15 @@ public final class MetadataRequests {
   /// First version in which a topic may be asked for by its id, and a name may be null.
   private static final short BY_ID_SINCE = 12;
 
-  private final LogService log;
+  private final MetadataView log;
+  private final Admin admin;
   private final GatewaySettings settings;
   private final TopicRequests topics;
 
-  public MetadataRequests(LogService log, GatewaySettings settings, TopicRequests topics) {
+  public MetadataRequests(
+      MetadataView log, Admin admin, GatewaySettings settings, TopicRequests topics) {
     this.log = log;
+    this.admin = admin;
     this.settings = settings;
     this.topics = topics;
   }
@@ -188,7 +192,8 @@ public final class MetadataRequests {
             .setIsInternal(TopicNames.isInternal(topic.name()));
     for (PartitionRecord partition : topic.partitions()) {
       NodeRecord leader = Topology.leader(log, state, partition);
-      Topology.Replicas replicas = Topology.Replicas.of(caller, log, state, topic, partition);
+      Topology.Replicas replicas =
+          Topology.Replicas.of(caller, log, admin, state, topic, partition);
       described
           .partitions()
           .add(

@@ -1,7 +1,8 @@
 package io.floe.gateway.kafka.admin;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.admin.Admin;
 import io.floe.api.admin.Reassignment;
+import io.floe.api.log.MetadataView;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.NodeId;
@@ -50,11 +51,13 @@ public final class PartitionAdminRequests {
   /// First version that says which kind of election is wanted, and has an error for all.
   private static final short ELECTION_TYPE_SINCE = 1;
 
-  private final LogService log;
+  private final MetadataView log;
+  private final Admin admin;
   private final Executor readers;
 
-  public PartitionAdminRequests(LogService log, Executor readers) {
+  public PartitionAdminRequests(MetadataView log, Admin admin, Executor readers) {
     this.log = log;
+    this.admin = admin;
     this.readers = readers;
   }
 
@@ -156,7 +159,7 @@ public final class PartitionAdminRequests {
   /// The response may list every partition, so it is built on a reader thread.
   public void listReassignments(Call<ListPartitionReassignmentsRequest> call) {
     CompletableFuture<List<Reassignment>> ongoing =
-        log.admin().reassignments(call.caller()).toCompletableFuture();
+        admin.reassignments(call.caller()).toCompletableFuture();
     call.whenComplete(
         ongoing, (_, _) -> call.runOn(readers, () -> answerReassignments(call, ongoing.join())));
   }

@@ -2,9 +2,10 @@ package io.floe.gateway.kafka.admin;
 
 import static io.floe.gateway.kafka.admin.Outcomes.refused;
 
-import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.admin.Admin;
 import io.floe.api.admin.TopicChange;
+import io.floe.api.log.MetadataView;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.NodeId;
@@ -37,10 +38,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread.
 final class ReplicationFactorRequests {
-  private final LogService log;
+  private final MetadataView log;
+  private final Admin admin;
 
-  ReplicationFactorRequests(LogService log) {
+  ReplicationFactorRequests(MetadataView log, Admin admin) {
     this.log = log;
+    this.admin = admin;
   }
 
   void alter(Call<AlterPartitionReassignmentsRequest> call) {
@@ -124,7 +127,7 @@ final class ReplicationFactorRequests {
     }
     TopicChange change = new TopicChange(topic.id(), TopicChange.ANY_VERSION, List.of(), factor);
     return mayChangeFactor
-        ? Outcomes.await(timeoutMillis, () -> log.admin().alterTopic(caller, change, false))
+        ? Outcomes.await(timeoutMillis, () -> admin.alterTopic(caller, change, false))
         : refused(
             Errors.INVALID_REPLICATION_FACTOR,
             "the topic has "

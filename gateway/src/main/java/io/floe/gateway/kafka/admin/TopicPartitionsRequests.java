@@ -1,7 +1,8 @@
 package io.floe.gateway.kafka.admin;
 
-import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.admin.Admin;
+import io.floe.api.log.MetadataView;
 import io.floe.gateway.kafka.protocol.AuthorizedOperations;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
@@ -29,10 +30,12 @@ public final class TopicPartitionsRequests {
   /// Partitions of one page at most, as in Kafka (max.request.partition.size.limit).
   private static final int PAGE_PARTITIONS_MAX = 2_000;
 
-  private final LogService log;
+  private final MetadataView log;
+  private final Admin admin;
 
-  public TopicPartitionsRequests(LogService log) {
+  public TopicPartitionsRequests(MetadataView log, Admin admin) {
     this.log = log;
+    this.admin = admin;
   }
 
   public void describe(Call<DescribeTopicPartitionsRequest> call) {
@@ -112,7 +115,7 @@ public final class TopicPartitionsRequests {
   private DescribeTopicPartitionsResponsePartition describe(
       Caller caller, MetadataState state, TopicRecord topic, PartitionRecord partition) {
     NodeRecord leader = Topology.leader(log, state, partition);
-    Topology.Replicas replicas = Topology.Replicas.of(caller, log, state, topic, partition);
+    Topology.Replicas replicas = Topology.Replicas.of(caller, log, admin, state, topic, partition);
     return new DescribeTopicPartitionsResponsePartition()
         .setErrorCode(leader == null ? Errors.LEADER_NOT_AVAILABLE.code() : Errors.NONE.code())
         .setPartitionIndex(partition.index())

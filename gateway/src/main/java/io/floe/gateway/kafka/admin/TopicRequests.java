@@ -2,10 +2,11 @@ package io.floe.gateway.kafka.admin;
 
 import static io.floe.gateway.kafka.admin.Outcomes.refused;
 
-import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.admin.Admin;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.admin.tunnel.AdminConfigs;
+import io.floe.api.log.MetadataView;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
@@ -61,14 +62,17 @@ public final class TopicRequests {
   /// How long a metadata request waits for the topics that it creates.
   private static final int CREATE_BY_USE_TIMEOUT_MILLIS = 5_000;
 
-  private final LogService log;
+  private final MetadataView log;
+  private final Admin admin;
   private final GatewaySettings settings;
   private final ConsumerGroups groups;
   private final ConcurrentHashMap<String, CompletableFuture<ApiError>> beingCreated =
       new ConcurrentHashMap<>();
 
-  public TopicRequests(LogService log, GatewaySettings settings, ConsumerGroups groups) {
+  public TopicRequests(
+      MetadataView log, Admin admin, GatewaySettings settings, ConsumerGroups groups) {
     this.log = log;
+    this.admin = admin;
     this.groups = groups;
     this.settings = settings;
   }
@@ -139,8 +143,7 @@ public final class TopicRequests {
 
   private CompletableFuture<ApiError> create(
       Caller caller, TopicSpec topic, boolean validateOnly, int timeoutMillis) {
-    return Outcomes.await(
-        timeoutMillis, () -> log.admin().createTopic(caller, topic, validateOnly));
+    return Outcomes.await(timeoutMillis, () -> admin.createTopic(caller, topic, validateOnly));
   }
 
   // CreateTopics
@@ -359,7 +362,7 @@ public final class TopicRequests {
       return completed(
           result, new ApiError(Errors.INVALID_REQUEST, "the topic is twice in the request"));
     }
-    return Outcomes.await(timeoutMillis, () -> log.admin().deleteTopic(caller, topic.id()))
+    return Outcomes.await(timeoutMillis, () -> admin.deleteTopic(caller, topic.id()))
         .thenCompose(error -> completed(result, error));
   }
 
@@ -411,8 +414,7 @@ public final class TopicRequests {
     return Outcomes.await(
         request.timeoutMs(),
         () ->
-            log.admin()
-                .addPartitions(call.caller(), topic.id(), wanted.count(), request.validateOnly()));
+            admin.addPartitions(call.caller(), topic.id(), wanted.count(), request.validateOnly()));
   }
 
   private static <T> Set<String> duplicates(Iterable<T> items, Function<T, String> name) {

@@ -1,6 +1,6 @@
 package io.floe.gateway.kafka.fetch;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.log.Log;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Partitions;
 import io.floe.gateway.kafka.session.FetchSessions;
@@ -40,7 +40,7 @@ public final class FetchRequests {
   private volatile boolean isShuttingDown;
 
   public FetchRequests(
-      LogService log,
+      Log log,
       GatewaySettings settings,
       ResponseMemory memory,
       Executor readers,

@@ -1,6 +1,7 @@
 package io.floe.gateway.kafka.fetch;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
+import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
 import io.floe.gateway.kafka.protocol.Call;
@@ -42,10 +43,10 @@ final class FetchTargets {
   /// A replica whose end does not move may be cut off from its writer without knowing.
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private final LogService log;
+  private final Log log;
   private final Partitions partitions;
 
-  FetchTargets(LogService log, Partitions partitions) {
+  FetchTargets(Log log, Partitions partitions) {
     this.log = log;
     this.partitions = partitions;
   }
@@ -73,8 +74,8 @@ final class FetchTargets {
     String rack = call.request().data().rackId();
     Lookup lookup =
         isById
-            ? partitions.find(part.topicId(), part.index())
-            : partitions.find(part.topicName(), part.index());
+            ? partitions.find(call.caller(), part.topicId(), part.index())
+            : partitions.find(call.caller(), part.topicName(), part.index());
     return switch (lookup) {
       case Lookup.Served(PartitionLog served, var _, PartitionRecord partition) -> {
         Errors error = Partitions.checkEpoch(part.clientEpoch(), served.epoch());
@@ -90,7 +91,7 @@ final class FetchTargets {
       case Lookup.NotServed not -> {
         Target.Follower replica =
             not.error() == Errors.NOT_LEADER_OR_FOLLOWER && version >= FOLLOWER_SINCE
-                ? follower(part, isById, rack, not)
+                ? follower(call.caller(), part, isById, rack, not)
                 : null;
         yield replica == null ? new Target.Refused(not.error(), not) : replica;
       }
@@ -117,12 +118,12 @@ final class FetchTargets {
   }
 
   private Target.@Nullable Follower follower(
-      FetchPart part, boolean isById, String rack, Lookup.NotServed not) {
+      Caller caller, FetchPart part, boolean isById, String rack, Lookup.NotServed not) {
     MetadataState state = log.metadata();
     TopicRecord topic =
         isById ? state.topic(Topology.topicId(part.topicId())) : state.topic(part.topicName());
     PartitionReplica replica =
-        topic == null ? null : log.copy(new PartitionId(topic.id(), part.index()));
+        topic == null ? null : log.replica(caller, new PartitionId(topic.id(), part.index()));
     if (replica == null) {
       return null;
     }

@@ -2,7 +2,8 @@ package io.floe.gateway.kafka.fetch;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
+import io.floe.api.log.Log;
 import io.floe.api.log.LogReadException;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionLog.EpochEnd;
@@ -60,7 +61,7 @@ public final class OffsetRequests {
   private final Partitions partitions;
   private final Executor readers;
 
-  public OffsetRequests(LogService log, Executor readers) {
+  public OffsetRequests(Log log, Executor readers) {
     this.partitions = new Partitions(log);
     this.readers = readers;
   }
@@ -97,7 +98,7 @@ public final class OffsetRequests {
             new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
         answered.partitions().add(answer);
         lookups.add(
-            fill(answer, call.version(), topic.name(), partition)
+            fill(answer, call, topic.name(), partition)
                 .thenApply(error -> answer.setErrorCode(error.code()))
                 .toCompletableFuture());
       }
@@ -111,14 +112,15 @@ public final class OffsetRequests {
   /// Sets the offset, timestamp and epoch of `answer`, and returns its error code.
   private CompletionStage<Errors> fill(
       ListOffsetsPartitionResponse answer,
-      short version,
+      Call<ListOffsetsRequest> call,
       String topic,
       ListOffsetsPartition wanted) {
+    short version = call.version();
     if (wanted.timestamp() < 0
         && SPECIAL_SINCE.getOrDefault(wanted.timestamp(), Integer.MAX_VALUE) > version) {
       return completedFuture(Errors.UNSUPPORTED_VERSION);
     }
-    return switch (partitions.find(topic, wanted.partitionIndex())) {
+    return switch (partitions.find(call.caller(), topic, wanted.partitionIndex())) {
       case Lookup.NotServed not -> completedFuture(not.error());
       case Lookup.Served served when wanted.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP ->
           // A newer writer on another node may have committed more.
@@ -195,16 +197,16 @@ public final class OffsetRequests {
       OffsetForLeaderTopicResult answered =
           new OffsetForLeaderTopicResult().setTopic(topic.topic());
       for (OffsetForLeaderPartition partition : topic.partitions()) {
-        answered.partitions().add(endOf(topic.topic(), partition));
+        answered.partitions().add(endOf(call.caller(), topic.topic(), partition));
       }
       data.topics().add(answered);
     }
     call.answer(new OffsetsForLeaderEpochResponse(data));
   }
 
-  private EpochEndOffset endOf(String topic, OffsetForLeaderPartition wanted) {
+  private EpochEndOffset endOf(Caller caller, String topic, OffsetForLeaderPartition wanted) {
     EpochEndOffset answer = new EpochEndOffset().setPartition(wanted.partition());
-    return switch (partitions.find(topic, wanted.partition())) {
+    return switch (partitions.find(caller, topic, wanted.partition())) {
       case Lookup.NotServed not -> answer.setErrorCode(not.error().code());
       case Lookup.Served(PartitionLog log, var _, var _) -> {
         Errors error = Partitions.checkEpoch(wanted.currentLeaderEpoch(), log.epoch());

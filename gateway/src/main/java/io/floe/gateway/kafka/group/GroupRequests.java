@@ -1,6 +1,6 @@
 package io.floe.gateway.kafka.group;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.log.MetadataView;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.admin.TopicRequests;
 import io.floe.gateway.kafka.protocol.AuthorizedOperations;
@@ -75,11 +75,11 @@ public final class GroupRequests {
   /// Most often all topics have the same problem.
   private static final int REASONS_MAX = 5;
 
-  private final LogService log;
+  private final MetadataView log;
   private final ConsumerGroups groups;
   private final TopicRequests topics;
 
-  public GroupRequests(LogService log, ConsumerGroups groups, TopicRequests topics) {
+  public GroupRequests(MetadataView log, ConsumerGroups groups, TopicRequests topics) {
     this.log = log;
     this.groups = groups;
     this.topics = topics;

@@ -1,8 +1,8 @@
 package io.floe.gateway.kafka.produce;
 
-import io.floe.actors.log.LogService;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
+import io.floe.api.log.Log;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.Partitions;
@@ -72,13 +72,13 @@ public final class ProduceRequests {
   /// a metadata entry takes to reach every node, shorter than clients notice.
   private static final long HAND_OVER_MILLIS = 500;
 
-  private final LogService log;
+  private final Log log;
   private final Partitions partitions;
   private final Admission admission;
   private final ConnectionQueues queues;
 
   /// @param validators threads that decompress
-  public ProduceRequests(LogService log, GatewaySettings settings, Executor validators) {
+  public ProduceRequests(Log log, GatewaySettings settings, Executor validators) {
     this.queues = new ConnectionQueues(validators);
     this.log = log;
     this.partitions = new Partitions(log);
@@ -151,8 +151,8 @@ public final class ProduceRequests {
     Item item = pending.items.get(i);
     Lookup lookup =
         pending.call.version() >= TOPIC_ID_SINCE
-            ? partitions.find(item.topicId(), item.index())
-            : partitions.find(item.topicName(), item.index());
+            ? partitions.find(pending.call.caller(), item.topicId(), item.index())
+            : partitions.find(pending.call.caller(), item.topicName(), item.index());
     switch (lookup) {
       case Lookup.NotServed not -> pending.fail(i, not);
       case Lookup.Served served -> {
@@ -359,7 +359,7 @@ public final class ProduceRequests {
       }
       CompletableFuture<?>[] shown =
           leaders.stream()
-              .map(leader -> log.shownBy(leader).toCompletableFuture())
+              .map(leader -> log.awaitMetadata(leader).toCompletableFuture())
               .toArray(CompletableFuture[]::new);
       call.whenComplete(
           CompletableFuture.allOf(shown).orTimeout(HAND_OVER_MILLIS, TimeUnit.MILLISECONDS),

@@ -1,6 +1,6 @@
 package io.floe.gateway.kafka.produce;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.log.Log;
 import io.floe.gateway.kafka.protocol.Call;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 public final class ProducerIdRequests {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerIdRequests.class);
 
-  private final LogService log;
+  private final Log log;
 
-  public ProducerIdRequests(LogService log) {
+  public ProducerIdRequests(Log log) {
     this.log = log;
   }
 
@@ -30,7 +30,7 @@ public final class ProducerIdRequests {
       return;
     }
     call.whenComplete(
-        log.nextProducerId(),
+        log.nextProducerId(call.caller()),
         (id, failure) -> {
           if (failure == null) {
             call.answerInTurn(

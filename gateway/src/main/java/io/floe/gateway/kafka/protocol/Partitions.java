@@ -1,6 +1,7 @@
 package io.floe.gateway.kafka.protocol;
 
-import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
+import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataState;
@@ -18,9 +19,9 @@ public final class Partitions {
   /// The epoch of a client that does not check.
   private static final int ANY_EPOCH = -1;
 
-  private final LogService log;
+  private final Log log;
 
-  public Partitions(LogService log) {
+  public Partitions(Log log) {
     this.log = log;
   }
 
@@ -45,28 +46,28 @@ public final class Partitions {
     }
   }
 
-  public Lookup find(String topicName, int index) {
+  public Lookup find(Caller caller, String topicName, int index) {
     MetadataState state = log.metadata();
     TopicRecord topic = state.topic(topicName);
     return topic == null
         ? new Lookup.NotServed(Errors.UNKNOWN_TOPIC_OR_PARTITION)
-        : find(state, topic, index);
+        : find(caller, state, topic, index);
   }
 
-  public Lookup find(Uuid topicId, int index) {
+  public Lookup find(Caller caller, Uuid topicId, int index) {
     MetadataState state = log.metadata();
     TopicRecord topic = state.topic(Topology.topicId(topicId));
     return topic == null
         ? new Lookup.NotServed(Errors.UNKNOWN_TOPIC_ID)
-        : find(state, topic, index);
+        : find(caller, state, topic, index);
   }
 
-  private Lookup find(MetadataState state, TopicRecord topic, int index) {
+  private Lookup find(Caller caller, MetadataState state, TopicRecord topic, int index) {
     PartitionRecord partition = topic.partition(index);
     if (partition == null) {
       return new Lookup.NotServed(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
-    PartitionLog served = log.partition(new PartitionId(topic.id(), index));
+    PartitionLog served = log.partition(caller, new PartitionId(topic.id(), index));
     if (served == null) {
       return notLeader(state, partition);
     }

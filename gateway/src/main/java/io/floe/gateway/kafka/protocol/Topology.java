@@ -1,7 +1,8 @@
 package io.floe.gateway.kafka.protocol;
 
-import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.admin.Admin;
+import io.floe.api.log.MetadataView;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
@@ -40,7 +41,7 @@ public final class Topology {
   /// than half of them up, it is most likely the one that is cut off. A client that learned only of
   /// this side would find nobody once that is gone, so it hears of all: whom it knows then always
   /// has a node in common with whatever majority goes on.
-  public static List<NodeRecord> brokers(LogService log, MetadataState state) {
+  public static List<NodeRecord> brokers(MetadataView log, MetadataState state) {
     List<NodeRecord> all = listeners(state);
     List<NodeRecord> live = all.stream().filter(node -> log.isLive(node.id())).toList();
     return 2 * live.size() < all.size() ? all : live;
@@ -58,7 +59,7 @@ public final class Topology {
   /// The node that writes the partition now, or null while none does: the segment is being sealed,
   /// or its writer process has ended or cannot be reached.
   public static @Nullable NodeRecord leader(
-      LogService log, MetadataState state, PartitionRecord partition) {
+      MetadataView log, MetadataState state, PartitionRecord partition) {
     SegmentRecord last = partition.last();
     if (!(last.state() instanceof SegmentState.Open)) {
       return null;
@@ -84,7 +85,7 @@ public final class Topology {
 
   /// Replicas whose node seems to be down, is not registered, or is with another store.
   static List<Integer> offlineReplicas(
-      LogService log, MetadataState state, PartitionRecord partition) {
+      MetadataView log, MetadataState state, PartitionRecord partition) {
     return partition.last().replicas().stream()
         .filter(replica -> !isRegistered(state, replica) || !log.isLive(replica.node()))
         .map(replica -> replica.node().value())
@@ -109,7 +110,8 @@ public final class Topology {
   public record Replicas(List<Integer> all, List<Integer> inSync, List<Integer> offline) {
     public static Replicas of(
         Caller caller,
-        LogService log,
+        MetadataView log,
+        Admin admin,
         MetadataState state,
         TopicRecord topic,
         PartitionRecord partition) {
@@ -120,7 +122,7 @@ public final class Topology {
               .filter(
                   id ->
                       !offline.contains(id)
-                          && !isLate(caller, log, partition.last(), new NodeId(id)))
+                          && !isLate(caller, admin, partition.last(), new NodeId(id)))
               .toList();
       int missing = topic.copies(state.takerCount()) - all.size();
       if (missing <= 0) {
@@ -139,8 +141,8 @@ public final class Topology {
     }
 
     /// Kafka's clients know no leader that is out of sync.
-    private static boolean isLate(Caller caller, LogService log, SegmentRecord last, NodeId node) {
-      return !node.equals(last.writer().node()) && log.admin().isLagging(caller, last, node);
+    private static boolean isLate(Caller caller, Admin admin, SegmentRecord last, NodeId node) {
+      return !node.equals(last.writer().node()) && admin.isLagging(caller, last, node);
     }
 
     private static List<Integer> with(List<Integer> ids, List<NodeRecord> more) {
@@ -149,7 +151,7 @@ public final class Topology {
   }
 
   public static List<Integer> liveReplicas(
-      LogService log, MetadataState state, PartitionRecord partition) {
+      MetadataView log, MetadataState state, PartitionRecord partition) {
     List<Integer> offline = offlineReplicas(log, state, partition);
     return replicas(partition).stream().filter(id -> !offline.contains(id)).toList();
   }

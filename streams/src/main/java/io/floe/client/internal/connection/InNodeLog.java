@@ -5,6 +5,7 @@ import io.floe.actors.node.HostPort;
 import io.floe.api.group.Groups;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
+import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
 import io.floe.client.StartAt;
@@ -25,20 +26,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The log of a node in this process: its own partitions without a hop, the others through their
-/// writers' native listeners. What others have written is read from the copy here as far as that
+/// writers' native listeners. What others have written is read from the replica here as far as that
 /// reaches, and beyond it when their writer has no such listener.
 public final class InNodeLog implements LogClient {
   private static final CompletionStage<Void> NOW = CompletableFuture.completedStage(null);
 
-  private final LogService log;
+  private final LogService node;
+  private final Log log;
   private final Admission admission = new Admission();
   private final PartitionReader reader;
   private volatile Shapes shapes;
   private @Nullable RemoteCalls others;
   private @Nullable Connections connections;
 
-  public InNodeLog(LogService log) {
-    this.log = log;
+  public InNodeLog(LogService node) {
+    this.node = node;
+    this.log = node.log();
     this.reader = new PartitionReader(log);
     this.shapes = new Shapes(log.metadata());
   }
@@ -94,13 +97,13 @@ public final class InNodeLog implements LogClient {
 
   @Override
   public CompletionStage<Long> nextProducerId() {
-    return log.nextProducerId();
+    return log.nextProducerId(CALLER);
   }
 
   @Override
   public void append(PartitionId id, ByteBuffer batch, Consumer<AppendOutcome> onAnswer) {
     TopicRecord topic = log.metadata().topic(id.topic());
-    PartitionLog partition = log.partition(id);
+    PartitionLog partition = log.partition(CALLER, id);
     if (partition != null && topic != null) {
       Admission.Result checked = admission.check(topic, batch);
       if (checked instanceof Admission.Refused refused) {
@@ -142,13 +145,13 @@ public final class InNodeLog implements LogClient {
     if (!(start instanceof StartAt.Latest)) {
       return CompletableFuture.completedStage(start);
     }
-    PartitionLog here = log.partition(id);
+    PartitionLog here = log.partition(CALLER, id);
     if (here == null) {
       RemoteCalls elsewhere = elsewhere(id);
       if (elsewhere != null) {
         return elsewhere.pinned(id, start);
       }
-      here = copy(id);
+      here = replica(id);
     }
     return CompletableFuture.completedStage(here == null ? start : PartitionReader.latest(here));
   }
@@ -156,22 +159,23 @@ public final class InNodeLog implements LogClient {
   @Override
   public CompletionStage<PartitionReader.Outcome> read(
       AssignedPartition assigned, StartAt from, int bytesMax, Executor blocking) {
-    PartitionLog own = log.partition(assigned.id());
+    PartitionLog own = log.partition(CALLER, assigned.id());
     if (own != null) {
       return read(own, assigned, from, bytesMax, blocking);
     }
-    PartitionLog copy = copy(assigned.id());
+    PartitionLog replica = replica(assigned.id());
     RemoteCalls elsewhere = elsewhere(assigned.id());
     if (elsewhere == null) {
-      return read(copy, assigned, from, bytesMax, blocking)
-          .thenApply(outcome -> copy == null ? explained(outcome, assigned) : notBeyond(outcome));
+      return read(replica, assigned, from, bytesMax, blocking)
+          .thenApply(
+              outcome -> replica == null ? explained(outcome, assigned) : notBeyond(outcome));
     }
-    if (copy == null
+    if (replica == null
         || !(from instanceof StartAt.Offset at)
-        || at.value() >= copy.highWatermark()) {
+        || at.value() >= replica.highWatermark()) {
       return elsewhere.read(assigned, from, bytesMax, blocking);
     }
-    return read(copy, assigned, from, bytesMax, blocking)
+    return read(replica, assigned, from, bytesMax, blocking)
         .thenCompose(
             outcome ->
                 outcome instanceof PartitionReader.Data data && data.failure() == null
@@ -196,21 +200,21 @@ public final class InNodeLog implements LogClient {
         : outcome;
   }
 
-  /// A copy may be behind what a reader has seen elsewhere: its position is not lost.
+  /// A replica may be behind what a reader has seen elsewhere: its position is not lost.
   private static PartitionReader.Outcome notBeyond(PartitionReader.Outcome outcome) {
     return outcome instanceof PartitionReader.OutOfRange out && out.offset() > out.highWatermark()
-        ? new PartitionReader.TryAgain("the copy here does not reach offset " + out.offset())
+        ? new PartitionReader.TryAgain("the replica here does not reach offset " + out.offset())
         : outcome;
   }
 
-  private @Nullable PartitionLog copy(PartitionId id) {
-    PartitionReplica copy = log.copy(id);
-    return copy == null ? null : copy.log();
+  private @Nullable PartitionLog replica(PartitionId id) {
+    PartitionReplica replica = log.replica(CALLER, id);
+    return replica == null ? null : replica.log();
   }
 
   @Override
   public Await awaitBeyond(PartitionId id, long offset, Runnable wake) {
-    PartitionLog partition = log.partition(id);
+    PartitionLog partition = log.partition(CALLER, id);
     if (partition != null) {
       return partition.awaitBeyond(offset, wake)::close;
     }
@@ -218,9 +222,9 @@ public final class InNodeLog implements LogClient {
     if (elsewhere != null) {
       return elsewhere.awaitBeyond(id, offset, wake);
     }
-    PartitionLog copy = copy(id);
-    if (copy != null) {
-      return copy.awaitBeyond(offset, wake)::close;
+    PartitionLog replica = replica(id);
+    if (replica != null) {
+      return replica.awaitBeyond(offset, wake)::close;
     }
     wake.run();
     return () -> {};
@@ -263,7 +267,7 @@ public final class InNodeLog implements LogClient {
 
   @Override
   public Groups groups() {
-    return log.groups();
+    return node.groups();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.floe.client.internal.connection;
 
+import io.floe.api.Caller;
 import io.floe.api.group.Groups;
 import io.floe.client.StartAt;
 import io.floe.model.PartitionId;
@@ -12,6 +13,8 @@ import java.util.function.Consumer;
 ///
 /// Thread-safety: any thread; nothing blocks.
 public sealed interface LogClient extends AutoCloseable permits InNodeLog, RemoteLog {
+  /// A client has no credentials, whether its node is remote or in this process.
+  Caller CALLER = Caller.ANONYMOUS;
 
   /// The newest topic metadata that this client has.
   TopicsSnapshot topics();

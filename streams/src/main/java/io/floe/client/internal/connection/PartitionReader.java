@@ -1,8 +1,8 @@
 package io.floe.client.internal.connection;
 
-import io.floe.actors.log.LogService;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.LogReadException;
+import io.floe.api.log.MetadataView;
 import io.floe.api.log.PartitionLog;
 import io.floe.client.ConsumerException;
 import io.floe.client.StartAt;
@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: stateless.
 public final class PartitionReader {
-  private final LogService log;
+  private final MetadataView log;
 
-  PartitionReader(LogService log) {
+  PartitionReader(MetadataView log) {
     this.log = log;
   }
 

@@ -1,6 +1,7 @@
 package io.floe.client.internal.connection;
 
 import io.floe.actors.node.HostPort;
+import io.floe.api.Caller;
 import io.floe.api.group.CommitResult;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupError;
@@ -48,7 +49,7 @@ final class RemoteGroups implements Groups {
   }
 
   @Override
-  public CompletionStage<CommitResult> commit(OffsetCommit commit) {
+  public CompletionStage<CommitResult> commit(Caller caller, OffsetCommit commit) {
     return ask(commit.groupId(), new Request.Commit(commit))
         .thenApply(
             reply -> {
@@ -60,7 +61,8 @@ final class RemoteGroups implements Groups {
   }
 
   @Override
-  public CompletionStage<Map<GroupPartition, CommittedOffset>> committed(OffsetQuery query) {
+  public CompletionStage<Map<GroupPartition, CommittedOffset>> committed(
+      Caller caller, OffsetQuery query) {
     return ask(query.groupId(), new Request.Committed(query))
         .thenApply(
             reply -> {
@@ -72,7 +74,7 @@ final class RemoteGroups implements Groups {
   }
 
   @Override
-  public CompletionStage<Membership> heartbeat(GroupHeartbeat heartbeat) {
+  public CompletionStage<Membership> heartbeat(Caller caller, GroupHeartbeat heartbeat) {
     return ask(heartbeat.groupId(), new Request.Heartbeat(heartbeat))
         .thenApply(
             reply -> {

@@ -101,7 +101,7 @@ final class Partitions {
           all.thenCompose(
               same ->
                   log.groups()
-                      .committed(OffsetQuery.of(group.getKey(), group.getValue()))
+                      .committed(LogClient.CALLER, OffsetQuery.of(group.getKey(), group.getValue()))
                       .thenApply(positions -> startAt(group.getKey(), positions)));
     }
     return all;

@@ -113,7 +113,7 @@ final class CommitQueue {
       return;
     }
     log.groups()
-        .commit(request)
+        .commit(LogClient.CALLER, request)
         .whenComplete((result, failure) -> onResponse(commits, latest, result, failure));
   }
 

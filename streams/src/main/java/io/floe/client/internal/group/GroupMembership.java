@@ -182,7 +182,7 @@ final class GroupMembership {
   void execute(List<MemberCore.Effect> effects) {
     for (MemberCore.Effect effect : effects) {
       if (effect instanceof MemberCore.Send send) {
-        log.groups().heartbeat(send.heartbeat()).whenComplete(this::onResponse);
+        log.groups().heartbeat(LogClient.CALLER, send.heartbeat()).whenComplete(this::onResponse);
       } else if (effect instanceof MemberCore.HeartbeatAfter after) {
         heartbeatAfter(after.millis());
       } else if (effect instanceof MemberCore.Assign assign) {

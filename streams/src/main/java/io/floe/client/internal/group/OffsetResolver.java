@@ -73,7 +73,7 @@ final class OffsetResolver {
   void resolve(List<OwnedPartition> partitions) {
     List<GroupPartition> ids = partitions.stream().map(partition -> partition.id).toList();
     log.refreshed()
-        .thenCompose(done -> log.groups().committed(OffsetQuery.of(groupId, ids)))
+        .thenCompose(done -> log.groups().committed(LogClient.CALLER, OffsetQuery.of(groupId, ids)))
         .whenComplete(
             (committed, failure) -> {
               if (committed != null) {

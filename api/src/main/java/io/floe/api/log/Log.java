@@ -1,0 +1,24 @@
+package io.floe.api.log;
+
+import io.floe.api.Caller;
+import io.floe.model.PartitionId;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/// Appends and reads on one node.
+///
+/// A [PartitionLog] is obtained for a caller and acts for that caller, so that the data path passes
+/// no further argument. Do not share one between callers.
+///
+/// Thread-safety: any thread; no method blocks.
+public interface Log extends MetadataView {
+
+  /// The partition, or null if this node is not its leader.
+  @Nullable PartitionLog partition(Caller caller, PartitionId id);
+
+  /// This node's follower replica of a partition, for nearby readers; null if it has none.
+  @Nullable PartitionReplica replica(Caller caller, PartitionId id);
+
+  /// Allocates a producer id that is unique in the cluster, forever.
+  CompletionStage<Long> nextProducerId(Caller caller);
+}

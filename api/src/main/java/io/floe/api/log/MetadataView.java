@@ -1,0 +1,32 @@
+package io.floe.api.log;
+
+import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataState;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/// What a node knows of its cluster. These methods read local state and are not operations, so they
+/// take no caller: a listener decides what a client may see of the result.
+///
+/// Thread-safety: any thread; no method blocks.
+public interface MetadataView {
+
+  NodeId nodeId();
+
+  /// The newest metadata that this node has applied. Immutable.
+  MetadataState metadata();
+
+  /// Calls `listener` after each change of [#metadata], on a thread that it must not block.
+  void onMetadataChange(Runnable listener);
+
+  /// Completes with true when `node` has applied all the metadata that this node has, or with false
+  /// after a few seconds. Never fails.
+  CompletionStage<Boolean> awaitMetadata(NodeId node);
+
+  /// Whether a node appears to be up and reachable. This is a hint for routing clients, and can be
+  /// wrong either way for a few seconds.
+  boolean isLive(NodeId node);
+
+  /// The `host:port` of a node's native listener; null if it has none or is not in the cluster.
+  @Nullable String nativeAddress(NodeId node);
+}
