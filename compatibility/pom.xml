@@ -40,6 +40,18 @@
         </configuration>
       </plugin>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <!-- OutsideBuild runs Maven as this build does. -->
+            <floe.maven.home>${maven.home}</floe.maven.home>
+            <floe.maven.settings>${session.request.userSettingsFile.absolutePath}</floe.maven.settings>
+            <floe.maven.offline>${settings.offline}</floe.maven.offline>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
         <!-- The module has only tests. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
