@@ -26,12 +26,11 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/// What a segment writer sends to one follower: a thin shell around [FollowerSender]. Frames are
-/// taken from the segment itself, from memory without a copy while the follower keeps up, else from
-/// the file on a thread that may block.
+/// The link from a segment writer to one follower: a shell around [FollowerSender]. Frames come
+/// from the segment's memory without a copy while the follower keeps up, and otherwise from the
+/// file, on a thread that may block.
 ///
-/// Thread-safety: belongs to the writer's actor; what other threads find out comes back through
-/// `later`.
+/// Thread-safety: belongs to the writer's actor. Other threads report through its mailbox.
 final class FollowerLink implements FollowerEffects {
   private final DataPlane plane;
   private final SegmentRecord record;
@@ -40,7 +39,7 @@ final class FollowerLink implements FollowerEffects {
   private final OpenSegment segment;
   private final SegmentReads reads;
   private final Executor mayBlock;
-  private final Consumer<Runnable> later;
+  private final Consumer<SegmentWriterCommand.OfFollower> mailbox;
   private final Consumer<WriterEvent> toWriter;
   private final Consumer<SegmentId> onDamaged;
   private final FollowerSettings settings;
@@ -60,9 +59,9 @@ final class FollowerLink implements FollowerEffects {
   private boolean mustReadAgain;
 
   /// @param index of the follower in the segment's replicas
-  /// @param later runs a task in the writer's actor; may be called by any thread
+  /// @param mailbox passes a message to [#receive] in the writer's actor; any thread may call it
   /// @param toWriter gives an event to the writer's core, after its present step
-  /// @param onDamaged called when a read met damage in the writer's own copy; any thread
+  /// @param onDamaged called when a read met damage in the writer's own replica; any thread
   FollowerLink(
       DataPlane plane,
       SegmentRecord record,
@@ -71,7 +70,7 @@ final class FollowerLink implements FollowerEffects {
       OpenSegment segment,
       SegmentReads reads,
       Executor mayBlock,
-      Consumer<Runnable> later,
+      Consumer<SegmentWriterCommand.OfFollower> mailbox,
       Consumer<WriterEvent> toWriter,
       Consumer<SegmentId> onDamaged) {
     this.plane = plane;
@@ -82,7 +81,7 @@ final class FollowerLink implements FollowerEffects {
     this.segment = segment;
     this.reads = reads;
     this.mayBlock = mayBlock;
-    this.later = later;
+    this.mailbox = mailbox;
     this.toWriter = toWriter;
     this.onDamaged = onDamaged;
     this.highWatermark = record.baseOffset();
@@ -93,8 +92,25 @@ final class FollowerLink implements FollowerEffects {
     return follower.node();
   }
 
-  int index() {
-    return index;
+  void receive(SegmentWriterCommand.OfFollower message) {
+    switch (message) {
+      case SegmentWriterCommand.Followed followed -> step(followed.event());
+      case SegmentWriterCommand.FrameOffered offered -> offered(this::step, offered.outcome());
+      case SegmentWriterCommand.FrameUnreadable _ -> notRead();
+      case SegmentWriterCommand.LeadershipAnswered answered -> leadershipAnswered(answered.reply());
+    }
+  }
+
+  void checkLeadership(long nonce) {
+    plane.send(node(), new ReplicationMessage.LeadershipCheck(record.id(), record.epoch(), nonce));
+  }
+
+  private void leadershipAnswered(ReplicationMessage.LeadershipReply reply) {
+    if (follower.incarnation().equals(reply.store())) {
+      toWriter.accept(
+          new WriterEvent.LeadershipAnswered(
+              reply.segment(), index, reply.nonce(), reply.fencedAttempt()));
+    }
   }
 
   void step(FollowerEvent event) {
@@ -123,7 +139,7 @@ final class FollowerLink implements FollowerEffects {
       return;
     }
     try (slice) {
-      heard(
+      offered(
           echoes::add,
           offer(
               fromOffset,
@@ -133,17 +149,21 @@ final class FollowerLink implements FollowerEffects {
               slice.bytes().sizeBytes(),
               slice.bytes().asBuffers()));
     } catch (IOException e) {
-      heard(echoes::add, new FollowerEvent.NotSent());
+      offered(echoes::add, new FollowerEvent.NotSent());
     }
   }
 
   /// Tells the sender what became of a frame. *Writable* is asked for after that, in this actor: if
   /// it came first the sender would wait for it for ever.
-  private void heard(Consumer<FollowerEvent> sender, FollowerEvent event) {
+  private void offered(Consumer<FollowerEvent> sender, FollowerEvent event) {
     sender.accept(event);
     if (event instanceof FollowerEvent.NotSent) {
       plane.whenWritable(
-          node(), StreamKind.DATA, () -> later.accept(() -> step(new FollowerEvent.Writable())));
+          node(),
+          StreamKind.DATA,
+          () ->
+              mailbox.accept(
+                  new SegmentWriterCommand.Followed(node(), new FollowerEvent.Writable())));
     }
   }
 
@@ -179,7 +199,8 @@ final class FollowerLink implements FollowerEffects {
           FollowerEvent event;
           try (LogSlice slice = reads.read(id, fromOffset, segment.durableEnd(), maxBytes)) {
             if (slice.nextOffset() <= fromOffset) {
-              later.accept(this::notRead); // Not durable here yet.
+              mailbox.accept(
+                  new SegmentWriterCommand.FrameUnreadable(node())); // Not durable here yet.
               return;
             }
             event =
@@ -195,11 +216,10 @@ final class FollowerLink implements FollowerEffects {
                 && known.category() == StoreException.Category.DAMAGED) {
               onDamaged.accept(id);
             }
-            later.accept(this::notRead);
+            mailbox.accept(new SegmentWriterCommand.FrameUnreadable(node()));
             return;
           }
-          FollowerEvent outcome = event;
-          later.accept(() -> heard(this::step, outcome));
+          mailbox.accept(new SegmentWriterCommand.FrameOffered(node(), event));
         });
   }
 

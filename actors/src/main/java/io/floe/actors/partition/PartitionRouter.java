@@ -5,11 +5,11 @@ import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterTrace;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
-import io.floe.model.NodeId;
+import io.floe.consensus.replication.core.lifecycle.WriterAuthority;
+import io.floe.consensus.replication.core.lifecycle.WriterRules;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.SegmentState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -25,45 +25,38 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
-/// The fixed address of a partition's appends: it starts the writer of the open segment when the
-/// first append comes, passes appends on in order, and changes writers at a roll.
+/// The fixed address of a partition's appends. It starts the writer of the open segment at the
+/// first append, forwards appends in order, and changes writers at a roll. [WriterAuthority]
+/// decides when a writer may start and when it must stop.
 ///
-/// An idle partition costs this actor and nothing else: no writer, no file, no producer table.
+/// An idle partition costs only this actor: no writer, file or producer state.
 ///
 /// ```
-///   IDLE ──append──▶ LOADING ──table loaded──▶ WRITING ──writer rolls──▶ CHANGING ──handed over──▶ WRITING
+///   IDLE ──append──▶ LOADING ──state loaded──▶ WRITING ──writer rolls──▶ CHANGING ──handed over──▶ WRITING
 ///     any ──deleted──▶ GONE          any ──drain──▶ DRAINING
 /// ```
 ///
-/// Changing writers must not let a later append overtake an earlier one: the old writer says that
-/// it is closing, the router stops passing on and says so (after which nothing more can be in the
-/// old writer's mailbox), and the old writer then hands over what it had queued, which goes first.
+/// A later append must not overtake an earlier one at a roll. The old writer reports that it is
+/// closing. The router stops forwarding and tells it so, which is the last message in that writer's
+/// mailbox. The old writer then returns its queued appends, and they go first.
 final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
   private final PartitionShared shared;
   private final PartitionState served;
+  private final WriterAuthority authority;
   private final Deque<PartitionCommand.Append> held = new ArrayDeque<>();
-  private final List<PartitionCommand.Confirm> questions = new ArrayList<>();
+  private final List<PartitionCommand.Confirm> confirmations = new ArrayList<>();
 
   private PartitionSettings settings;
   private @Nullable ActorRef<SegmentWriterCommand> writer;
-  private boolean isPassingOn;
+  private boolean isForwarding;
   private boolean isLoading;
   private boolean isDraining;
   private @Nullable SegmentRecord successor;
 
-  /// What the writer writes.
-  private @Nullable SegmentRecord writerOf;
-
-  /// Who is to write the next segment; null for whoever is best.
-  private @Nullable NodeId handsOverTo;
-
   private PartitionCommand.@Nullable Roll rollWhenLoaded;
 
-  /// The first segment when the table was asked for; it may go while it is read.
+  /// The first segment when the load began. Retention may delete it during the load.
   private @Nullable SegmentId loadedFor;
-
-  /// The segment whose writer here stepped down: never opened again by this process.
-  private @Nullable SegmentId resigned;
 
   private @Nullable CompletableFuture<Boolean> drained;
 
@@ -77,6 +70,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
     this.shared = shared;
     this.served = served;
     this.settings = settings;
+    authority = new WriterAuthority(shared.self(), WriterRules.SAFE);
   }
 
   static Behavior<PartitionCommand> create(
@@ -100,7 +94,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
       case PartitionCommand.StopWriter stop -> onStopWriter(stop);
       case PartitionCommand.Roll wanted -> onRoll(wanted);
       case PartitionCommand.HandingOver handing -> {
-        handsOverTo = handing.next();
+        authority.handingOver(handing.next());
         yield this;
       }
       case PartitionCommand.Leave leave -> onLeave();
@@ -111,7 +105,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
   private Behavior<PartitionCommand> onAppend(PartitionCommand.Append append) {
     if (isDraining) {
       refuse(append, AppendResult.Reason.NOT_WRITER, "the node is stopping");
-    } else if (writer != null && isPassingOn) {
+    } else if (writer != null && isForwarding) {
       writer.tell(append);
     } else {
       held.add(append);
@@ -125,22 +119,15 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
     if (writer != null || isLoading) {
       return;
     }
-    if (isWrittenHere(served.record().last())) {
+    if (mayStart(served.record().last())) {
       load();
     } else {
-      refuseHeld(
-          AppendResult.Reason.NOT_WRITER,
-          "this node does not write partition " + served.id() + " now");
+      refuseHeldAsNotWriter();
     }
   }
 
-  private boolean isWrittenHere(SegmentRecord segment) {
-    return segment.state() instanceof SegmentState.Open
-        && segment.writer().equals(shared.self())
-        && !segment.id().equals(resigned)
-        // A fence that came here before the entry that opened the segment has begun it already:
-        // somebody seals it.
-        && !shared.store().holds(segment.id());
+  private boolean mayStart(SegmentRecord segment) {
+    return authority.mayStart(segment, shared.store().holds(segment.id()));
   }
 
   private void load() {
@@ -166,10 +153,10 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
     }
     if (table == null) {
       String message =
-          "the producer table of partition " + served.id() + " cannot be read: " + loaded.failure();
+          "the producer state of partition " + served.id() + " cannot be read: " + loaded.failure();
       getContext().getLog().error(message);
       refuseHeld(AppendResult.Reason.STORE_FAILED, message);
-    } else if (isWrittenHere(segment)) {
+    } else if (mayStart(segment)) {
       startWriter(new WriterCore(segment, table, shared.writerSettings(), WriterTrace.NONE), false);
       PartitionCommand.Roll wanted = rollWhenLoaded;
       if (wanted != null) {
@@ -177,9 +164,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
         onRoll(wanted);
       }
     } else {
-      refuseHeld(
-          AppendResult.Reason.NOT_WRITER,
-          "this node does not write partition " + served.id() + " now");
+      refuseHeldAsNotWriter();
     }
     if (isDraining && writer == null) {
       return onWriterDrained();
@@ -196,12 +181,12 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
                 "segment-" + core.segment().id());
     getContext().watch(started);
     writer = started;
-    writerOf = core.segment();
-    isPassingOn = true;
+    authority.writerStarted(core.segment());
+    isForwarding = true;
     held.forEach(started::tell);
     held.clear();
-    questions.forEach(started::tell);
-    questions.clear();
+    confirmations.forEach(started::tell);
+    confirmations.clear();
     if (isDraining) {
       drainWriter();
     }
@@ -209,60 +194,44 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
 
   private Behavior<PartitionCommand> onChainChanged(PartitionCommand.ChainChanged changed) {
     served.chainChanged(changed.partition());
-    SegmentRecord last = changed.partition().last();
-    boolean isWrittenOn =
-        writerOf == null
-            || (last.state() instanceof SegmentState.Open
-                && (last.id().equals(writerOf.id())
-                    // Its own roll: it hears of it by itself.
-                    || (last.writer().equals(shared.self()) && last.epoch() == writerOf.epoch())));
-    if (!isWrittenOn && !isHandingOver(last)) {
-      stopWriter(new CompletableFuture<>());
-    }
+    stopWriterIfSuperseded(changed.partition().last());
     return this;
   }
 
-  /// A planned roll to another writer is answered to the one who proposed it.
-  private boolean isHandingOver(SegmentRecord last) {
-    return writerOf != null
-        && last.state() instanceof SegmentState.Open
-        && last.id().value() > writerOf.id().value()
-        && !last.writer().equals(shared.self())
-        && handsOverTo != null
-        && last.writer().node().equals(handsOverTo);
+  private void stopWriterIfSuperseded(SegmentRecord last) {
+    if (authority.lastSegmentChanged(last)) {
+      stopWriter(new CompletableFuture<>());
+    }
   }
 
   private Behavior<PartitionCommand> onConfirm(PartitionCommand.Confirm confirm) {
-    if (writer != null && isPassingOn) {
+    if (writer != null && isForwarding) {
       writer.tell(confirm);
     } else if (isDraining) {
       confirm.answer().complete(false);
-    } else if (writer == null && isOnlyHere(served.record().last())) {
-      // Nobody loads a table to hear it: no writer, no hand-over that is out.
+    } else if (writer == null && isUncontested(served.record().last())) {
       confirm.answer().complete(true);
     } else {
-      questions.add(confirm);
+      confirmations.add(confirm);
       loadIfWanted();
     }
     return this;
   }
 
-  /// Whether no other node can write after a segment unless this one has stepped down from it.
-  private boolean isOnlyHere(SegmentRecord segment) {
-    return isWrittenHere(segment) && segment.replicas().equals(List.of(shared.replica()));
+  private boolean isUncontested(SegmentRecord last) {
+    return authority.isUncontested(last, shared.store().holds(last.id()), shared.replica());
   }
 
-  private void answerQuestions() {
-    questions.forEach(question -> question.answer().complete(false));
-    questions.clear();
+  private void denyConfirmations() {
+    confirmations.forEach(confirm -> confirm.answer().complete(false));
+    confirmations.clear();
   }
 
   private Behavior<PartitionCommand> onStopWriter(PartitionCommand.StopWriter stop) {
-    if (writerOf != null && writerOf.id().equals(stop.segment())) {
+    authority.revoke(stop.segment());
+    if (authority.isWriting(stop.segment())) {
       stopWriter(stop.stopped());
     } else {
-      // None may begin any more.
-      resigned = stop.segment();
       stop.stopped().complete(true);
     }
     return this;
@@ -270,9 +239,6 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
 
   private void stopWriter(CompletableFuture<Boolean> stopped) {
     ActorRef<SegmentWriterCommand> running = writer;
-    if (writerOf != null) {
-      resigned = writerOf.id();
-    }
     if (running == null) {
       stopped.complete(true);
     } else {
@@ -285,7 +251,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
     if (!last.id().equals(wanted.segment()) || isDraining) {
       return this;
     }
-    if (writer != null && isPassingOn) {
+    if (writer != null && isForwarding) {
       // The writer says whom it hands over to, if it does: it may have proposed another roll
       // before.
       writer.tell(
@@ -302,9 +268,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
   private Behavior<PartitionCommand> onLeave() {
     refuseHeld(
         AppendResult.Reason.NOT_WRITER, "another node writes partition " + served.id() + " now");
-    if (!isHandingOver(served.record().last())) {
-      stopWriter(new CompletableFuture<>());
-    }
+    stopWriterIfSuperseded(served.record().last());
     onWriterDrained();
     return Gone.create(shared, served, writer, Gone.Why.MOVED);
   }
@@ -319,7 +283,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
 
   /// The writer's segment is sealed: pass nothing more on, and let it know that it has everything.
   private Behavior<PartitionCommand> onClosing(PartitionCommand.Closing closing) {
-    isPassingOn = false;
+    isForwarding = false;
     successor = closing.next();
     closing.writer().tell(SegmentWriterCommand.HandOver.HAND_OVER);
     return this;
@@ -332,12 +296,10 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
       held.addFirst(handedOver.queued().get(i));
     }
     SegmentRecord next = Objects.requireNonNull(successor, "a writer hands over after it closed");
-    writerOf = null;
+    authority.writerEnded();
     SegmentRecord last = served.record().last();
-    if (!last.id().equals(next.id()) || !isWrittenHere(last)) {
-      refuseHeld(
-          AppendResult.Reason.NOT_WRITER,
-          "this node does not write partition " + served.id() + " now");
+    if (!last.id().equals(next.id()) || !mayStart(last)) {
+      refuseHeldAsNotWriter();
       return isDraining ? onWriterDrained() : this;
     }
     startWriter(handedOver.core().successor(next), handedOver.wasFilled());
@@ -347,10 +309,10 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
   /// Someone else seals the segment; whether this node writes the next one, the metadata will say.
   private Behavior<PartitionCommand> onEnded(PartitionCommand.Ended ended) {
     if (ended.writer().equals(writer)) {
-      resigned = ended.segment();
+      authority.revoke(ended.segment());
       writer = null;
-      writerOf = null;
-      isPassingOn = false;
+      authority.writerEnded();
+      isForwarding = false;
       // It refuses what was passed on to it until now, and ends.
       ended.writer().tell(SegmentWriterCommand.HandOver.HAND_OVER);
       shared.onWriterFenced().accept(served.id(), ended.segment());
@@ -381,7 +343,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
   }
 
   private void drainWriter() {
-    if (writer != null && isPassingOn) {
+    if (writer != null && isForwarding) {
       writer.tell(SegmentWriterCommand.Drain.DRAIN);
     }
   }
@@ -404,8 +366,14 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
     return Gone.create(shared, served, writer, Gone.Why.DELETED);
   }
 
+  private void refuseHeldAsNotWriter() {
+    refuseHeld(
+        AppendResult.Reason.NOT_WRITER,
+        "this node does not write partition " + served.id() + " now");
+  }
+
   private void refuseHeld(AppendResult.Reason reason, String message) {
-    answerQuestions();
+    denyConfirmations();
     held.forEach(append -> refuse(append, reason, message));
     held.clear();
   }

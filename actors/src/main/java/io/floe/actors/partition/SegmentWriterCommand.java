@@ -10,17 +10,17 @@ import io.floe.storage.StoreException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// What a segment writer is told.
+/// The messages of a [SegmentWriter].
 sealed interface SegmentWriterCommand
     permits PartitionCommand.Append, PartitionCommand.Confirm, SegmentWriterCommand.Own {
 
-  /// All but appends, which the router passes on as they are.
+  /// The messages that are not forwarded by the router unchanged.
   sealed interface Own extends SegmentWriterCommand {}
 
   /// The store synced everything below `endOffset`.
   record Durable(long endOffset) implements Own {}
 
-  /// The store has room again.
+  /// The store has space again.
   enum Space implements Own {
     SPACE
   }
@@ -33,18 +33,24 @@ sealed interface SegmentWriterCommand
     AGE_REACHED
   }
 
-  /// The metadata log answered the proposed roll, or nobody knows (failure).
-  record RollAnswered(MetadataProtocol.@Nullable Outcome outcome, @Nullable Throwable failure)
-      implements Own {}
+  /// The segment is synced, as its proposal requires.
+  enum Synced implements Own {
+    SYNCED
+  }
 
-  /// Time to look up what became of a roll of unknown outcome.
+  /// The metadata log answered the proposed roll.
+  ///
+  /// @param outcome null after a timeout
+  record RollAnswered(MetadataProtocol.@Nullable Outcome outcome) implements Own {}
+
+  /// It is time to check the outcome of an unanswered proposal.
   enum ReadRoll implements Own {
     READ_ROLL
   }
 
   record SettingsChanged(PartitionSettings settings) implements Own {}
 
-  /// The router passes nothing more on: give back what is queued and end.
+  /// The router forwards nothing more. The writer returns its queued appends and stops.
   enum HandOver implements Own {
     HAND_OVER
   }
@@ -54,16 +60,25 @@ sealed interface SegmentWriterCommand
     DRAIN
   }
 
-  /// A follower, or the way to it, has news.
-  record Followed(NodeId from, FollowerEvent event) implements Own {}
+  /// A message for the [FollowerLink] to one node.
+  sealed interface OfFollower extends Own {
+    NodeId from();
+  }
 
-  /// A follower answered a tenure check.
-  record LeadershipAnswered(NodeId from, ReplicationMessage.LeadershipReply reply) implements Own {}
+  /// An event of a follower or of the session with it.
+  record Followed(NodeId from, FollowerEvent event) implements OfFollower {}
 
-  /// Something that the writer left for itself.
-  record Run(Runnable action) implements Own {}
+  /// A follower answered a leadership check.
+  record LeadershipAnswered(NodeId from, ReplicationMessage.LeadershipReply reply)
+      implements OfFollower {}
 
-  /// Frames for what was appended since.
+  /// A frame was read from the file and offered to the transport.
+  record FrameOffered(NodeId from, FollowerEvent outcome) implements OfFollower {}
+
+  /// A frame could not be read from the file.
+  record FrameUnreadable(NodeId from) implements OfFollower {}
+
+  /// Send the followers what was appended since the previous frames.
   enum SendFrames implements Own {
     SEND_FRAMES
   }
@@ -72,17 +87,17 @@ sealed interface SegmentWriterCommand
     TICK
   }
 
-  /// The next segment would have better places, or another writer.
+  /// Asks for a roll to a better placement or another writer.
   ///
-  /// @param writer who is to write it, or null for whoever is best
-  /// @param exchange of a copy, when the writer stays; or null
+  /// @param writer the next segment's writer, or null to let the planner choose
+  /// @param exchange a replica to move while the writer stays, or null
   record Roll(String reason, @Nullable NodeId writer, @Nullable ReplicaExchange exchange)
       implements Own {}
 
-  /// Someone else seals the segment, or did: nothing more is written.
+  /// A sealer has taken the segment over. The writer writes nothing more.
   record Stop(CompletableFuture<Boolean> stopped) implements Own {}
 
-  /// The topic is gone: answer everybody and end.
+  /// The topic was deleted. The writer answers all requests and stops.
   enum Delete implements Own {
     DELETE
   }

@@ -29,14 +29,14 @@ import org.junit.jupiter.api.io.TempDir;
 class FollowerLinkTest {
   private static final SegmentId SEGMENT = new SegmentId(1);
 
-  private final Deque<Runnable> later = new ArrayDeque<>();
+  private final Deque<SegmentWriterCommand.OfFollower> later = new ArrayDeque<>();
   private final List<SegmentId> damaged = new ArrayList<>();
   private int reads;
 
   /// Runs what was left for the writer's actor, as far as it comes to an end.
-  private void settle() {
+  private void settle(FollowerLink link) {
     for (int i = 0; i < 100 && !later.isEmpty(); i++) {
-      later.remove().run();
+      link.receive(later.remove());
     }
   }
 
@@ -78,14 +78,14 @@ class FollowerLinkTest {
               new ReplicationMessage.Status(
                   SEGMENT, OTHER.replica().incarnation(), 1, 0, 0, 0, true)));
       link.step(new FollowerEvent.Appended(10, 1_000));
-      settle();
+      settle(link);
       assertThat(reads).isEqualTo(1);
       assertThat(damaged).containsExactly(SEGMENT);
       link.step(new FollowerEvent.Tick(FollowerSettings.DEFAULT.resendNanos() - 1));
-      settle();
+      settle(link);
       assertThat(reads).isEqualTo(1);
       link.step(new FollowerEvent.Tick(FollowerSettings.DEFAULT.resendNanos()));
-      settle();
+      settle(link);
       assertThat(reads).isEqualTo(2);
     }
   }

@@ -188,13 +188,13 @@ class SegmentWriterTest {
     while (rig.fatal.isEmpty() && System.nanoTime() < giveUp) {
       tick(writer);
     }
-    assertThat(rig.fatal.element()).hasMessageContaining("the disk hangs");
+    assertThat(rig.fatal.element()).hasMessageContaining("the disk is stalled");
   }
 
   private static void tick(ActorRef<SegmentWriterCommand> writer) throws Exception {
     CompletableFuture<Boolean> ticked = new CompletableFuture<>();
     writer.tell(SegmentWriterCommand.Tick.TICK);
-    writer.tell(new SegmentWriterCommand.Run(() -> ticked.complete(true)));
+    writer.tell(new PartitionCommand.Confirm(ticked));
     ticked.get(60, TimeUnit.SECONDS);
   }
 

@@ -182,13 +182,27 @@ class WriterWithCopiesTest {
                 new Status(segment, node(follower).store(), 1, BASE, BASE, 0, true))));
   }
 
-  /// Returns when the writer has done what it was told, and what it then left for itself.
-  private static void settle(ActorRef<SegmentWriterCommand> writer) throws Exception {
-    for (int i = 0; i < 2; i++) {
-      CompletableFuture<Boolean> done = new CompletableFuture<>();
-      writer.tell(new SegmentWriterCommand.Run(() -> done.complete(true)));
-      done.get(60, TimeUnit.SECONDS);
-    }
+  /// Appends, and returns when the frames for the batch are ahead of any later message.
+  private static CompletableFuture<AppendResult> appendAndSend(
+      ActorRef<SegmentWriterCommand> writer, String text) throws Exception {
+    ByteBuffer batch = PartitionRig.batch(text, 0);
+    CompletableFuture<AppendResult> result = new CompletableFuture<>();
+    CompletableFuture<Boolean> taken = new CompletableFuture<>();
+    PartitionCommand.Appender appender =
+        new PartitionCommand.Appender() {
+          @Override
+          public void taken() {
+            taken.complete(true);
+          }
+
+          @Override
+          public void accept(AppendResult answer) {
+            result.complete(answer);
+          }
+        };
+    writer.tell(new PartitionCommand.Append(batch, BatchInfo.of(batch, 0), 0, false, appender));
+    taken.get(60, TimeUnit.SECONDS);
+    return result;
   }
 
   private static void ack(ActorRef<SegmentWriterCommand> writer, int follower, long endOffset) {
@@ -217,13 +231,11 @@ class WriterWithCopiesTest {
     ready(writer, 2);
     ready(writer, 3);
     store.automatic();
-    CompletableFuture<AppendResult> first = append(writer, "a");
-    settle(writer);
+    CompletableFuture<AppendResult> first = appendAndSend(writer, "a");
     ack(writer, 2, BASE + 1);
     assertThat(first.get(60, TimeUnit.SECONDS)).isInstanceOf(AppendResult.Acked.class);
     store.segment(segment.value()).grow(SEGMENT_BYTES / 2);
-    CompletableFuture<AppendResult> second = append(writer, "b");
-    settle(writer);
+    CompletableFuture<AppendResult> second = appendAndSend(writer, "b");
     ack(writer, 2, BASE + 2);
     SealAndOpenItem roll = proposal();
     assertThat(second.get(60, TimeUnit.SECONDS)).isInstanceOf(AppendResult.Acked.class);

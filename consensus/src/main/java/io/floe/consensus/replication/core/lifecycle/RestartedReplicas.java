@@ -1,23 +1,23 @@
-package io.floe.actors.partition;
+package io.floe.consensus.replication.core.lifecycle;
 
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Followers whose process began again while a segment was open, and whether they hold again what
-/// the segment had then.
+/// Tracks followers that restarted while the segment was open, and whether one of them has caught
+/// up with the end that the segment had at its return.
 ///
 /// Thread-safety: none.
 final class RestartedReplicas {
   private final Set<Integer> heardOf = new HashSet<>();
 
-  /// How far each has to come, by its place in R.
+  /// The offset that each must reach, by its index in the replica set.
   private final Map<Integer, Long> missing = new HashMap<>();
 
   private boolean isAnyComplete;
 
-  /// A follower said in a new life where it stands. The first one is no return.
+  /// A new incarnation of a follower reported its end. The first report is not a restart.
   void rejoined(int replica, long durableEnd, long segmentEnd) {
     if (!heardOf.add(replica)) {
       missing.put(replica, segmentEnd);
@@ -35,9 +35,5 @@ final class RestartedReplicas {
 
   boolean isAnyComplete() {
     return isAnyComplete;
-  }
-
-  void clear() {
-    isAnyComplete = false;
   }
 }
