@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param configs only what was set for this topic, by name
 /// @param retentionDefaults `retention.ms` and `retention.bytes` where they were not set: records
 ///   go by them, too
-/// @param replicasWished copies of each partition that were asked for, -1 when the node does not
+/// @param replicationFactor copies of each partition that were asked for, -1 when the node does not
 ///   say
 /// @param damagedSegments where acknowledged records cannot be read, in words
 /// @param quorumShortfall null unless the ack quorum of a partition is below `min.insync.replicas`
@@ -21,7 +21,7 @@ public record TopicDescription(
     List<PartitionDescription> partitions,
     SortedMap<String, String> configs,
     SortedMap<String, String> retentionDefaults,
-    int replicasWished,
+    int replicationFactor,
     List<String> damagedSegments,
     @Nullable QuorumShortfall quorumShortfall) {
   public TopicDescription {

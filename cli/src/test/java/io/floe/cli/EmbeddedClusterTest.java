@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
-import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.TopicDescription;
 import io.floe.cli.start.ConfigOverrides;
 import io.floe.cli.start.RunningNode;
@@ -68,7 +68,7 @@ final class EmbeddedClusterTest {
             EmbeddedFloe.start(
                 EmbeddedFloeSettings.of(dir.resolve("embedded"))
                     .withCluster(2, "127.0.0.1:0", seed.toString()));
-        RemoteLog kafka = RemoteLog.connect(started.ready().kafka())) {
+        ClusterConnection kafka = ClusterConnection.connect(started.ready().kafka())) {
       Set<String> listeners = Set.of(started.ready().kafka(), String.valueOf(embedded.kafka()));
       eventually(() -> listeners(kafka).equals(listeners));
       // Or all partitions would go to the other one.
@@ -95,14 +95,14 @@ final class EmbeddedClusterTest {
     }
   }
 
-  private static Set<String> listeners(RemoteLog kafka) {
+  private static Set<String> listeners(ClusterConnection kafka) {
     return kafka.describeCluster().nodes().stream()
         .map(node -> node.kafka())
         .collect(Collectors.toSet());
   }
 
   /// The nodes that write the partitions, as Kafka's clients are told; -1 where there is none.
-  private static List<Integer> leaders(RemoteLog kafka) {
+  private static List<Integer> leaders(ClusterConnection kafka) {
     return kafka.describeTopic(TOPIC).partitions().stream()
         .map(TopicDescription.PartitionDescription::leader)
         .sorted()

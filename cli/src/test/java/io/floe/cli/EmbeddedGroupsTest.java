@@ -2,8 +2,8 @@ package io.floe.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
-import io.floe.adminclient.RemoteLog;
 import io.floe.adminclient.RemoteRecord;
 import io.floe.adminclient.RemoteRecords;
 import io.floe.client.Consumer;
@@ -35,7 +35,7 @@ final class EmbeddedGroupsTest {
   @Test
   void kafkaClientsReachATestKitThatIsStartedForThem() {
     try (FloeTestKit kit = FloeTestKit.startWithKafka();
-        RemoteLog kafka = RemoteLog.connect(kit.kafka())) {
+        ClusterConnection kafka = ClusterConnection.connect(kit.kafka())) {
       kit.createTopic("orders", 1);
       kit.write("orders", "a", "b");
       try (RemoteRecords records =

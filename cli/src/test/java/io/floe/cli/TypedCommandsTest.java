@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.floe.actors.node.HostPort;
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
 import io.floe.adminclient.GroupDescription.Progress;
 import io.floe.adminclient.ProduceOptions;
-import io.floe.adminclient.RemoteLog;
 import io.floe.adminclient.RemoteProducer;
 import io.floe.cli.output.ExitCodes;
 import io.floe.cli.start.ConfigOverrides;
@@ -35,7 +35,7 @@ final class TypedCommandsTest {
   @TempDir static Path dir;
 
   private static RunningNode node;
-  private static RemoteLog log;
+  private static ClusterConnection log;
 
   private record Result(int exitCode, String out, String err) {}
 
@@ -55,7 +55,7 @@ final class TypedCommandsTest {
                     ConfigOverrides.apply(Map.of()))
                 .withKafka(any)
                 .withNative(ServerSettings.OFF));
-    log = RemoteLog.connect(node.ready().kafka());
+    log = ClusterConnection.connect(node.ready().kafka());
   }
 
   @AfterAll

@@ -1,8 +1,8 @@
 package io.floe.cli.cluster;
 
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ClusterDescription;
 import io.floe.adminclient.ClusterDescription.ClusterNode;
-import io.floe.adminclient.RemoteLog;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
@@ -72,7 +72,7 @@ public final class ClusterCommand implements Runnable {
 
     @Override
     public void run() {
-      try (RemoteLog log = RemoteLog.connect(node.address());
+      try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
         ClusterDescription cluster = log.describeCluster();
         if (isJson) {
@@ -134,14 +134,14 @@ public final class ClusterCommand implements Runnable {
     @Parameters(paramLabel = "NODE", description = "Id of the node.")
     int node;
 
-    abstract String change(RemoteLog log);
+    abstract String change(ClusterConnection log);
 
     @Override
     public void run() {
       if (node < 0) {
         throw CommandFailure.usage("node " + node + ": a node id is 0 or more");
       }
-      try (RemoteLog log = RemoteLog.connect(bootstrap.address());
+      try (ClusterConnection log = ClusterConnection.connect(bootstrap.address());
           StandardOutput out = StandardOutput.open()) {
         out.line(change(log));
       }
@@ -155,7 +155,7 @@ public final class ClusterCommand implements Runnable {
       footer = {"", "Examples:", "  floe cluster add-voter 4"})
   static final class AddVoter extends OfNode {
     @Override
-    String change(RemoteLog log) {
+    String change(ClusterConnection log) {
       log.addVoter(node);
       return "node " + node + " is a voter";
     }
@@ -173,7 +173,7 @@ public final class ClusterCommand implements Runnable {
       })
   static final class RemoveNode extends OfNode {
     @Override
-    String change(RemoteLog log) {
+    String change(ClusterConnection log) {
       log.removeNode(node);
       return "node " + node + " is removed";
     }
@@ -186,7 +186,7 @@ public final class ClusterCommand implements Runnable {
       footer = {"", "Examples:", "  floe cluster transfer-leader 3"})
   static final class TransferLeader extends OfNode {
     @Override
-    String change(RemoteLog log) {
+    String change(ClusterConnection log) {
       log.transferLeadership(node);
       return "node " + node + " leads";
     }
@@ -211,7 +211,7 @@ public final class ClusterCommand implements Runnable {
     boolean isUndo;
 
     @Override
-    String change(RemoteLog log) {
+    String change(ClusterConnection log) {
       log.setDraining(node, !isUndo);
       return isUndo ? "node " + node + " drains no more" : "node " + node + " drains";
     }

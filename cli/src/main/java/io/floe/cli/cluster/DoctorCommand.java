@@ -1,8 +1,8 @@
 package io.floe.cli.cluster;
 
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ClusterHealth;
 import io.floe.adminclient.ClusterHealth.HealthFinding;
-import io.floe.adminclient.RemoteLog;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
@@ -46,7 +46,7 @@ public final class DoctorCommand implements Runnable {
   @Override
   public void run() {
     ClusterHealth health;
-    try (RemoteLog log = RemoteLog.connect(node.address());
+    try (ClusterConnection log = ClusterConnection.connect(node.address());
         StandardOutput out = StandardOutput.open()) {
       health = log.diagnose();
       if (isJson) {
@@ -61,7 +61,7 @@ public final class DoctorCommand implements Runnable {
   }
 
   /// Only a healthy cluster is asked for its nodes: all of them are live then, and it answers.
-  private static boolean isSingleNode(ClusterHealth health, RemoteLog log) {
+  private static boolean isSingleNode(ClusterHealth health, ClusterConnection log) {
     return health.isHealthy() && log.liveNodeCount() == 1;
   }
 

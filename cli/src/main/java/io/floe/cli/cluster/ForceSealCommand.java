@@ -1,8 +1,8 @@
 package io.floe.cli.cluster;
 
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ClusterDescription;
 import io.floe.adminclient.RemoteException;
-import io.floe.adminclient.RemoteLog;
 import io.floe.adminclient.TopicSegments;
 import io.floe.adminclient.TopicSegments.GapLine;
 import io.floe.adminclient.TopicSegments.SegmentLine;
@@ -125,7 +125,7 @@ public final class ForceSealCommand implements Runnable {
     if (lostNodes.isEmpty() == (topic == null) || (topic == null) != (partition == null)) {
       throw CommandFailure.usage("say either TOPIC and PARTITION or --lost-node ID");
     }
-    try (RemoteLog log = RemoteLog.connect(bootstrap.address());
+    try (ClusterConnection log = ClusterConnection.connect(bootstrap.address());
         StandardOutput out = StandardOutput.open()) {
       List<Loss> losses = new ArrayList<>();
       if (topic != null && partition != null) {
@@ -164,7 +164,7 @@ public final class ForceSealCommand implements Runnable {
     }
   }
 
-  private void giveUp(RemoteLog log, Loss loss, Set<Integer> reachable) {
+  private void giveUp(ClusterConnection log, Loss loss, Set<Integer> reachable) {
     SegmentLine open = loss.open();
     int node = sealer(reachable, open == null ? List.of() : open.answering());
     if (!loss.sealed().isEmpty()) {
@@ -191,7 +191,7 @@ public final class ForceSealCommand implements Runnable {
     return new Loss(all.topic(), partition, loss == null ? List.of() : loss.sealed(), open, nodes);
   }
 
-  private static List<Loss> lossesWith(RemoteLog log, Set<Integer> nodes) {
+  private static List<Loss> lossesWith(ClusterConnection log, Set<Integer> nodes) {
     Terminal terminal = Terminal.standardError();
     List<Loss> losses = new ArrayList<>();
     for (String topic : log.listAllTopics()) {
@@ -232,7 +232,7 @@ public final class ForceSealCommand implements Runnable {
     return last;
   }
 
-  private static Set<Integer> reachable(RemoteLog log) {
+  private static Set<Integer> reachable(ClusterConnection log) {
     Set<Integer> reachable = new TreeSet<>();
     for (ClusterDescription.ClusterNode node : log.describeCluster().nodes()) {
       if (!node.kafka().isEmpty()) {
@@ -330,7 +330,8 @@ public final class ForceSealCommand implements Runnable {
     return lines;
   }
 
-  private static TopicSegments await(RemoteLog log, Loss loss, SegmentLine open, long deadline) {
+  private static TopicSegments await(
+      ClusterConnection log, Loss loss, SegmentLine open, long deadline) {
     Terminal terminal = Terminal.standardError();
     do {
       try {

@@ -1,8 +1,8 @@
 package io.floe.cli.cluster;
 
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.PlannedMove;
 import io.floe.adminclient.RemoteException;
-import io.floe.adminclient.RemoteLog;
 import io.floe.adminclient.TopicSegments.SegmentLine;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.HelpOption;
@@ -83,7 +83,7 @@ public final class RebalanceCommand implements Runnable {
     }
     timeoutSeconds = Timeouts.parseSeconds(timeout, Terminal.standardError());
     int failed;
-    try (RemoteLog log = RemoteLog.connect(bootstrap.address());
+    try (ClusterConnection log = ClusterConnection.connect(bootstrap.address());
         StandardOutput out = StandardOutput.open()) {
       List<PlannedMove> planned = log.plannedMoves();
       List<PlannedMove> moves = planned.subList(0, Math.min(movesMax, planned.size()));
@@ -104,7 +104,7 @@ public final class RebalanceCommand implements Runnable {
     }
   }
 
-  private int make(RemoteLog log, StandardOutput out, List<PlannedMove> moves) {
+  private int make(ClusterConnection log, StandardOutput out, List<PlannedMove> moves) {
     Terminal terminal = Terminal.standardError();
     Deque<PlannedMove> left = new ArrayDeque<>(moves);
     List<Asked> asked = new ArrayList<>();
@@ -143,7 +143,7 @@ public final class RebalanceCommand implements Runnable {
 
   /// The newest segment of the partition that a move is about.
   private static @Nullable SegmentLine last(
-      RemoteLog log, Map<String, Map<Integer, SegmentLine>> known, PlannedMove move) {
+      ClusterConnection log, Map<String, Map<Integer, SegmentLine>> known, PlannedMove move) {
     Map<Integer, SegmentLine> ofTopic = known.get(move.topic());
     if (ofTopic == null) {
       ofTopic = new TreeMap<>();
@@ -161,7 +161,7 @@ public final class RebalanceCommand implements Runnable {
 
   /// @return what kept it from beginning, or null
   private static @Nullable String begin(
-      RemoteLog log, PlannedMove move, Map<String, Map<Integer, SegmentLine>> known) {
+      ClusterConnection log, PlannedMove move, Map<String, Map<Integer, SegmentLine>> known) {
     SegmentLine now = last(log, known, move);
     if (now == null) {
       return "the partition cannot be looked up";

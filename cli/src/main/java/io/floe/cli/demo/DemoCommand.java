@@ -1,9 +1,9 @@
 package io.floe.cli.demo;
 
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
 import io.floe.adminclient.ProduceOptions;
 import io.floe.adminclient.RemoteException;
-import io.floe.adminclient.RemoteLog;
 import io.floe.adminclient.RemoteProducer;
 import io.floe.adminclient.RemoteRecord;
 import io.floe.adminclient.RemoteRecords;
@@ -143,7 +143,7 @@ public final class DemoCommand implements Callable<Integer> {
     Stream stream = new Stream(history, partitions, recordBytes);
     int killed;
     Duration failOver;
-    try (RemoteLog remote = RemoteLog.connect(cluster.bootstrap())) {
+    try (ClusterConnection remote = ClusterConnection.connect(cluster.bootstrap())) {
       remote.createTopic(TOPIC, partitions, COPIES, Map.of());
       // Longer than any fail-over: what is in flight at the kill is sent again, not given up.
       try (RemoteProducer producer =
@@ -307,7 +307,7 @@ public final class DemoCommand implements Callable<Integer> {
   private long readBack(String bootstrap, History history) {
     long damaged = 0;
     long read = 0;
-    try (RemoteLog remote = RemoteLog.connect(bootstrap);
+    try (ClusterConnection remote = ClusterConnection.connect(bootstrap);
         RemoteRecords records = remote.consume(ConsumeOptions.earliest(TOPIC).withUntilEnd(true))) {
       while (records.hasNext()) {
         RemoteRecord record = records.next();

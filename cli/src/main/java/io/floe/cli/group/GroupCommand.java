@@ -1,10 +1,10 @@
 package io.floe.cli.group;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.GroupDescription;
-import io.floe.adminclient.GroupLine;
+import io.floe.adminclient.GroupSummary;
 import io.floe.adminclient.GroupReset;
-import io.floe.adminclient.RemoteLog;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.ConsumeFrom;
 import io.floe.cli.options.HelpOption;
@@ -65,9 +65,9 @@ public final class GroupCommand implements Runnable {
 
     @Override
     public void run() {
-      try (RemoteLog log = RemoteLog.connect(node.address());
+      try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
-        List<GroupLine> groups = log.groups().list();
+        List<GroupSummary> groups = log.groups().list();
         if (isJson) {
           groups.forEach(group -> json(out, group));
           return;
@@ -78,7 +78,7 @@ public final class GroupCommand implements Runnable {
       }
     }
 
-    private static void json(StandardOutput out, GroupLine group) {
+    private static void json(StandardOutput out, GroupSummary group) {
       Json.line(
           out,
           json -> {
@@ -122,7 +122,7 @@ public final class GroupCommand implements Runnable {
 
     @Override
     public void run() {
-      try (RemoteLog log = RemoteLog.connect(node.address());
+      try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
         GroupDescription found = log.groups().describe(group);
         if (isJson) {
@@ -285,7 +285,7 @@ public final class GroupCommand implements Runnable {
     @Override
     public void run() {
       to.echo("--to", Terminal.standardError());
-      try (RemoteLog log = RemoteLog.connect(node.address());
+      try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
         List<GroupReset> resets =
             log.groups().reset(group, topic, partitions, to.start(), isDryRun);
@@ -351,7 +351,7 @@ public final class GroupCommand implements Runnable {
 
     @Override
     public void run() {
-      try (RemoteLog log = RemoteLog.connect(node.address());
+      try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
         if (topic == null) {
           log.groups().delete(group);

@@ -1,7 +1,7 @@
 package io.floe.cli.records;
 
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
-import io.floe.adminclient.RemoteLog;
 import io.floe.adminclient.RemoteRecords;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.ConsumeFrom;
@@ -110,7 +110,7 @@ public final class ConsumeCommand implements Runnable {
     where.echo("--from", Terminal.standardError());
     try (NormalEnd end = NormalEnd.install();
         StandardOutput out = StandardOutput.open();
-        RemoteLog log = RemoteLog.connect(node.address());
+        ClusterConnection log = ClusterConnection.connect(node.address());
         RemoteRecords records = log.consume(options)) {
       end.stopBy(records::stop);
       RecordPrinter printer = new RecordPrinter(out, fields, isJson);

@@ -1,10 +1,10 @@
 package io.floe.cli.records;
 
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.Position;
 import io.floe.adminclient.ProduceOptions;
 import io.floe.adminclient.RemoteException;
 import io.floe.adminclient.RemoteHeader;
-import io.floe.adminclient.RemoteLog;
 import io.floe.adminclient.RemoteProducer;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.HelpOption;
@@ -130,7 +130,7 @@ public final class ProduceCommand implements Runnable {
     Outcome outcome = new Outcome();
     long beganNanos = System.nanoTime();
     try (NormalEnd end = NormalEnd.install();
-        RemoteLog log = RemoteLog.connect(node.address())) {
+        ClusterConnection log = ClusterConnection.connect(node.address())) {
       // A wrong name or number fails here and at once, not after each record's timeout.
       log.requirePartition(topic, partition);
       // Unlike System.in, a channel that is closed ends the wait for input.

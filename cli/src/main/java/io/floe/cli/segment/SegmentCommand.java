@@ -1,6 +1,6 @@
 package io.floe.cli.segment;
 
-import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.TopicSegments;
 import io.floe.adminclient.TopicSegments.GapLine;
 import io.floe.adminclient.TopicSegments.SegmentLine;
@@ -64,7 +64,7 @@ public final class SegmentCommand implements Runnable {
 
     @Override
     public void run() {
-      try (RemoteLog log = RemoteLog.connect(node.address());
+      try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
         for (String name : topic == null ? log.listTopics() : List.of(topic)) {
           TopicSegments segments = log.segments(name);

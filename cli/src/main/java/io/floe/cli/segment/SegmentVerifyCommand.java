@@ -1,9 +1,9 @@
 package io.floe.cli.segment;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ClusterDescription;
 import io.floe.adminclient.RemoteException;
-import io.floe.adminclient.RemoteLog;
 import io.floe.adminclient.ReplicaVerification;
 import io.floe.adminclient.ReplicaVerification.BadCopy;
 import io.floe.cli.options.BootstrapOption;
@@ -101,7 +101,7 @@ public final class SegmentVerifyCommand implements Runnable {
       throw CommandFailure.usage("name a TOPIC or say --all");
     }
     Findings findings;
-    try (RemoteLog log = RemoteLog.connect(bootstrap.address());
+    try (ClusterConnection log = ClusterConnection.connect(bootstrap.address());
         StandardOutput out = StandardOutput.open()) {
       if (topic != null) {
         // Nodes have no copies of a mistyped name, and find nothing wrong with them.
@@ -122,7 +122,7 @@ public final class SegmentVerifyCommand implements Runnable {
     }
   }
 
-  private Findings verify(RemoteLog log, Terminal terminal) {
+  private Findings verify(ClusterConnection log, Terminal terminal) {
     String token = UUID.randomUUID().toString();
     TreeMap<Integer, ReplicaVerification> found = new TreeMap<>();
     TreeMap<Integer, String> problems = new TreeMap<>();

@@ -1,8 +1,8 @@
 package io.floe.cli.topic;
 
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.CreatedTopic;
 import io.floe.adminclient.RemoteException;
-import io.floe.adminclient.RemoteLog;
 import io.floe.adminclient.TopicDescription;
 import io.floe.adminclient.TopicDescription.PartitionDescription;
 import io.floe.adminclient.TopicDescription.QuorumShortfall;
@@ -108,7 +108,7 @@ public final class TopicCommand implements Runnable {
         throw CommandFailure.usage("--replicas " + replicas + ": must be at least 1");
       }
       Map<String, String> settings = TopicSettings.convert(configs, Terminal.standardError());
-      try (RemoteLog log = RemoteLog.connect(node.address());
+      try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
         CreatedTopic created;
         try {
@@ -194,7 +194,7 @@ public final class TopicCommand implements Runnable {
 
     @Override
     public void run() {
-      try (RemoteLog log = RemoteLog.connect(node.address());
+      try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
         for (String name : log.listTopics()) {
           if (isJson) {
@@ -225,7 +225,7 @@ public final class TopicCommand implements Runnable {
 
     @Override
     public void run() {
-      try (RemoteLog log = RemoteLog.connect(node.address());
+      try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
         boolean isFirst = true;
         for (String name : names.isEmpty() ? log.listTopics() : names) {
@@ -250,16 +250,16 @@ public final class TopicCommand implements Runnable {
           .retentionDefaults()
           .forEach((key, value) -> out.line("  " + key + "=" + value + " (default)"));
       int fewest = topic.partitions().stream().mapToInt(each -> each.isr().size()).min().orElse(0);
-      if (topic.replicasWished() > fewest) {
+      if (topic.replicationFactor() > fewest) {
         // Nodes that should have a copy are named as replicas, too.
         boolean isShortOfNodes =
             topic.partitions().stream()
-                .anyMatch(each -> each.replicas().size() < topic.replicasWished());
+                .anyMatch(each -> each.replicas().size() < topic.replicationFactor());
         out.line(
             "  under-replicated: "
                 + fewest
                 + " of "
-                + topic.replicasWished()
+                + topic.replicationFactor()
                 + (isShortOfNodes ? " (there are no more nodes)" : " (floe doctor says why)"));
       }
       if (topic.quorumShortfall() instanceof QuorumShortfall(int ackQuorum, int minInsync)) {
@@ -302,9 +302,9 @@ public final class TopicCommand implements Runnable {
             json.writeStringField("id", topic.id().toString());
             Json.strings(json, "configs", topic.configs());
             Json.strings(json, "retentionDefaults", topic.retentionDefaults());
-            Json.known(json, "replicationFactor", topic.replicasWished());
+            Json.known(json, "replicationFactor", topic.replicationFactor());
             // An earlier name of the same field.
-            Json.known(json, "replicasWished", topic.replicasWished());
+            Json.known(json, "replicasWished", topic.replicationFactor());
             Json.strings(json, "damagedSegments", topic.damagedSegments());
             json.writeFieldName("quorumBelowMinInsync");
             if (topic.quorumShortfall() instanceof QuorumShortfall(int ackQuorum, int minInsync)) {
@@ -405,7 +405,7 @@ public final class TopicCommand implements Runnable {
           throw CommandFailure.usage(key + " is both set and deleted");
         }
       }
-      try (RemoteLog log = RemoteLog.connect(node.address());
+      try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
         if (partitions != null) {
           log.addPartitions(name, partitions);
@@ -443,7 +443,7 @@ public final class TopicCommand implements Runnable {
 
     @Override
     public void run() {
-      try (RemoteLog log = RemoteLog.connect(node.address());
+      try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
         for (String name : names) {
           try {

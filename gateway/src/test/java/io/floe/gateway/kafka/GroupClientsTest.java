@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
 import io.floe.adminclient.GroupDescription;
-import io.floe.adminclient.GroupLine;
-import io.floe.adminclient.RemoteLog;
+import io.floe.adminclient.GroupSummary;
 import io.floe.adminclient.RemoteRecords;
 import io.floe.api.log.AppendResult;
 import io.floe.gateway.GatewayFixture;
@@ -227,7 +227,7 @@ final class GroupClientsTest {
   void toolsSeeGroupsAndMoveThem() {
     fixture.log.create("t", 2, Map.of());
     produce("t", 0, 10);
-    try (RemoteLog log = RemoteLog.connect(fixture.bootstrap())) {
+    try (ClusterConnection log = ClusterConnection.connect(fixture.bootstrap())) {
       assertThat(log.groups().list()).isEmpty();
       try (RemoteRecords records =
           log.consume(
@@ -242,7 +242,7 @@ final class GroupClientsTest {
         assertThat(busy.members()).hasSize(1);
         assertThat(busy.type()).isEqualTo("consumer");
       }
-      assertThat(log.groups().list()).containsExactly(new GroupLine("g", "consumer", "Empty"));
+      assertThat(log.groups().list()).containsExactly(new GroupSummary("g", "consumer", "Empty"));
       GroupDescription.Progress progress = log.groups().describe("g").progress().get(0);
       assertThat(progress.committed()).isEqualTo(4);
       assertThat(progress.lagRecords()).isEqualTo(6);
@@ -272,7 +272,7 @@ final class GroupClientsTest {
     fixture.log.create("t", 2, Map.of());
     produce("t", 1, 3);
     try (RawClient streams = new RawClient(fixture.port());
-        RemoteLog log = RemoteLog.connect(fixture.bootstrap())) {
+        ClusterConnection log = ClusterConnection.connect(fixture.bootstrap())) {
       fixture.groups.ensureTopic().get(60, TimeUnit.SECONDS);
       StreamsGroupHeartbeatRequestData join = GroupBodies.streamsHeartbeat("app");
       until(

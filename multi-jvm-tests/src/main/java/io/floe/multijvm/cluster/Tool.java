@@ -1,7 +1,7 @@
 package io.floe.multijvm.cluster;
 
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.RemoteException;
-import io.floe.adminclient.RemoteLog;
 import io.floe.adminclient.ReplicaVerification;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,11 +21,11 @@ public final class Tool {
   ///
   /// @throws IOException with what went wrong last
   public static <T extends @Nullable Object> T retry(
-      TestCluster cluster, int via, Duration limit, Function<RemoteLog, T> task)
+      TestCluster cluster, int via, Duration limit, Function<ClusterConnection, T> task)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     while (true) {
-      try (RemoteLog log = RemoteLog.connect(cluster.kafka(via))) {
+      try (ClusterConnection log = ClusterConnection.connect(cluster.kafka(via))) {
         return task.apply(log);
       } catch (RemoteException e) {
         if (System.nanoTime() > end) {

@@ -1,7 +1,7 @@
 package io.floe.multijvm.fault;
 
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ClusterDescription;
-import io.floe.adminclient.RemoteLog;
 import io.floe.adminclient.TopicSegments;
 import io.floe.cli.process.NodeProcess;
 import io.floe.multijvm.cluster.TestCluster;
@@ -77,7 +77,7 @@ final class WipeFault implements Fault {
   }
 
   /// Never more than that: a record of which others have copies must not need it.
-  private void giveUpSingleCopies(RemoteLog log, int via) {
+  private void giveUpSingleCopies(ClusterConnection log, int via) {
     for (String topic : log.listAllTopics()) {
       for (TopicSegments.SegmentLine segment : log.segments(topic).segments()) {
         if (segment.replicas().size() == 1
@@ -101,7 +101,7 @@ final class WipeFault implements Fault {
     }
   }
 
-  private boolean bearsAnotherLoss(RemoteLog log) {
+  private boolean bearsAnotherLoss(ClusterConnection log) {
     long voters =
         log.describeCluster().nodes().stream()
             .filter(ClusterDescription.ClusterNode::isVoter)

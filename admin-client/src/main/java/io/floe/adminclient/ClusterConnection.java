@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /// A connection to a running node or cluster, for tools.
 ///
 /// Thread-safety: any thread. Errors: every method throws [RemoteException] and nothing else.
-public final class RemoteLog implements AutoCloseable {
+public final class ClusterConnection implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
 
@@ -62,7 +62,7 @@ public final class RemoteLog implements AutoCloseable {
   private final String bootstrap;
   private final Admin admin;
 
-  private RemoteLog(String bootstrap, Admin admin) {
+  private ClusterConnection(String bootstrap, Admin admin) {
     this.bootstrap = bootstrap;
     this.admin = admin;
   }
@@ -70,7 +70,7 @@ public final class RemoteLog implements AutoCloseable {
   /// Connects, and asks the node who it is, so that a wrong address fails here and at once.
   ///
   /// @param addresses as [BootstrapServers#parse] reads them
-  public static RemoteLog connect(String addresses) {
+  public static ClusterConnection connect(String addresses) {
     BootstrapServers servers = BootstrapServers.parse(addresses);
     requireSomeoneListens(servers);
     // Kafka's producer and consumer load the same libraries.
@@ -85,7 +85,7 @@ public final class RemoteLog implements AutoCloseable {
     settings.put(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, false);
     Admin admin =
         RemoteFailures.translating("connect to " + bootstrap, () -> Admin.create(settings));
-    RemoteLog log = new RemoteLog(bootstrap, admin);
+    ClusterConnection log = new ClusterConnection(bootstrap, admin);
     try {
       RemoteFailures.await("connect to " + bootstrap, admin.describeCluster().clusterId());
     } catch (RemoteException e) {
@@ -103,8 +103,8 @@ public final class RemoteLog implements AutoCloseable {
   }
 
   /// The consumer groups; usable until this is closed.
-  public RemoteGroups groups() {
-    return new RemoteGroups(bootstrap, admin);
+  public GroupAdmin groups() {
+    return new GroupAdmin(bootstrap, admin);
   }
 
   /// Creates a topic; returns when it can be used.
@@ -376,7 +376,7 @@ public final class RemoteLog implements AutoCloseable {
         partitions,
         configsSet(configs),
         retentionDefaults(configs),
-        replicasWished(configs),
+        replicationFactor(configs),
         damagedSegments(configs),
         quorumShortfall(name, configs));
   }
@@ -470,7 +470,7 @@ public final class RemoteLog implements AutoCloseable {
     return defaults;
   }
 
-  private static int replicasWished(Config configs) {
+  private static int replicationFactor(Config configs) {
     ConfigEntry wished = configs.get(AdminConfigs.REPLICAS_WISHED);
     return wished == null ? -1 : Integer.parseInt(wished.value());
   }

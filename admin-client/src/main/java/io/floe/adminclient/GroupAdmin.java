@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// Consumer groups of a running cluster, for tools.
 ///
 /// Thread-safety: any thread. Errors: every method throws [RemoteException] and nothing else.
-public final class RemoteGroups {
+public final class GroupAdmin {
   private static final Duration AGES_TIMEOUT = Duration.ofSeconds(8);
   private static final Comparator<TopicPartition> ORDER =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
@@ -45,21 +45,21 @@ public final class RemoteGroups {
   private final String bootstrap;
   private final Admin admin;
 
-  RemoteGroups(String bootstrap, Admin admin) {
+  GroupAdmin(String bootstrap, Admin admin) {
     this.bootstrap = bootstrap;
     this.admin = admin;
   }
 
   /// Every group, in name order.
-  public List<GroupLine> list() {
+  public List<GroupSummary> list() {
     return RemoteFailures.await("list groups", admin.listGroups().all()).stream()
-        .map(RemoteGroups::line)
-        .sorted(Comparator.comparing(GroupLine::group))
+        .map(GroupAdmin::line)
+        .sorted(Comparator.comparing(GroupSummary::group))
         .toList();
   }
 
-  private static GroupLine line(GroupListing group) {
-    return new GroupLine(
+  private static GroupSummary line(GroupListing group) {
+    return new GroupSummary(
         group.groupId(),
         group.type().map(type -> type.toString().toLowerCase(Locale.ROOT)).orElse("unknown"),
         group.groupState().map(Object::toString).orElse("Unknown"));
@@ -207,9 +207,9 @@ public final class RemoteGroups {
         existingPartitions(
             action, partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet())));
     Map<TopicPartition, ListOffsetsResultInfo> starts =
-        RemoteLog.knownOffsets(admin, action, partitions, OffsetSpec.earliest());
+        ClusterConnection.knownOffsets(admin, action, partitions, OffsetSpec.earliest());
     Map<TopicPartition, ListOffsetsResultInfo> ends =
-        RemoteLog.knownOffsets(admin, action, starts.keySet(), OffsetSpec.latest());
+        ClusterConnection.knownOffsets(admin, action, starts.keySet(), OffsetSpec.latest());
     Map<TopicPartition, Long> unread = new HashMap<>();
     ends.forEach(
         (partition, end) -> {

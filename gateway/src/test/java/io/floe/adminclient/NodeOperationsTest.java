@@ -24,18 +24,18 @@ import org.junit.jupiter.api.Timeout;
 
 /// What operators tell one node, from the tool to the node and back, through Kafka's protocol.
 @Timeout(60)
-final class OrdersTest {
+final class NodeOperationsTest {
   private static final int NODE = MemoryLog.NODE.value();
 
   private GatewayFixture fixture;
-  private RemoteLog remote;
+  private ClusterConnection remote;
   private RecordedReplication upkeep;
 
   @BeforeEach
   void start() throws Exception {
     fixture = GatewayFixture.start();
     upkeep = fixture.log.admin.replication;
-    remote = RemoteLog.connect(fixture.bootstrap());
+    remote = ClusterConnection.connect(fixture.bootstrap());
   }
 
   @AfterEach

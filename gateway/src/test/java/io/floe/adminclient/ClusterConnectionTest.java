@@ -31,14 +31,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
-final class RemoteLogTest {
+final class ClusterConnectionTest {
   private GatewayFixture fixture;
-  private RemoteLog remote;
+  private ClusterConnection remote;
 
   @BeforeEach
   void start() throws Exception {
     fixture = GatewayFixture.start();
-    remote = RemoteLog.connect(fixture.bootstrap());
+    remote = ClusterConnection.connect(fixture.bootstrap());
   }
 
   @AfterEach
@@ -94,7 +94,7 @@ final class RemoteLogTest {
     assertThat(described.configs()).isEqualTo(Map.of("retention.ms", "5000"));
     assertThat(described.retentionDefaults()).isEqualTo(Map.of("retention.bytes", "-1"));
     assertThat(described.id()).isEqualTo(created.id());
-    assertThat(described.replicasWished()).isEqualTo(2);
+    assertThat(described.replicationFactor()).isEqualTo(2);
     assertThat(described.damagedSegments()).isEmpty();
     assertThat(described.partitions()).hasSize(3);
     TopicDescription.PartitionDescription partition = described.partitions().get(1);
@@ -113,12 +113,12 @@ final class RemoteLogTest {
     fixture.log.register(new NodeId(3), "127.0.0.1", fixture.port());
     remote.alterTopic("t", 3, Map.of("min.insync.replicas", "2"), List.of());
     TopicDescription altered = remote.describeTopic("t");
-    assertThat(altered.replicasWished()).isEqualTo(3);
+    assertThat(altered.replicationFactor()).isEqualTo(3);
     assertThat(altered.configs()).isEqualTo(Map.of("min.insync.replicas", "2"));
     assertKind(Kind.INVALID, () -> remote.alterTopic("t", 1, Map.of(), List.of()));
     assertKind(Kind.INVALID, () -> remote.alterTopic("t", 99, Map.of(), List.of()));
     remote.alterTopic("t", -1, Map.of(), List.of("min.insync.replicas"));
-    assertThat(remote.describeTopic("t").replicasWished()).isEqualTo(3);
+    assertThat(remote.describeTopic("t").replicationFactor()).isEqualTo(3);
   }
 
   @Test
@@ -166,7 +166,7 @@ final class RemoteLogTest {
     public static void main(String[] args) {
       ProduceOptions options =
           ProduceOptions.defaults().withCompression(ProduceOptions.Compression.SNAPPY);
-      try (RemoteLog log = RemoteLog.connect(args[0]);
+      try (ClusterConnection log = ClusterConnection.connect(args[0]);
           RemoteProducer producer = log.producer(options)) {
         var _ = producer.send("t", 0, null, new byte[100], List.of(), 1_000).join();
       }
@@ -221,9 +221,9 @@ final class RemoteLogTest {
     assertKind(
         Kind.OUT_OF_RANGE,
         () -> remote.consume(ConsumeOptions.earliest("a").withFrom(new Start.Offset(9))));
-    assertKind(Kind.INVALID, () -> RemoteLog.connect("nonsense"));
-    assertKind(Kind.UNREACHABLE, () -> RemoteLog.connect("127.0.0.1:1"));
-    assertThatThrownBy(() -> RemoteLog.connect("nowhere.invalid:9092"))
+    assertKind(Kind.INVALID, () -> ClusterConnection.connect("nonsense"));
+    assertKind(Kind.UNREACHABLE, () -> ClusterConnection.connect("127.0.0.1:1"));
+    assertThatThrownBy(() -> ClusterConnection.connect("nowhere.invalid:9092"))
         .hasMessage("no node answers at nowhere.invalid:9092: unknown host nowhere.invalid");
   }
 

@@ -4,4 +4,4 @@ package io.floe.adminclient;
 ///
 /// @param type `classic`, `consumer` or `streams`
 /// @param state in Kafka's words: `Stable`, `Empty`, `PreparingRebalance`, …
-public record GroupLine(String group, String type, String state) {}
+public record GroupSummary(String group, String type, String state) {}
