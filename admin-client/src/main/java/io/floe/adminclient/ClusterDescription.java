@@ -2,7 +2,7 @@ package io.floe.adminclient;
 
 import java.util.List;
 
-/// The nodes of a cluster and their part in the group that keeps the metadata.
+/// The nodes of a cluster and their roles in the metadata quorum.
 ///
 /// @param leader node id, or -1 while none is known
 /// @param nodes by id

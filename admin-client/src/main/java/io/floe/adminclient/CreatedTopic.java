@@ -2,8 +2,7 @@ package io.floe.adminclient;
 
 import java.util.UUID;
 
-/// What came of the creation of a topic.
+/// A topic that was created.
 ///
-/// @param replicas copies of each partition that there are: fewer than were asked for when there
-///   are fewer nodes
+/// @param replicas of each partition; fewer than requested if the cluster has fewer nodes
 public record CreatedTopic(UUID id, int partitions, int replicas) {}

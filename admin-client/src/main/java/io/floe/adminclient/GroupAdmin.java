@@ -207,9 +207,9 @@ public final class GroupAdmin {
         existingPartitions(
             action, partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet())));
     Map<TopicPartition, ListOffsetsResultInfo> starts =
-        ClusterConnection.knownOffsets(admin, action, partitions, OffsetSpec.earliest());
+        TopicAdmin.knownOffsets(admin, action, partitions, OffsetSpec.earliest());
     Map<TopicPartition, ListOffsetsResultInfo> ends =
-        ClusterConnection.knownOffsets(admin, action, starts.keySet(), OffsetSpec.latest());
+        TopicAdmin.knownOffsets(admin, action, starts.keySet(), OffsetSpec.latest());
     Map<TopicPartition, Long> unread = new HashMap<>();
     ends.forEach(
         (partition, end) -> {

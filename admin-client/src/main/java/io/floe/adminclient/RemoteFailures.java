@@ -22,6 +22,7 @@ import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.errors.WakeupException;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// What a failure of Kafka's client means to the person who called the tool.
@@ -68,13 +69,12 @@ final class RemoteFailures {
         Kind.UNKNOWN_PARTITION);
   }
 
-  /// Nodes say nothing with this error where the protocol has no room for it, and the words of
-  /// Kafka's client do not name the usual cause, a mistyped name.
+  /// Where the protocol has no room for a message, Kafka's client throws its shared instance of the
+  /// error. That instance's text does not name the usual cause, a mistyped topic.
   private static @Nullable String message(Throwable failure) {
-    String message = failure.getMessage();
-    return "This server does not host this topic-partition.".equals(message)
+    return Errors.UNKNOWN_TOPIC_OR_PARTITION.exception().equals(failure)
         ? "there is no such topic (make it with: floe topic create NAME)"
-        : message;
+        : failure.getMessage();
   }
 
   private static Kind kind(Throwable failure) {

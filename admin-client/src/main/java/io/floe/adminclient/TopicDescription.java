@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param configs only what was set for this topic, by name
 /// @param retentionDefaults `retention.ms` and `retention.bytes` where they were not set: records
 ///   go by them, too
-/// @param replicationFactor copies of each partition that were asked for, -1 when the node does not
-///   say
+/// @param replicationFactor as configured; -1 if the node does not report it
 /// @param damagedSegments where acknowledged records cannot be read, in words
 /// @param quorumShortfall null unless the ack quorum of a partition is below `min.insync.replicas`
 public record TopicDescription(
@@ -37,7 +36,7 @@ public record TopicDescription(
   /// One partition.
   ///
   /// @param leader node that writes it, or -1 when none does now
-  /// @param epoch tenure number of the last writer that wrote a record, -1 when unknown
+  /// @param epoch leader epoch of the last writer that wrote a record, -1 when unknown
   /// @param earliest first offset that is kept, -1 when no writer tells it
   /// @param latest offset that the next record gets, as readers see it (the high watermark); -1
   ///   when no writer tells it

@@ -96,14 +96,14 @@ final class EmbeddedClusterTest {
   }
 
   private static Set<String> listeners(ClusterConnection kafka) {
-    return kafka.describeCluster().nodes().stream()
+    return kafka.cluster().describe().nodes().stream()
         .map(node -> node.kafka())
         .collect(Collectors.toSet());
   }
 
   /// The nodes that write the partitions, as Kafka's clients are told; -1 where there is none.
   private static List<Integer> leaders(ClusterConnection kafka) {
-    return kafka.describeTopic(TOPIC).partitions().stream()
+    return kafka.topics().describe(TOPIC).partitions().stream()
         .map(TopicDescription.PartitionDescription::leader)
         .sorted()
         .toList();

@@ -3,12 +3,14 @@ package io.floe.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.adminclient.GroupDescription;
-import io.floe.adminclient.PlannedMove;
-import io.floe.adminclient.ReplicaVerification;
-import io.floe.adminclient.ReplicaVerification.BadCopy;
 import io.floe.adminclient.TopicDescription;
-import io.floe.adminclient.TopicSegments;
-import io.floe.adminclient.TopicSegments.SegmentLine;
+import io.floe.api.admin.PartitionName;
+import io.floe.api.admin.PlannedMove;
+import io.floe.api.admin.ReplicaCheck;
+import io.floe.api.admin.TopicSegments;
+import io.floe.api.admin.TopicSegments.Segment;
+import io.floe.api.admin.VerificationReport;
+import io.floe.api.admin.tunnel.ReportCodec;
 import io.floe.cli.cluster.ForceSealCommand;
 import io.floe.cli.cluster.RebalanceCommand;
 import io.floe.cli.group.GroupCommand;
@@ -16,6 +18,8 @@ import io.floe.cli.output.StandardOutput;
 import io.floe.cli.segment.SegmentCommand;
 import io.floe.cli.segment.SegmentVerifyCommand;
 import io.floe.cli.topic.TopicCommand;
+import io.floe.model.NodeId;
+import io.floe.model.SegmentId;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -26,11 +30,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// What the commands of operators say.
 final class OperatorOutputTest {
-  private static final BadCopy BAD = new BadCopy("t", 1, 12, 30, 40, "DAMAGED", "offsets [31, 32)");
+  private static final ReplicaCheck BAD =
+      new ReplicaCheck(
+          new PartitionName("t", 1),
+          new SegmentId(12),
+          30,
+          40,
+          ReplicaCheck.Verdict.DAMAGED,
+          "offsets [31, 32)");
 
   private static String written(Consumer<StandardOutput> writer) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -40,14 +52,14 @@ final class OperatorOutputTest {
     return bytes.toString(StandardCharsets.UTF_8);
   }
 
-  private static ReplicaVerification node(int id, int badCount, BadCopy... bad) {
-    return new ReplicaVerification(id, true, 5, 5, 3 << 20, 1, badCount, List.of(bad));
+  private static VerificationReport report(int badCount, ReplicaCheck... bad) {
+    return new VerificationReport("token", true, 5, 5, 3 << 20, 1, List.of(bad), badCount);
   }
 
   @Test
   void verifySaysThatAllIsSound() {
     SegmentVerifyCommand.Findings findings =
-        new SegmentVerifyCommand.Findings(Map.of(1, node(1, 0)), Map.of());
+        new SegmentVerifyCommand.Findings(Map.of(1, report(0)), Map.of());
     assertThat(findings.isSound()).isTrue();
     assertThat(SegmentVerifyCommand.lines(findings))
         .containsExactly(
@@ -59,7 +71,7 @@ final class OperatorOutputTest {
   void verifyNamesWhatIsBadAndWhoWasNotAsked() {
     SegmentVerifyCommand.Findings findings =
         new SegmentVerifyCommand.Findings(
-            Map.of(2, node(2, 1_001, BAD)), Map.of(3, "not reachable"));
+            Map.of(2, report(1_001, BAD)), Map.of(3, "not reachable"));
     assertThat(findings.isSound()).isFalse();
     assertThat(SegmentVerifyCommand.lines(findings))
         .containsSubsequence(
@@ -77,7 +89,7 @@ final class OperatorOutputTest {
   @Test
   void aNodeThatWasNotAskedIsNotSound() {
     SegmentVerifyCommand.Findings findings =
-        new SegmentVerifyCommand.Findings(Map.of(1, node(1, 0)), Map.of(3, "away"));
+        new SegmentVerifyCommand.Findings(Map.of(1, report(0)), Map.of(3, "away"));
     assertThat(findings.isSound()).isFalse();
     assertThat(SegmentVerifyCommand.lines(findings))
         .contains("verified 5 replicas on 1 node, 3 MiB: these are healthy");
@@ -161,11 +173,31 @@ final class OperatorOutputTest {
 
   @Test
   void rebalanceSaysWhatMoves() {
-    assertThat(RebalanceCommand.text(new PlannedMove("t", 1, 5, 2, 3, "COPIES")))
+    assertThat(
+            RebalanceCommand.text(
+                new PlannedMove(
+                    new PartitionName("t", 1),
+                    new SegmentId(5),
+                    new NodeId(2),
+                    new NodeId(3),
+                    PlannedMove.Reason.COPIES)))
         .isEqualTo("t-1: a replica from node 2 to node 3");
-    assertThat(RebalanceCommand.text(new PlannedMove("t", 1, 5, 2, 3, "DRAINING")))
+    assertThat(
+            RebalanceCommand.text(
+                new PlannedMove(
+                    new PartitionName("t", 1),
+                    new SegmentId(5),
+                    new NodeId(2),
+                    new NodeId(3),
+                    PlannedMove.Reason.DRAINING)))
         .isEqualTo("t-1: the leader from node 2, which drains, to node 3");
-    PlannedMove move = new PlannedMove("t", 1, 5, 2, 3, "LEADERS");
+    PlannedMove move =
+        new PlannedMove(
+            new PartitionName("t", 1),
+            new SegmentId(5),
+            new NodeId(2),
+            new NodeId(3),
+            PlannedMove.Reason.LEADERS);
     assertThat(written(out -> RebalanceCommand.writeJson(out, move, null))).doesNotContain("made");
     assertThat(written(out -> RebalanceCommand.writeJson(out, move, ""))).contains("\"made\":true");
     assertThat(written(out -> RebalanceCommand.writeJson(out, move, "why")))
@@ -174,20 +206,33 @@ final class OperatorOutputTest {
 
   @Test
   void segmentsThatAreNotListedAreCounted() {
-    TopicSegments topic = new TopicSegments("t", List.of(open("1")), List.of(), 7);
+    TopicSegments topic = new TopicSegments("t", List.of(open("1")), List.of(), Map.of(0, 7));
     assertThat(written(out -> SegmentCommand.ListSegments.writeText(out, topic)))
         .endsWith("7 older segments are not listed\n");
     assertThat(written(out -> SegmentCommand.ListSegments.writeJson(out, topic)))
         .endsWith("{\"topic\":\"t\",\"olderSegments\":7}\n");
   }
 
-  private static SegmentLine open(String... replicas) {
-    return new SegmentLine(0, 9, 3, 100, -1, "open", 1, List.of(replicas), 2);
+  private static Segment open(String... replicas) {
+    return segment("9\t3\t100\t-1\topen\t1", 2, replicas);
   }
 
-  private static List<String> explanation(SegmentLine open, SegmentLine... sealed) {
+  private static Segment sealed(int id, int base, int end, int ackQuorum, String... replicas) {
+    return segment(id + "\t2\t" + base + "\t" + end + "\tsealed\t2", ackQuorum, replicas);
+  }
+
+  private static Segment segment(String fields, int ackQuorum, String... replicas) {
+    String line = "segment\t0\t" + fields + "\t" + String.join(",", replicas) + "\t" + ackQuorum;
+    return ReportCodec.decodeSegments("t", line).segments().getFirst();
+  }
+
+  private static Set<NodeId> nodes(Integer... ids) {
+    return new TreeSet<>(Stream.of(ids).map(NodeId::new).toList());
+  }
+
+  private static List<String> explanation(Segment open, Segment... sealed) {
     return ForceSealCommand.explanation(
-        new ForceSealCommand.Loss("t", 0, List.of(sealed), open, Set.of(2, 3)));
+        new ForceSealCommand.Loss("t", 0, List.of(sealed), open, nodes(2, 3)));
   }
 
   @Test
@@ -206,23 +251,22 @@ final class OperatorOutputTest {
             line -> line.contains("NO REPLICA IS LEFT: EVERY RECORD FROM OFFSET 100 ON IS LOST"));
     assertThat(explanation(open("1", "2", "3(down)")))
         .anyMatch(line -> line.contains("ENOUGH REPLICAS ANSWER"));
-    SegmentLine before = new SegmentLine(0, 8, 3, 40, 100, "sealed", 2, List.of("2(down)"), 1);
-    assertThat(before.isLostWith(Set.of(2))).isTrue();
-    assertThat(before.isLostWith(Set.of(3))).as("it may come back").isFalse();
+    Segment before = sealed(8, 40, 100, 1, "2(down)");
+    assertThat(before.isLostWith(nodes(2))).isTrue();
+    assertThat(before.isLostWith(nodes(3))).as("it may come back").isFalse();
     assertThat(explanation(open("1", "2(down)", "3(lost)"), before))
         .contains("!! ALSO LOST: 1 sealed segment with offsets from 40 to 99,");
   }
 
   @Test
   void forceSealGivesUpWhatTwoDisksHadTogether() {
-    SegmentLine both = new SegmentLine(0, 7, 2, 0, 40, "sealed", 2, List.of("2(down)", "3"), 2);
-    SegmentLine gone =
-        new SegmentLine(0, 8, 2, 40, 90, "sealed", 2, List.of("2(down)", "3(down)"), 2);
-    TopicSegments all = new TopicSegments("t", List.of(both, gone), List.of(), 0);
-    assertThat(ForceSealCommand.Loss.of(all, 0, Set.of(2))).isNull();
-    ForceSealCommand.Loss loss = ForceSealCommand.Loss.of(all, 0, Set.of(2, 3));
+    Segment both = sealed(7, 0, 40, 2, "2(down)", "3");
+    Segment gone = sealed(8, 40, 90, 2, "2(down)", "3(down)");
+    TopicSegments all = new TopicSegments("t", List.of(both, gone), List.of(), Map.of());
+    assertThat(ForceSealCommand.Loss.of(all, 0, nodes(2))).isNull();
+    ForceSealCommand.Loss loss = ForceSealCommand.Loss.of(all, 0, nodes(2, 3));
     assertThat(Objects.requireNonNull(loss).sealed()).containsExactly(gone);
-    assertThat(ForceSealCommand.summary(new TreeSet<>(List.of(2, 3)), List.of(loss)))
+    assertThat(ForceSealCommand.summary(nodes(2, 3), List.of(loss)))
         .startsWith(
             "1 partitions lose records with nodes 2, 3:",
             "  t-0: 1 sealed segment with offsets from 40 to 89");
@@ -231,10 +275,10 @@ final class OperatorOutputTest {
   /// Node 2 was wiped once, has another store now, and is down.
   @Test
   void forceSealGivesUpNothingOnANodeThatOnlyLostAnEarlierStore() {
-    SegmentLine lost = new SegmentLine(0, 7, 2, 0, 40, "sealed", 2, List.of("2(lost)"), 1);
-    SegmentLine down = new SegmentLine(0, 8, 3, 40, 100, "sealed", 2, List.of("2(down)"), 1);
+    Segment lost = sealed(7, 0, 40, 1, "2(lost)");
+    Segment down = sealed(8, 40, 100, 1, "2(down)");
     TopicSegments all =
-        new TopicSegments("t", List.of(lost, down, open("1", "2(lost)", "3")), List.of(), 0);
+        new TopicSegments("t", List.of(lost, down, open("1", "2(lost)", "3")), List.of(), Map.of());
     assertThat(ForceSealCommand.lossOf(all, 0).sealed()).containsExactly(lost);
   }
 }

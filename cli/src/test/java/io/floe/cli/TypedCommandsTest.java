@@ -114,15 +114,16 @@ final class TypedCommandsTest {
                 units already exists with 1 partition; nothing was changed
                 """,
                 "floe: retention.ms=7d is 604800000 ms (7 days)\n"));
-    assertThat(log.describeTopic("units").configs())
+    assertThat(log.topics().describe("units").configs())
         .isEqualTo(Map.of("retention.ms", "604800000", "unclean.leader.election.enable", "false"));
   }
 
   @Test
   void altersWithUnitsAndDeletesWhatExists() throws Exception {
-    log.createTopic("sized", 1, 1, Map.of());
+    log.topics().create("sized", 1, 1, Map.of());
     assertThat(shell("floe topic alter sized -b $NODE -c retention.bytes=1GB").exitCode()).isZero();
-    assertThat(log.describeTopic("sized").configs()).containsEntry("retention.bytes", "1000000000");
+    assertThat(log.topics().describe("sized").configs())
+        .containsEntry("retention.bytes", "1000000000");
 
     assertThat(shell("floe topic delete --if-exists absent sized -b $NODE"))
         .isEqualTo(new Result(0, "absent does not exist\ndeleted sized\n", ""));
@@ -131,17 +132,17 @@ final class TypedCommandsTest {
   @Test
   void suggestsANameToAnyKafkaClient() {
     Map<String, String> misspelt = Map.of("retenton.ms", "1");
-    log.createTopic("spelling", 1, 1, Map.of());
+    log.topics().create("spelling", 1, 1, Map.of());
 
-    assertThatThrownBy(() -> log.createTopic("other", 1, 1, misspelt))
+    assertThatThrownBy(() -> log.topics().create("other", 1, 1, misspelt))
         .hasMessageEndingWith("did you mean retention.ms?");
-    assertThatThrownBy(() -> log.alterTopic("spelling", -1, misspelt, List.of()))
+    assertThatThrownBy(() -> log.topics().alter("spelling", -1, misspelt, List.of()))
         .hasMessageEndingWith("did you mean retention.ms?");
   }
 
   @Test
   void keepsTheBytesOfArgumentsAndConvertsText() throws Exception {
-    log.createTopic("cities", 1, 1, Map.of());
+    log.topics().create("cities", 1, 1, Map.of());
 
     Result result =
         shell(
@@ -161,7 +162,7 @@ final class TypedCommandsTest {
 
   @Test
   void describesPartitionsWithoutACommittedOffset() {
-    log.createTopic("lag", 2, 1, Map.of());
+    log.topics().create("lag", 2, 1, Map.of());
     try (RemoteProducer producer = log.producer(ProduceOptions.defaults())) {
       producer.send("lag", 1, null, new byte[1], List.of(), -1).join();
     }
@@ -174,7 +175,7 @@ final class TypedCommandsTest {
 
   @Test
   void callsAHealthySingleNodeHealthy() throws Exception {
-    log.createTopic("replicated", 1, 3, Map.of());
+    log.topics().create("replicated", 1, 3, Map.of());
 
     Result doctor = shell("floe doctor -b $NODE");
 

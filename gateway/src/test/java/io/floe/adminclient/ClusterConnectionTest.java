@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.adminclient.ConsumeOptions.Start;
 import io.floe.adminclient.RemoteException.Kind;
+import io.floe.api.admin.ClusterHealth;
+import io.floe.api.admin.TopicSegments;
 import io.floe.api.log.LogRead;
 import io.floe.consensus.placement.NodeStatus;
 import io.floe.gateway.GatewayFixture;
@@ -84,13 +86,13 @@ final class ClusterConnectionTest {
 
   @Test
   void createsListsDescribesAndDeletesTopics() {
-    CreatedTopic created = remote.createTopic("b", 3, 2, Map.of("retention.ms", "5000"));
+    CreatedTopic created = remote.topics().create("b", 3, 2, Map.of("retention.ms", "5000"));
     assertThat(created.partitions()).isEqualTo(3);
     assertThat(created.replicas()).as("asked for 2, there is one node").isEqualTo(1);
-    remote.createTopic("a", -1, -1, Map.of());
-    assertThat(remote.listTopics()).containsExactly("a", "b");
+    remote.topics().create("a", -1, -1, Map.of());
+    assertThat(remote.topics().list()).containsExactly("a", "b");
     produce("b", 1, "x", "y");
-    TopicDescription described = remote.describeTopic("b");
+    TopicDescription described = remote.topics().describe("b");
     assertThat(described.configs()).isEqualTo(Map.of("retention.ms", "5000"));
     assertThat(described.retentionDefaults()).isEqualTo(Map.of("retention.bytes", "-1"));
     assertThat(described.id()).isEqualTo(created.id());
@@ -103,40 +105,41 @@ final class ClusterConnectionTest {
     assertThat(partition.replicas()).containsExactly(7);
     assertThat(partition.earliest()).isZero();
     assertThat(partition.latest()).isEqualTo(2);
-    remote.deleteTopic("b");
-    assertThat(remote.listTopics()).containsExactly("a");
+    remote.topics().delete("b");
+    assertThat(remote.topics().list()).containsExactly("a");
   }
 
   @Test
   void altersTheNumberOfCopiesWithTheSettings() {
-    remote.createTopic("t", 1, 1, Map.of());
+    remote.topics().create("t", 1, 1, Map.of());
     fixture.log.register(new NodeId(3), "127.0.0.1", fixture.port());
-    remote.alterTopic("t", 3, Map.of("min.insync.replicas", "2"), List.of());
-    TopicDescription altered = remote.describeTopic("t");
+    remote.topics().alter("t", 3, Map.of("min.insync.replicas", "2"), List.of());
+    TopicDescription altered = remote.topics().describe("t");
     assertThat(altered.replicationFactor()).isEqualTo(3);
     assertThat(altered.configs()).isEqualTo(Map.of("min.insync.replicas", "2"));
-    assertKind(Kind.INVALID, () -> remote.alterTopic("t", 1, Map.of(), List.of()));
-    assertKind(Kind.INVALID, () -> remote.alterTopic("t", 99, Map.of(), List.of()));
-    remote.alterTopic("t", -1, Map.of(), List.of("min.insync.replicas"));
-    assertThat(remote.describeTopic("t").replicationFactor()).isEqualTo(3);
+    assertKind(Kind.INVALID, () -> remote.topics().alter("t", 1, Map.of(), List.of()));
+    assertKind(Kind.INVALID, () -> remote.topics().alter("t", 99, Map.of(), List.of()));
+    remote.topics().alter("t", -1, Map.of(), List.of("min.insync.replicas"));
+    assertThat(remote.topics().describe("t").replicationFactor()).isEqualTo(3);
   }
 
   @Test
   void reportsAnAckQuorumBelowMinInsyncReplicas() {
     Map<String, String> two = Map.of("min.insync.replicas", "2");
-    assertKind(Kind.INVALID, () -> remote.createTopic("t", 1, 3, two));
-    remote.createTopic("t", 1, -1, two);
-    assertThat(remote.describeTopic("t").quorumShortfall())
+    assertKind(Kind.INVALID, () -> remote.topics().create("t", 1, 3, two));
+    remote.topics().create("t", 1, -1, two);
+    assertThat(remote.topics().describe("t").quorumShortfall())
         .isEqualTo(new TopicDescription.QuorumShortfall(1, 2));
-    assertThat(remote.diagnose().findings().getFirst().kind()).isEqualTo("QUORUM_BELOW_MIN_INSYNC");
-    remote.alterTopic("t", -1, Map.of(), two.keySet());
-    assertThat(remote.describeTopic("t").quorumShortfall()).isNull();
-    assertThat(remote.diagnose().isHealthy()).isTrue();
+    assertThat(remote.cluster().health().findings().getFirst().kind())
+        .isEqualTo("QUORUM_BELOW_MIN_INSYNC");
+    remote.topics().alter("t", -1, Map.of(), two.keySet());
+    assertThat(remote.topics().describe("t").quorumShortfall()).isNull();
+    assertThat(remote.cluster().health().isHealthy()).isTrue();
   }
 
   @Test
   void compressesWithoutAUsableTemporaryDirectory(@TempDir Path directory) throws Exception {
-    remote.createTopic("t", 1, 1, Map.of());
+    remote.topics().create("t", 1, 1, Map.of());
     // Not even root can create anything below a file.
     Path output = Files.createFile(directory.resolve("output"));
     Process process =
@@ -156,7 +159,7 @@ final class ClusterConnectionTest {
     } finally {
       process.destroyForcibly();
     }
-    assertThat(remote.describeTopic("t").partitions().getFirst().latest()).isEqualTo(1);
+    assertThat(remote.topics().describe("t").partitions().getFirst().latest()).isEqualTo(1);
   }
 
   /// A native library is loaded once in a JVM, so this runs in a process of its own.
@@ -175,44 +178,45 @@ final class ClusterConnectionTest {
 
   @Test
   void addsPartitionsAndTakesNoneAway() {
-    remote.createTopic("t", 2, 1, Map.of());
-    remote.addPartitions("t", 3);
-    assertThat(remote.describeTopic("t").partitions()).hasSize(3);
-    assertKind(Kind.INVALID, () -> remote.addPartitions("t", 3));
-    assertKind(Kind.INVALID, () -> remote.addPartitions("t", 0));
-    assertKind(Kind.UNKNOWN_TOPIC, () -> remote.addPartitions("none", 3));
+    remote.topics().create("t", 2, 1, Map.of());
+    remote.topics().addPartitions("t", 3);
+    assertThat(remote.topics().describe("t").partitions()).hasSize(3);
+    assertKind(Kind.INVALID, () -> remote.topics().addPartitions("t", 3));
+    assertKind(Kind.INVALID, () -> remote.topics().addPartitions("t", 0));
+    assertKind(Kind.UNKNOWN_TOPIC, () -> remote.topics().addPartitions("none", 3));
   }
 
   @Test
   void aPartitionWithoutAWriterDoesNotHideTheOthers() {
-    remote.createTopic("t", 2, 1, Map.of());
+    remote.topics().create("t", 2, 1, Map.of());
     produce("t", 0, "a", "b");
     fixture.log.register(new NodeId(3), "elsewhere", 9);
     fixture.log.handOver("t", 1, new NodeId(3), Duration.ZERO);
     fixture.log.down(new NodeId(3));
 
-    List<TopicDescription.PartitionDescription> partitions = remote.describeTopic("t").partitions();
+    List<TopicDescription.PartitionDescription> partitions =
+        remote.topics().describe("t").partitions();
     assertThat(partitions.get(0).latest()).isEqualTo(2);
     assertThat(partitions.get(1).leader()).isEqualTo(-1);
     assertThat(partitions.get(1).earliest()).isEqualTo(-1);
     assertThat(partitions.get(1).latest()).isEqualTo(-1);
-    remote.requirePartition("t", 1);
-    remote.requirePartition("t", -1);
-    assertKind(Kind.UNKNOWN_PARTITION, () -> remote.requirePartition("t", 2));
-    assertKind(Kind.UNKNOWN_PARTITION, () -> remote.requirePartition("t", -2));
+    remote.topics().requirePartition("t", 1);
+    remote.topics().requirePartition("t", -1);
+    assertKind(Kind.UNKNOWN_PARTITION, () -> remote.topics().requirePartition("t", 2));
+    assertKind(Kind.UNKNOWN_PARTITION, () -> remote.topics().requirePartition("t", -2));
     assertThat(consume(ConsumeOptions.earliest("t").withCount(2))).containsExactly("a", "b");
   }
 
   @Test
   void tellsMistakesByTheirKind() {
-    remote.createTopic("a", 1, 1, Map.of());
-    assertKind(Kind.TOPIC_EXISTS, () -> remote.createTopic("a", 1, 1, Map.of()));
-    assertKind(Kind.INVALID, () -> remote.createTopic("no spaces", 1, 1, Map.of()));
-    assertKind(Kind.INVALID, () -> remote.createTopic("b", 0, 1, Map.of()));
-    assertKind(Kind.INVALID, () -> remote.createTopic("b", 1, 1, Map.of("no.such", "1")));
-    assertKind(Kind.UNKNOWN_TOPIC, () -> remote.deleteTopic("none"));
-    assertKind(Kind.UNKNOWN_TOPIC, () -> remote.describeTopic("none"));
-    assertThatThrownBy(() -> remote.requireTopic("none"))
+    remote.topics().create("a", 1, 1, Map.of());
+    assertKind(Kind.TOPIC_EXISTS, () -> remote.topics().create("a", 1, 1, Map.of()));
+    assertKind(Kind.INVALID, () -> remote.topics().create("no spaces", 1, 1, Map.of()));
+    assertKind(Kind.INVALID, () -> remote.topics().create("b", 0, 1, Map.of()));
+    assertKind(Kind.INVALID, () -> remote.topics().create("b", 1, 1, Map.of("no.such", "1")));
+    assertKind(Kind.UNKNOWN_TOPIC, () -> remote.topics().delete("none"));
+    assertKind(Kind.UNKNOWN_TOPIC, () -> remote.topics().describe("none"));
+    assertThatThrownBy(() -> remote.topics().require("none"))
         .hasMessageContaining("there is no such topic");
     assertKind(Kind.UNKNOWN_TOPIC, () -> remote.consume(ConsumeOptions.earliest("none")));
     assertKind(
@@ -229,7 +233,7 @@ final class ClusterConnectionTest {
 
   @Test
   void consumesFromEveryStartUntilTheEnd() {
-    remote.createTopic("t", 1, 1, Map.of());
+    remote.topics().create("t", 1, 1, Map.of());
     produce("t", 0, "a", "b", "c", "d");
     ConsumeOptions all = ConsumeOptions.earliest("t").withUntilEnd(true);
     assertThat(consume(all)).containsExactly("a", "b", "c", "d");
@@ -242,7 +246,7 @@ final class ClusterConnectionTest {
 
   @Test
   void givesUpWhenNothingComesBeforeTheEnd() {
-    remote.createTopic("t", 1, 1, Map.of());
+    remote.topics().create("t", 1, 1, Map.of());
     produce("t", 0, "a");
     fixture.log.memory("t", 0).readAs(new LogRead.AtEnd(0));
     try (RemoteRecords records =
@@ -256,7 +260,7 @@ final class ClusterConnectionTest {
 
   @Test
   void aMemberWithoutAPartitionEndsWhenTheOthersHaveReadAll() {
-    remote.createTopic("t", 1, 1, Map.of());
+    remote.topics().create("t", 1, 1, Map.of());
     ConsumeOptions inGroup =
         new ConsumeOptions("t", "g", Set.of(), new Start.Earliest(), -1, false);
     assertThat(consume(inGroup.withUntilEnd(true))).isEmpty();
@@ -274,7 +278,7 @@ final class ClusterConnectionTest {
 
   @Test
   void keepsKeyHeadersAndTimestamp() {
-    remote.createTopic("t", 1, 1, Map.of());
+    remote.topics().create("t", 1, 1, Map.of());
     produce("t", 0, "a");
     try (RemoteRecords records = remote.consume(ConsumeOptions.earliest("t").withCount(1))) {
       RemoteRecord record = records.next();
@@ -288,7 +292,7 @@ final class ClusterConnectionTest {
 
   @Test
   void endsTheIterationWhenClosedMeanwhile() throws Exception {
-    remote.createTopic("t", 1, 1, Map.of());
+    remote.topics().create("t", 1, 1, Map.of());
     RemoteRecords records = remote.consume(ConsumeOptions.earliest("t"));
     CompletableFuture<Boolean> next = CompletableFuture.supplyAsync(records::hasNext);
     Thread.sleep(200);
@@ -298,7 +302,7 @@ final class ClusterConnectionTest {
 
   @Test
   void failsTheFutureOfARecordThatIsTooLarge() {
-    remote.createTopic("t", 1, 1, Map.of("max.message.bytes", "2000"));
+    remote.topics().create("t", 1, 1, Map.of("max.message.bytes", "2000"));
     try (RemoteProducer producer = remote.producer(ProduceOptions.defaults())) {
       CompletableFuture<Position> sent =
           producer.send("t", 0, null, new byte[5_000], List.of(), -1);
@@ -312,8 +316,8 @@ final class ClusterConnectionTest {
 
   @Test
   void theTopicDecidesHowLargeARecordMayBe() {
-    remote.createTopic("t", 1, 1, Map.of("max.message.bytes", Integer.toString(16 << 20)));
-    remote.createTopic("small", 1, 1, Map.of());
+    remote.topics().create("t", 1, 1, Map.of("max.message.bytes", Integer.toString(16 << 20)));
+    remote.topics().create("small", 1, 1, Map.of());
     byte[] value = new byte[(16 << 20) - 1_000];
     try (RemoteProducer producer = remote.producer(ProduceOptions.defaults())) {
       assertThat(producer.send("t", 0, null, value, List.of(), -1).join().offset()).isZero();
@@ -326,18 +330,18 @@ final class ClusterConnectionTest {
   @Test
   void drainsNodesAndEndsIt() {
     fixture.log.register(new NodeId(3), "elsewhere", 9);
-    remote.setDraining(3, true);
+    remote.cluster().setDraining(3, true);
     assertThat(isDraining(3)).isTrue();
-    remote.setDraining(3, true);
-    assertThat(remote.diagnose().findings())
-        .extracting(ClusterHealth.HealthFinding::kind)
+    remote.cluster().setDraining(3, true);
+    assertThat(remote.cluster().health().findings())
+        .extracting(ClusterHealth.Finding::kind)
         .contains("DRAINED");
     // The last one that takes copies: refused at once, with the reason.
-    assertThatThrownBy(() -> remote.setDraining(MemoryLog.NODE.value(), true))
+    assertThatThrownBy(() -> remote.cluster().setDraining(MemoryLog.NODE.value(), true))
         .hasMessageContaining("the last that does not drain");
-    remote.setDraining(3, false);
+    remote.cluster().setDraining(3, false);
     assertThat(isDraining(3)).isFalse();
-    assertThatThrownBy(() -> remote.setDraining(8, true))
+    assertThatThrownBy(() -> remote.cluster().setDraining(8, true))
         .hasMessageContaining("there is no node 8");
   }
 
@@ -347,55 +351,57 @@ final class ClusterConnectionTest {
 
   @Test
   void saysWhatIsWrong() {
-    assertThat(remote.diagnose().isHealthy()).isTrue();
-    assertThat(remote.diagnose().safeToStop()).as("the only voter").isEmpty();
-    remote.createTopic("t", 3, 3, Map.of());
-    ClusterHealth.HealthFinding lowered = remote.diagnose().findings().getFirst();
+    assertThat(remote.cluster().health().isHealthy()).isTrue();
+    assertThat(remote.cluster().health().safeToStop()).as("the only voter").isEmpty();
+    remote.topics().create("t", 3, 3, Map.of());
+    ClusterHealth.Finding lowered = remote.cluster().health().findings().getFirst();
     assertThat(lowered.kind()).isEqualTo("FACTOR_LOWERED");
-    assertThat(lowered.severity()).isEqualTo("INFO");
+    assertThat(lowered.severity()).isEqualTo(ClusterHealth.Severity.INFO);
     assertThat(lowered.partitionCount()).isEqualTo(3);
-    assertThat(lowered.partitions()).containsExactly("t-0", "t-1", "t-2");
+    assertThat(lowered.partitions()).map(Object::toString).containsExactly("t-0", "t-1", "t-2");
     fixture.log.sealDamaged("t", 1, 9);
-    assertThat(remote.diagnose().isHealthy()).isFalse();
-    assertThat(remote.diagnose().findings().getFirst().kind()).isEqualTo("DATA_DAMAGED");
-    assertThat(remote.plannedMoves()).isEmpty();
+    assertThat(remote.cluster().health().isHealthy()).isFalse();
+    assertThat(remote.cluster().health().findings().getFirst().kind()).isEqualTo("DATA_DAMAGED");
+    assertThat(remote.segments().planRebalance()).isEmpty();
   }
 
   @Test
   void saysWhoseDiskIsFull() {
     fixture.log.admin.said(
         new NodeStatus("write of /a\tb/1.log failed: no space left", new TreeMap<>()));
-    ClusterHealth health = remote.diagnose();
+    ClusterHealth health = remote.cluster().health();
     assertThat(health.isHealthy()).isFalse();
     assertThat(health.findings().getFirst().kind()).isEqualTo("DISK_FULL");
-    assertThat(health.findings().getFirst().nodes()).containsExactly(MemoryLog.NODE.value());
+    assertThat(health.findings().getFirst().nodes()).containsExactly(MemoryLog.NODE);
     assertThat(health.findings().getFirst().what()).contains("/a b/1.log failed: no space left");
   }
 
   /// Kafka's protocol has no strings above 32,767 bytes.
   @Test
   void listsMoreSegmentsThanAStringHolds() {
-    remote.createTopic("wide", 2_000, 1, Map.of());
-    assertThat(remote.segments("wide").segments())
-        .extracting(TopicSegments.SegmentLine::partition)
+    remote.topics().create("wide", 2_000, 1, Map.of());
+    assertThat(remote.segments().list("wide").segments())
+        .extracting(TopicSegments.Segment::partition)
         .containsExactlyElementsOf(IntStream.range(0, 2_000).boxed().toList());
   }
 
   @Test
   void listsSegments() {
-    remote.createTopic("t", 2, 1, Map.of());
+    remote.topics().create("t", 2, 1, Map.of());
     fixture.log.sealDamaged("t", 1, 9);
-    TopicSegments segments = remote.segments("t");
+    TopicSegments segments = remote.segments().list("t");
     assertThat(segments.segments()).hasSize(3);
-    TopicSegments.SegmentLine sealed = segments.segments().get(1);
+    TopicSegments.Segment sealed = segments.segments().get(1);
     assertThat(sealed.partition()).isEqualTo(1);
     assertThat(sealed.baseOffset()).isZero();
     assertThat(sealed.endOffset()).isEqualTo(9);
-    assertThat(sealed.state()).isEqualTo("sealed, damaged");
-    assertThat(sealed.replicas()).containsExactly(MemoryLog.NODE.toString());
+    assertThat(sealed.state()).isEqualTo(new TopicSegments.State.Sealed(true));
+    assertThat(sealed.replicas())
+        .containsExactly(
+            new TopicSegments.Replica(MemoryLog.NODE, TopicSegments.Replica.Status.LIVE));
     assertThat(segments.segments().get(2).endOffset()).isEqualTo(-1);
-    assertThat(segments.segments().get(2).state()).isEqualTo("open");
+    assertThat(segments.segments().get(2).state()).isEqualTo(new TopicSegments.State.Open());
     assertThat(segments.gaps()).isEmpty();
-    assertKind(Kind.UNKNOWN_TOPIC, () -> remote.segments("nowhere"));
+    assertKind(Kind.UNKNOWN_TOPIC, () -> remote.segments().list("nowhere"));
   }
 }

@@ -5,18 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.api.admin.ClusterReply;
 import io.floe.api.admin.PartitionName;
+import io.floe.api.admin.PlannedMove;
 import io.floe.api.admin.ReplicaCheck;
 import io.floe.api.admin.VerificationReport;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.MemoryLog;
 import io.floe.gateway.RecordedReplication;
+import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,12 +30,12 @@ final class NodeOperationsTest {
 
   private GatewayFixture fixture;
   private ClusterConnection remote;
-  private RecordedReplication upkeep;
+  private RecordedReplication replication;
 
   @BeforeEach
   void start() throws Exception {
     fixture = GatewayFixture.start();
-    upkeep = fixture.log.admin.replication;
+    replication = fixture.log.admin.replication;
     remote = ClusterConnection.connect(fixture.bootstrap());
   }
 
@@ -47,12 +48,12 @@ final class NodeOperationsTest {
   @Test
   void verifiesATopicOrAllAndSaysWhatIsBad() {
     fixture.log.create("t", 1, Map.of());
-    assertThat(remote.verification(NODE, "a")).as("nobody asked").isNull();
-    remote.verifyCopies(NODE, "a", "t");
-    remote.verifyCopies(NODE, "b", null);
-    assertThat(upkeep.told).containsExactly("verify a one", "verify b all");
-    upkeep.reports.add(new VerificationReport("a", true, 7, 7, 1_000, 2, List.of(), 0));
-    upkeep.reports.add(
+    assertThat(remote.segments().verification(NODE, "a")).as("nobody asked").isNull();
+    remote.segments().verify(NODE, "a", "t");
+    remote.segments().verify(NODE, "b", null);
+    assertThat(replication.told).containsExactly("verify a one", "verify b all");
+    replication.reports.add(new VerificationReport("a", true, 7, 7, 1_000, 2, List.of(), 0));
+    replication.reports.add(
         new VerificationReport(
             "b",
             false,
@@ -69,34 +70,57 @@ final class NodeOperationsTest {
                     ReplicaCheck.Verdict.DAMAGED,
                     "offsets [31, 32):\tCRC\nat 5")),
             1));
-    ReplicaVerification whole = Objects.requireNonNull(remote.verification(NODE, "a"));
+    VerificationReport whole = Objects.requireNonNull(remote.segments().verification(NODE, "a"));
     assertThat(whole.isDone()).isTrue();
     assertThat(whole.checked()).isEqualTo(7);
     assertThat(whole.openSegments()).isEqualTo(2);
-    assertThat(whole.bad()).isEmpty();
-    ReplicaVerification underWay = Objects.requireNonNull(remote.verification(NODE, "b"));
+    assertThat(whole.found()).isEmpty();
+    VerificationReport underWay = Objects.requireNonNull(remote.segments().verification(NODE, "b"));
     assertThat(underWay)
         .isEqualTo(
-            new ReplicaVerification(
-                NODE,
+            new VerificationReport(
+                "b",
                 false,
                 9,
                 3,
                 1 << 20,
                 0,
-                1,
                 List.of(
-                    new ReplicaVerification.BadCopy(
-                        "t", 0, 12, 30, 40, "DAMAGED", "offsets [31, 32): CRC at 5"))));
-    assertThat(remote.verification(NODE, "c")).isNull();
+                    new ReplicaCheck(
+                        new PartitionName("t", 0),
+                        new SegmentId(12),
+                        30,
+                        40,
+                        ReplicaCheck.Verdict.DAMAGED,
+                        "offsets [31, 32): CRC at 5")),
+                1));
+    assertThat(remote.segments().verification(NODE, "c")).isNull();
   }
 
   @Test
-  void movesALeaderOrACopyAtTheWriter() {
+  void movesALeaderOrAReplicaAtTheWriter() {
     fixture.log.create("t", 2, Map.of());
-    remote.move(NODE, new PlannedMove("t", 1, 5, NODE, 3, "LEADERS"));
-    remote.move(NODE, new PlannedMove("t", 1, 5, 2, 3, "COPIES"));
-    assertThat(upkeep.told)
+    remote
+        .segments()
+        .move(
+            MemoryLog.NODE,
+            new PlannedMove(
+                new PartitionName("t", 1),
+                new SegmentId(5),
+                new NodeId(NODE),
+                new NodeId(3),
+                PlannedMove.Reason.LEADERS));
+    remote
+        .segments()
+        .move(
+            MemoryLog.NODE,
+            new PlannedMove(
+                new PartitionName("t", 1),
+                new SegmentId(5),
+                new NodeId(2),
+                new NodeId(3),
+                PlannedMove.Reason.COPIES));
+    assertThat(replication.told)
         .containsExactly(
             "move 1 segment 5 writer 3 copy null to null", "move 1 segment 5 writer 3 copy 2 to 3");
   }
@@ -104,40 +128,65 @@ final class NodeOperationsTest {
   @Test
   void sealsByForceWithTheReasonAsItWasWritten() {
     fixture.log.create("t", 1, Map.of());
-    remote.forceSeal(NODE, "t", 0, "two disks broke: rack 3, row 4");
-    assertThat(upkeep.told).containsExactly("force 0: two disks broke: rack 3, row 4");
-    remote.giveUp(NODE, "t", 0, new TreeSet<>(Set.of(3, 12)), "row 4: burnt");
-    assertThat(upkeep.told)
+    remote.segments().forceSeal(NODE, new PartitionName("t", 0), "two disks broke: rack 3, row 4");
+    assertThat(replication.told).containsExactly("force 0: two disks broke: rack 3, row 4");
+    remote
+        .segments()
+        .giveUp(
+            NODE, new PartitionName("t", 0), Set.of(new NodeId(3), new NodeId(12)), "row 4: burnt");
+    assertThat(replication.told)
         .last()
         .asString()
         .startsWith("give up 0 with [")
         .endsWith("row 4: burnt");
-    remote.giveUp(NODE, "t", 0, Set.of(), "known to be lost");
-    assertThat(upkeep.told).last().isEqualTo("give up 0 with []: known to be lost");
-    upkeep.forceReply = new ClusterReply(false, "nothing has to be given up");
-    assertThatThrownBy(() -> remote.forceSeal(NODE, "t", 0, "again"))
+    remote.segments().giveUp(NODE, new PartitionName("t", 0), Set.of(), "known to be lost");
+    assertThat(replication.told).last().isEqualTo("give up 0 with []: known to be lost");
+    replication.forceReply = new ClusterReply(false, "nothing has to be given up");
+    assertThatThrownBy(() -> remote.segments().forceSeal(NODE, new PartitionName("t", 0), "again"))
         .isInstanceOf(RemoteException.class)
         .hasMessageContaining("nothing has to be given up");
   }
 
   @Test
-  void refusesOrdersThatAreNone() {
+  void refusesInvalidOperations() {
     List<Runnable> wrong = new ArrayList<>();
-    wrong.add(() -> remote.verifyCopies(NODE, "a", "nowhere"));
-    wrong.add(() -> remote.verifyCopies(NODE, "a b", null));
-    wrong.add(() -> remote.verifyCopies(NODE, "x".repeat(37), null));
-    wrong.add(() -> remote.move(NODE, new PlannedMove("nowhere", 0, 5, NODE, 3, "LEADERS")));
-    wrong.add(() -> remote.move(NODE, new PlannedMove("t", 7, 5, NODE, 3, "LEADERS")));
-    wrong.add(() -> remote.move(NODE, new PlannedMove("t", 0, -5, NODE, 3, "LEADERS")));
-    wrong.add(() -> remote.forceSeal(NODE, "nowhere", 0, "why"));
-    wrong.add(() -> remote.forceSeal(NODE, "t", -1, "why"));
-    wrong.add(() -> remote.forceSeal(NODE, "t", 0, ""));
-    wrong.add(() -> remote.giveUp(NODE, "t", 0, Set.of(), ""));
-    wrong.add(() -> remote.giveUp(NODE, "t", 0, Set.of(-1), "why"));
+    wrong.add(() -> remote.segments().verify(NODE, "a", "nowhere"));
+    wrong.add(() -> remote.segments().verify(NODE, "a b", null));
+    wrong.add(() -> remote.segments().verify(NODE, "x".repeat(37), null));
+    wrong.add(
+        () ->
+            remote
+                .segments()
+                .move(
+                    MemoryLog.NODE,
+                    new PlannedMove(
+                        new PartitionName("nowhere", 0),
+                        new SegmentId(5),
+                        new NodeId(NODE),
+                        new NodeId(3),
+                        PlannedMove.Reason.LEADERS)));
+    wrong.add(
+        () ->
+            remote
+                .segments()
+                .move(
+                    MemoryLog.NODE,
+                    new PlannedMove(
+                        new PartitionName("t", 7),
+                        new SegmentId(5),
+                        new NodeId(NODE),
+                        new NodeId(3),
+                        PlannedMove.Reason.LEADERS)));
+    wrong.add(() -> remote.segments().forceSeal(NODE, new PartitionName("nowhere", 0), "why"));
+    wrong.add(() -> remote.segments().forceSeal(NODE, new PartitionName("t", -1), "why"));
+    wrong.add(() -> remote.segments().forceSeal(NODE, new PartitionName("t", 0), ""));
+    wrong.add(() -> remote.segments().giveUp(NODE, new PartitionName("t", 0), Set.of(), ""));
     fixture.log.create("t", 1, Map.of());
     for (int i = 0; i < wrong.size(); i++) {
-      assertThatThrownBy(wrong.get(i)::run).as("order %d", i).isInstanceOf(RemoteException.class);
+      assertThatThrownBy(wrong.get(i)::run)
+          .as("operation %d", i)
+          .isInstanceOf(RemoteException.class);
     }
-    assertThat(upkeep.told).isEmpty();
+    assertThat(replication.told).isEmpty();
   }
 }

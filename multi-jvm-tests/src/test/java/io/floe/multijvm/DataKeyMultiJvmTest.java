@@ -2,7 +2,8 @@ package io.floe.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.adminclient.TopicSegments.SegmentLine;
+import io.floe.api.admin.TopicSegments;
+import io.floe.api.admin.TopicSegments.Segment;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.cluster.Tool;
@@ -83,7 +84,9 @@ final class DataKeyMultiJvmTest {
     long end = System.nanoTime() + LIMIT.toNanos();
     int next = RECORDS;
     while (segments(cluster).stream()
-        .noneMatch(one -> one.endOffset() > 0 && one.replicas().contains("3"))) {
+        .noneMatch(
+            one ->
+                one.endOffset() > 0 && one.live().stream().anyMatch(DataKeyMultiJvmTest::isOf3))) {
       assertThat(System.nanoTime()).as("node 3 takes part in time").isLessThan(end);
       send(bootstrap, next);
       next += RECORDS;
@@ -91,13 +94,12 @@ final class DataKeyMultiJvmTest {
     assertThat(cluster.deaths()).isNull();
   }
 
-  /// As the tool names a copy: `3`, `3(down)`.
-  private static boolean isOf3(String replica) {
-    return replica.startsWith("3");
+  private static boolean isOf3(TopicSegments.Replica replica) {
+    return replica.node().value() == 3;
   }
 
-  private static List<SegmentLine> segments(TestCluster cluster) throws Exception {
-    return Tool.retry(cluster, 1, LIMIT, log -> log.segments("t")).segments();
+  private static List<Segment> segments(TestCluster cluster) throws Exception {
+    return Tool.retry(cluster, 1, LIMIT, log -> log.segments().list("t")).segments();
   }
 
   private static void create(String bootstrap) throws Exception {

@@ -2,7 +2,7 @@ package io.floe.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.adminclient.TopicSegments.SegmentLine;
+import io.floe.api.admin.TopicSegments.Segment;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.cluster.Tool;
@@ -163,9 +163,9 @@ final class DataPathFaultsMultiJvmTest {
   }
 
   private static int writer(TestCluster cluster) throws Exception {
-    List<SegmentLine> segments =
-        Tool.retry(cluster, 1, LIMIT, log -> log.segments(PARTITION.topic()).segments());
-    return segments.getLast().writer();
+    List<Segment> segments =
+        Tool.retry(cluster, 1, LIMIT, log -> log.segments().list(PARTITION.topic()).segments());
+    return segments.getLast().writer().value();
   }
 
   /// An idempotent producer that sends numbers.

@@ -4,6 +4,7 @@ import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// The segment chains of a topic.
 ///
@@ -61,6 +62,18 @@ public record TopicSegments(
     /// How many replicas must answer to establish which records were acknowledged.
     public int recoveryQuorum() {
       return replicas.size() - ackQuorum + 1;
+    }
+
+    /// Whether records are lost if these nodes never return. A sealed segment is lost when no
+    /// replica remains; an open one when too few remain for its recovery quorum.
+    public boolean isLostWith(Set<NodeId> nodes) {
+      return isSealed()
+          ? live().isEmpty()
+              && missing().stream()
+                  .allMatch(
+                      each -> each.status() == Replica.Status.LOST || nodes.contains(each.node()))
+          : live().size() < recoveryQuorum()
+              && missing().stream().anyMatch(each -> nodes.contains(each.node()));
     }
   }
 

@@ -74,7 +74,7 @@ public final class ClusterCommand implements Runnable {
     public void run() {
       try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
-        ClusterDescription cluster = log.describeCluster();
+        ClusterDescription cluster = log.cluster().describe();
         if (isJson) {
           writeJson(out, cluster);
         } else {
@@ -156,7 +156,7 @@ public final class ClusterCommand implements Runnable {
   static final class AddVoter extends OfNode {
     @Override
     String change(ClusterConnection log) {
-      log.addVoter(node);
+      log.cluster().addVoter(node);
       return "node " + node + " is a voter";
     }
   }
@@ -174,7 +174,7 @@ public final class ClusterCommand implements Runnable {
   static final class RemoveNode extends OfNode {
     @Override
     String change(ClusterConnection log) {
-      log.removeNode(node);
+      log.cluster().removeNode(node);
       return "node " + node + " is removed";
     }
   }
@@ -187,7 +187,7 @@ public final class ClusterCommand implements Runnable {
   static final class TransferLeader extends OfNode {
     @Override
     String change(ClusterConnection log) {
-      log.transferLeadership(node);
+      log.cluster().transferLeadership(node);
       return "node " + node + " leads";
     }
   }
@@ -212,7 +212,7 @@ public final class ClusterCommand implements Runnable {
 
     @Override
     String change(ClusterConnection log) {
-      log.setDraining(node, !isUndo);
+      log.cluster().setDraining(node, !isUndo);
       return isUndo ? "node " + node + " drains no more" : "node " + node + " drains";
     }
   }

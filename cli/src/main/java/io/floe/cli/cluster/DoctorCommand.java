@@ -1,13 +1,16 @@
 package io.floe.cli.cluster;
 
 import io.floe.adminclient.ClusterConnection;
-import io.floe.adminclient.ClusterHealth;
-import io.floe.adminclient.ClusterHealth.HealthFinding;
+import io.floe.api.admin.ClusterHealth;
+import io.floe.api.admin.ClusterHealth.Finding;
+import io.floe.api.admin.ClusterHealth.Severity;
+import io.floe.api.admin.PartitionName;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
+import io.floe.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -48,7 +51,7 @@ public final class DoctorCommand implements Runnable {
     ClusterHealth health;
     try (ClusterConnection log = ClusterConnection.connect(node.address());
         StandardOutput out = StandardOutput.open()) {
-      health = log.diagnose();
+      health = log.cluster().health();
       if (isJson) {
         writeJson(out, health);
       } else {
@@ -62,14 +65,14 @@ public final class DoctorCommand implements Runnable {
 
   /// Only a healthy cluster is asked for its nodes: all of them are live then, and it answers.
   private static boolean isSingleNode(ClusterHealth health, ClusterConnection log) {
-    return health.isHealthy() && log.liveNodeCount() == 1;
+    return health.isHealthy() && log.cluster().liveNodeCount() == 1;
   }
 
   /// @param isSingleNode whether the cluster is healthy and has one node
   static List<String> lines(ClusterHealth health, boolean isSingleNode) {
     List<String> lines = new ArrayList<>(List.of(verdict(health)));
-    for (HealthFinding finding : health.findings()) {
-      if (isSingleNode && finding.kind().equals("FACTOR_LOWERED")) {
+    for (Finding finding : health.findings()) {
+      if (isSingleNode && finding.kind().equals(Finding.FACTOR_LOWERED)) {
         // True of every topic with the default replication factor. The last line covers it.
         continue;
       }
@@ -98,19 +101,19 @@ public final class DoctorCommand implements Runnable {
     if (health.isHealthy()) {
       return "healthy: all is well";
     }
-    return Stream.of(count(health, "ERROR", "error"), count(health, "WARN", "warning"))
+    return Stream.of(
+            count(health, Severity.ERROR, "error"), count(health, Severity.WARN, "warning"))
         .filter(count -> !count.isEmpty())
         .collect(Collectors.joining(", ", "NOT HEALTHY: ", ""));
   }
 
-  private static String count(ClusterHealth health, String severity, String noun) {
-    long count = health.findings().stream().filter(f -> f.severity().equals(severity)).count();
+  private static String count(ClusterHealth health, Severity severity, String noun) {
+    long count = health.findings().stream().filter(f -> f.severity() == severity).count();
     return count == 0 ? "" : count + " " + noun + (count == 1 ? "" : "s");
   }
 
-  private static String partitions(HealthFinding finding) {
-    List<String> shown =
-        finding.partitions().subList(0, Math.min(PARTITIONS_SHOWN, finding.partitions().size()));
+  private static String partitions(Finding finding) {
+    List<String> shown = names(finding).stream().limit(PARTITIONS_SHOWN).toList();
     int more = finding.partitionCount() - shown.size();
     return (finding.partitionCount() == 1
             ? "1 partition: "
@@ -119,28 +122,32 @@ public final class DoctorCommand implements Runnable {
         + (more > 0 ? " and " + more + " more" : "");
   }
 
+  private static List<String> names(Finding finding) {
+    return finding.partitions().stream().map(PartitionName::toString).toList();
+  }
+
   static void writeJson(StandardOutput out, ClusterHealth health) {
     Json.line(
         out,
         json -> {
           json.writeBooleanField("healthy", health.isHealthy());
           json.writeArrayFieldStart("safeToStop");
-          for (int id : health.safeToStop()) {
-            json.writeNumber(id);
+          for (NodeId id : health.safeToStop()) {
+            json.writeNumber(id.value());
           }
           json.writeEndArray();
           json.writeArrayFieldStart("findings");
-          for (HealthFinding finding : health.findings()) {
+          for (Finding finding : health.findings()) {
             json.writeStartObject();
-            json.writeStringField("severity", finding.severity());
+            json.writeStringField("severity", finding.severity().name());
             json.writeStringField("kind", finding.kind());
             json.writeArrayFieldStart("nodes");
-            for (int id : finding.nodes()) {
-              json.writeNumber(id);
+            for (NodeId id : finding.nodes()) {
+              json.writeNumber(id.value());
             }
             json.writeEndArray();
             json.writeNumberField("partitionCount", finding.partitionCount());
-            Json.strings(json, "partitions", finding.partitions());
+            Json.strings(json, "partitions", names(finding));
             json.writeStringField("what", finding.what());
             json.writeStringField("advice", finding.advice());
             json.writeEndObject();

@@ -3,15 +3,20 @@ package io.floe.cli.cluster;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ClusterDescription;
 import io.floe.adminclient.RemoteException;
-import io.floe.adminclient.TopicSegments;
-import io.floe.adminclient.TopicSegments.GapLine;
-import io.floe.adminclient.TopicSegments.SegmentLine;
+import io.floe.api.admin.PartitionName;
+import io.floe.api.admin.TopicSegments;
+import io.floe.api.admin.TopicSegments.Gap;
+import io.floe.api.admin.TopicSegments.Replica;
+import io.floe.api.admin.TopicSegments.Segment;
+import io.floe.api.admin.tunnel.ReportCodec;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
+import io.floe.model.NodeId;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -92,20 +97,20 @@ public final class ForceSealCommand implements Runnable {
   public record Loss(
       String topic,
       int partition,
-      List<SegmentLine> sealed,
-      @Nullable SegmentLine open,
-      Set<Integer> nodes) {
-    String name() {
-      return topic + "-" + partition;
+      List<Segment> sealed,
+      @Nullable Segment open,
+      Set<NodeId> nodes) {
+    PartitionName name() {
+      return new PartitionName(topic, partition);
     }
 
     /// Null when nothing waits for the nodes.
-    public static @Nullable Loss of(TopicSegments all, int partition, Set<Integer> nodes) {
-      List<SegmentLine> lost =
+    public static @Nullable Loss of(TopicSegments all, int partition, Set<NodeId> nodes) {
+      List<Segment> lost =
           all.segments().stream()
               .filter(line -> line.partition() == partition && line.isLostWith(nodes))
               .toList();
-      List<SegmentLine> sealed = lost.stream().filter(SegmentLine::isSealed).toList();
+      List<Segment> sealed = lost.stream().filter(Segment::isSealed).toList();
       return lost.isEmpty()
           ? null
           : new Loss(
@@ -125,18 +130,22 @@ public final class ForceSealCommand implements Runnable {
     if (lostNodes.isEmpty() == (topic == null) || (topic == null) != (partition == null)) {
       throw CommandFailure.usage("say either TOPIC and PARTITION or --lost-node ID");
     }
+    if (lostNodes.stream().anyMatch(id -> id < 0)) {
+      throw CommandFailure.usage("--lost-node takes node ids, which are 0 or more");
+    }
+    Set<NodeId> lost = new LinkedHashSet<>(lostNodes.stream().map(NodeId::new).toList());
     try (ClusterConnection log = ClusterConnection.connect(bootstrap.address());
         StandardOutput out = StandardOutput.open()) {
       List<Loss> losses = new ArrayList<>();
       if (topic != null && partition != null) {
-        TopicSegments all = log.segments(topic);
+        TopicSegments all = log.segments().list(topic);
         sayWhatIsNotListed(all);
         Loss loss = lossOf(all, partition);
         explanation(loss).forEach(out::line);
         losses.add(loss);
       } else {
-        losses.addAll(lossesWith(log, lostNodes));
-        summary(lostNodes, losses).forEach(out::line);
+        losses.addAll(lossesWith(log, lost));
+        summary(lost, losses).forEach(out::line);
       }
       out.flush();
       if (losses.isEmpty()) {
@@ -156,7 +165,7 @@ public final class ForceSealCommand implements Runnable {
         if (!loss.sealed().isEmpty()) {
           out.line(loss.name() + ": gave up " + offsetsOf(loss.sealed()));
         }
-        SegmentLine open = loss.open();
+        Segment open = loss.open();
         if (open != null) {
           out.line(loss.name() + ": " + result(open, await(log, loss, open, deadline)));
         }
@@ -165,38 +174,38 @@ public final class ForceSealCommand implements Runnable {
   }
 
   private void giveUp(ClusterConnection log, Loss loss, Set<Integer> reachable) {
-    SegmentLine open = loss.open();
-    int node = sealer(reachable, open == null ? List.of() : open.answering());
+    Segment open = loss.open();
+    int node = sealer(reachable, open == null ? List.of() : open.live());
     if (!loss.sealed().isEmpty()) {
-      log.giveUp(node, loss.topic(), loss.partition(), loss.nodes(), reason);
+      log.segments().giveUp(node, loss.name(), loss.nodes(), reason);
     }
     if (open != null) {
-      log.forceSeal(node, loss.topic(), loss.partition(), reason);
+      log.segments().forceSeal(node, loss.name(), reason);
     }
   }
 
   /// Of the partition that was named: its open segment, whether it needs force or not, and what
   /// else went with the nodes that this one misses.
   public static Loss lossOf(TopicSegments all, int partition) {
-    SegmentLine open = last(all, partition);
+    Segment open = last(all, partition);
     if (open == null) {
       throw new CommandFailure("topic " + all.topic() + " has no partition " + partition);
     }
     // Not the nodes of lost stores: they may have another one by now, which is only down.
-    Set<Integer> nodes = new TreeSet<>();
+    Set<NodeId> nodes = new TreeSet<>();
     open.missing().stream()
-        .filter(copy -> copy.endsWith("(down)"))
-        .forEach(copy -> nodes.add(SegmentLine.nodeOf(copy)));
+        .filter(replica -> replica.status() == Replica.Status.DOWN)
+        .forEach(replica -> nodes.add(replica.node()));
     Loss loss = Loss.of(all, partition, nodes);
     return new Loss(all.topic(), partition, loss == null ? List.of() : loss.sealed(), open, nodes);
   }
 
-  private static List<Loss> lossesWith(ClusterConnection log, Set<Integer> nodes) {
+  private static List<Loss> lossesWith(ClusterConnection log, Set<NodeId> nodes) {
     Terminal terminal = Terminal.standardError();
     List<Loss> losses = new ArrayList<>();
-    for (String topic : log.listAllTopics()) {
+    for (String topic : log.topics().listAll()) {
       terminal.progress("checking " + topic);
-      TopicSegments all = log.segments(topic);
+      TopicSegments all = log.segments().list(topic);
       sayWhatIsNotListed(all);
       Set<Integer> partitions = new TreeSet<>();
       all.segments().forEach(line -> partitions.add(line.partition()));
@@ -224,9 +233,9 @@ public final class ForceSealCommand implements Runnable {
     }
   }
 
-  private static @Nullable SegmentLine last(TopicSegments segments, int partition) {
-    SegmentLine last = null;
-    for (SegmentLine segment : segments.segments()) {
+  private static @Nullable Segment last(TopicSegments segments, int partition) {
+    Segment last = null;
+    for (Segment segment : segments.segments()) {
       last = segment.partition() == partition ? segment : last;
     }
     return last;
@@ -234,7 +243,7 @@ public final class ForceSealCommand implements Runnable {
 
   private static Set<Integer> reachable(ClusterConnection log) {
     Set<Integer> reachable = new TreeSet<>();
-    for (ClusterDescription.ClusterNode node : log.describeCluster().nodes()) {
+    for (ClusterDescription.ClusterNode node : log.cluster().describe().nodes()) {
       if (!node.kafka().isEmpty()) {
         reachable.add(node.id());
       }
@@ -243,16 +252,16 @@ public final class ForceSealCommand implements Runnable {
   }
 
   /// A node that has a copy of it, or any.
-  private static int sealer(Set<Integer> reachable, List<String> copies) {
-    return copies.stream()
-        .map(Integer::valueOf)
+  private static int sealer(Set<Integer> reachable, List<Replica> replicas) {
+    return replicas.stream()
+        .map(replica -> replica.node().value())
         .filter(reachable::contains)
         .findFirst()
         .or(() -> reachable.stream().findFirst())
         .orElseThrow(() -> new CommandFailure("no node can be asked"));
   }
 
-  private static String offsetsOf(List<SegmentLine> sealed) {
+  private static String offsetsOf(List<Segment> sealed) {
     return sealed.size()
         + (sealed.size() == 1 ? " sealed segment" : " sealed segments")
         + " with offsets from "
@@ -262,14 +271,14 @@ public final class ForceSealCommand implements Runnable {
   }
 
   public static List<String> explanation(Loss loss) {
-    SegmentLine open = Objects.requireNonNull(loss.open());
-    List<String> good = open.answering();
-    List<String> missing = open.missing();
+    Segment open = Objects.requireNonNull(loss.open());
+    List<String> good = ReportCodec.encodeReplicas(open.live());
+    List<String> missing = ReportCodec.encodeReplicas(open.missing());
     int needed = open.recoveryQuorum();
     List<String> lines = new ArrayList<>();
     lines.add("partition " + loss.name() + ", segment " + open.id());
     lines.add("  begins at offset   " + open.baseOffset());
-    lines.add("  state              " + open.state());
+    lines.add("  state              " + ReportCodec.encodeState(open.state()));
     lines.add("  replicas reachable " + (good.isEmpty() ? "none" : String.join(", ", good)));
     lines.add("  replicas missing   " + (missing.isEmpty() ? "none" : String.join(", ", missing)));
     lines.add(
@@ -302,7 +311,7 @@ public final class ForceSealCommand implements Runnable {
     return lines;
   }
 
-  public static List<String> summary(Set<Integer> nodes, List<Loss> losses) {
+  public static List<String> summary(Set<NodeId> nodes, List<Loss> losses) {
     String who =
         (nodes.size() == 1 ? "node " : "nodes ")
             + nodes.stream().map(String::valueOf).collect(Collectors.joining(", "));
@@ -316,12 +325,14 @@ public final class ForceSealCommand implements Runnable {
       if (!loss.sealed().isEmpty()) {
         parts.add(offsetsOf(loss.sealed()));
       }
-      SegmentLine open = loss.open();
+      Segment open = loss.open();
       if (open != null) {
         parts.add(
-            open.answering().isEmpty()
+            open.live().isEmpty()
                 ? "NO REPLICA IS LEFT of what begins at offset " + open.baseOffset()
-                : "what only " + String.join(", ", open.missing()) + " had");
+                : "what only "
+                    + String.join(", ", ReportCodec.encodeReplicas(open.missing()))
+                    + " had");
       }
       lines.add("  " + loss.name() + ": " + String.join("; ", parts));
     }
@@ -331,14 +342,14 @@ public final class ForceSealCommand implements Runnable {
   }
 
   private static TopicSegments await(
-      ClusterConnection log, Loss loss, SegmentLine open, long deadline) {
+      ClusterConnection log, Loss loss, Segment open, long deadline) {
     Terminal terminal = Terminal.standardError();
     do {
       try {
         Thread.sleep(POLL_MILLIS);
-        TopicSegments now = log.segments(loss.topic());
-        SegmentLine last = last(now, loss.partition());
-        if (last != null && last.id() != open.id()) {
+        TopicSegments now = log.segments().list(loss.topic());
+        Segment last = last(now, loss.partition());
+        if (last != null && !last.id().equals(open.id())) {
           terminal.clearProgress();
           return now;
         }
@@ -356,10 +367,10 @@ public final class ForceSealCommand implements Runnable {
             + " quorum; see 'floe doctor'");
   }
 
-  private static String result(SegmentLine open, TopicSegments now) {
-    SegmentLine next = last(now, open.partition());
-    for (GapLine gap : now.gaps()) {
-      if (gap.partition() == open.partition() && gap.segment() == open.id()) {
+  private static String result(Segment open, TopicSegments now) {
+    Segment next = last(now, open.partition());
+    for (Gap gap : now.gaps()) {
+      if (gap.partition() == open.partition() && gap.segment().equals(open.id())) {
         return "sealed by force at offset "
             + gap.fromOffset()
             + "; the log continues at "

@@ -1,9 +1,9 @@
 package io.floe.cli.cluster;
 
 import io.floe.adminclient.ClusterConnection;
-import io.floe.adminclient.PlannedMove;
 import io.floe.adminclient.RemoteException;
-import io.floe.adminclient.TopicSegments.SegmentLine;
+import io.floe.api.admin.PlannedMove;
+import io.floe.api.admin.TopicSegments.Segment;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.options.Timeouts;
@@ -85,7 +85,7 @@ public final class RebalanceCommand implements Runnable {
     int failed;
     try (ClusterConnection log = ClusterConnection.connect(bootstrap.address());
         StandardOutput out = StandardOutput.open()) {
-      List<PlannedMove> planned = log.plannedMoves();
+      List<PlannedMove> planned = log.segments().planRebalance();
       List<PlannedMove> moves = planned.subList(0, Math.min(movesMax, planned.size()));
       if (isDryRun) {
         moves.forEach(move -> write(out, move, null));
@@ -110,7 +110,7 @@ public final class RebalanceCommand implements Runnable {
     List<Asked> asked = new ArrayList<>();
     int failed = 0;
     while (!left.isEmpty() || !asked.isEmpty()) {
-      Map<String, Map<Integer, SegmentLine>> last = new TreeMap<>();
+      Map<String, Map<Integer, Segment>> last = new TreeMap<>();
       while (!left.isEmpty() && asked.size() < parallel) {
         PlannedMove move = left.remove();
         String problem = begin(log, move, last);
@@ -142,35 +142,35 @@ public final class RebalanceCommand implements Runnable {
   }
 
   /// The newest segment of the partition that a move is about.
-  private static @Nullable SegmentLine last(
-      ClusterConnection log, Map<String, Map<Integer, SegmentLine>> known, PlannedMove move) {
-    Map<Integer, SegmentLine> ofTopic = known.get(move.topic());
+  private static @Nullable Segment last(
+      ClusterConnection log, Map<String, Map<Integer, Segment>> known, PlannedMove move) {
+    Map<Integer, Segment> ofTopic = known.get(move.partition().topic());
     if (ofTopic == null) {
       ofTopic = new TreeMap<>();
       try {
-        for (SegmentLine segment : log.segments(move.topic()).segments()) {
+        for (Segment segment : log.segments().list(move.partition().topic()).segments()) {
           ofTopic.put(segment.partition(), segment); // In offset order.
         }
       } catch (RemoteException e) {
         return null;
       }
-      known.put(move.topic(), ofTopic);
+      known.put(move.partition().topic(), ofTopic);
     }
-    return ofTopic.get(move.partition());
+    return ofTopic.get(move.partition().index());
   }
 
   /// @return what kept it from beginning, or null
   private static @Nullable String begin(
-      ClusterConnection log, PlannedMove move, Map<String, Map<Integer, SegmentLine>> known) {
-    SegmentLine now = last(log, known, move);
+      ClusterConnection log, PlannedMove move, Map<String, Map<Integer, Segment>> known) {
+    Segment now = last(log, known, move);
     if (now == null) {
       return "the partition cannot be looked up";
     }
-    if (now.id() != move.segment()) {
+    if (!now.id().equals(move.segment())) {
       return "the partition has rolled to another segment";
     }
     try {
-      log.move(now.writer(), move);
+      log.segments().move(now.writer(), move);
       return null;
     } catch (RemoteException e) {
       return String.valueOf(e.getMessage());
@@ -178,13 +178,13 @@ public final class RebalanceCommand implements Runnable {
   }
 
   /// @return empty when it is made, what became of it otherwise, null while it is under way
-  private static @Nullable String outcome(Asked asked, @Nullable SegmentLine now) {
+  private static @Nullable String outcome(Asked asked, @Nullable Segment now) {
     PlannedMove move = asked.move();
-    if (now != null && now.id() != move.segment()) {
+    if (now != null && !now.id().equals(move.segment())) {
       boolean isMade =
-          move.reason().equals("COPIES")
-              ? now.replicas().contains(Integer.toString(move.to()))
-              : now.writer() == move.to();
+          move.movesReplica()
+              ? now.live().stream().anyMatch(replica -> replica.node().equals(move.to()))
+              : now.writer().equals(move.to());
       return isMade ? "" : "the partition moved to another node";
     }
     return System.nanoTime() - asked.deadlineNanos() > 0 ? "timed out" : null;
@@ -209,12 +209,10 @@ public final class RebalanceCommand implements Runnable {
   }
 
   public static String text(PlannedMove move) {
-    return move.topic()
-        + "-"
-        + move.partition()
-        + (move.reason().equals("COPIES") ? ": a replica from node " : ": the leader from node ")
+    return move.partition()
+        + (move.movesReplica() ? ": a replica from node " : ": the leader from node ")
         + move.from()
-        + (move.reason().equals("DRAINING") ? ", which drains," : "")
+        + (move.reason() == PlannedMove.Reason.DRAINING ? ", which drains," : "")
         + " to node "
         + move.to();
   }
@@ -223,12 +221,12 @@ public final class RebalanceCommand implements Runnable {
     Json.line(
         out,
         json -> {
-          json.writeStringField("topic", move.topic());
-          json.writeNumberField("partition", move.partition());
-          json.writeNumberField("segment", move.segment());
-          json.writeNumberField("from", move.from());
-          json.writeNumberField("to", move.to());
-          json.writeStringField("reason", move.reason());
+          json.writeStringField("topic", move.partition().topic());
+          json.writeNumberField("partition", move.partition().index());
+          json.writeNumberField("segment", move.segment().value());
+          json.writeNumberField("from", move.from().value());
+          json.writeNumberField("to", move.to().value());
+          json.writeStringField("reason", move.reason().name());
           if (outcome != null) {
             json.writeBooleanField("made", outcome.isEmpty());
             if (!outcome.isEmpty()) {

@@ -144,13 +144,13 @@ public final class DemoCommand implements Callable<Integer> {
     int killed;
     Duration failOver;
     try (ClusterConnection remote = ClusterConnection.connect(cluster.bootstrap())) {
-      remote.createTopic(TOPIC, partitions, COPIES, Map.of());
+      remote.topics().create(TOPIC, partitions, COPIES, Map.of());
       // Longer than any fail-over: what is in flight at the kill is sent again, not given up.
       try (RemoteProducer producer =
           remote.producer(ProduceOptions.defaults().withTimeout(Duration.ofSeconds(60)))) {
         Thread sending = Thread.ofPlatform().daemon().start(() -> stream.send(producer, TOPIC));
         watch(history, stream, Duration.ofSeconds(seconds).dividedBy(2));
-        List<PartitionDescription> before = remote.describeTopic(TOPIC).partitions();
+        List<PartitionDescription> before = remote.topics().describe(TOPIC).partitions();
         killed = before.getFirst().leader();
         long ackedAtKill = history.acknowledgedCount();
         long sentAtKill = stream.sent();

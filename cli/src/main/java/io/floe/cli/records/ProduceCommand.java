@@ -132,7 +132,7 @@ public final class ProduceCommand implements Runnable {
     try (NormalEnd end = NormalEnd.install();
         ClusterConnection log = ClusterConnection.connect(node.address())) {
       // A wrong name or number fails here and at once, not after each record's timeout.
-      log.requirePartition(topic, partition);
+      log.topics().requirePartition(topic, partition);
       // Unlike System.in, a channel that is closed ends the wait for input.
       FileChannel input = new FileInputStream(FileDescriptor.in).getChannel();
       try (RemoteProducer producer = log.producer(options)) {

@@ -1,9 +1,10 @@
 package io.floe.cli.segment;
 
 import io.floe.adminclient.ClusterConnection;
-import io.floe.adminclient.TopicSegments;
-import io.floe.adminclient.TopicSegments.GapLine;
-import io.floe.adminclient.TopicSegments.SegmentLine;
+import io.floe.api.admin.TopicSegments;
+import io.floe.api.admin.TopicSegments.Gap;
+import io.floe.api.admin.TopicSegments.Segment;
+import io.floe.api.admin.tunnel.ReportCodec;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.Json;
@@ -66,8 +67,8 @@ public final class SegmentCommand implements Runnable {
     public void run() {
       try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
-        for (String name : topic == null ? log.listTopics() : List.of(topic)) {
-          TopicSegments segments = log.segments(name);
+        for (String name : topic == null ? log.topics().list() : List.of(topic)) {
+          TopicSegments segments = log.segments().list(name);
           if (isJson) {
             writeJson(out, segments);
           } else {
@@ -90,23 +91,23 @@ public final class SegmentCommand implements Runnable {
               "replicas",
               "acks",
               "state");
-      for (SegmentLine segment : topic.segments()) {
+      for (Segment segment : topic.segments()) {
         table.row(
             Integer.toString(segment.partition()),
-            Long.toString(segment.id()),
+            segment.id().toString(),
             Integer.toString(segment.epoch()),
             Long.toString(segment.baseOffset()),
             segment.endOffset() < 0 ? "-" : Long.toString(segment.endOffset()),
-            Integer.toString(segment.writer()),
-            String.join(",", segment.replicas()),
+            segment.writer().toString(),
+            String.join(",", ReportCodec.encodeReplicas(segment.replicas())),
             Integer.toString(segment.ackQuorum()),
-            segment.state());
+            ReportCodec.encodeState(segment.state()));
       }
       table.lines().forEach(out::line);
       if (topic.omitted() > 0) {
         out.line(topic.omitted() + " older segments are not listed");
       }
-      for (GapLine gap : topic.gaps()) {
+      for (Gap gap : topic.gaps()) {
         out.line(
             "partition "
                 + gap.partition()
@@ -123,13 +124,13 @@ public final class SegmentCommand implements Runnable {
     }
 
     public static void writeJson(StandardOutput out, TopicSegments topic) {
-      for (SegmentLine segment : topic.segments()) {
+      for (Segment segment : topic.segments()) {
         Json.line(
             out,
             json -> {
               json.writeStringField("topic", topic.topic());
               json.writeNumberField("partition", segment.partition());
-              json.writeNumberField("segment", segment.id());
+              json.writeNumberField("segment", segment.id().value());
               json.writeNumberField("epoch", segment.epoch());
               json.writeNumberField("baseOffset", segment.baseOffset());
               if (segment.endOffset() < 0) {
@@ -137,12 +138,12 @@ public final class SegmentCommand implements Runnable {
               } else {
                 json.writeNumberField("endOffset", segment.endOffset());
               }
-              json.writeNumberField("writer", segment.writer());
-              Json.strings(json, "replicas", segment.replicas());
+              json.writeNumberField("writer", segment.writer().value());
+              Json.strings(json, "replicas", ReportCodec.encodeReplicas(segment.replicas()));
               // An earlier name of the same field.
-              Json.strings(json, "copies", segment.replicas());
+              Json.strings(json, "copies", ReportCodec.encodeReplicas(segment.replicas()));
               json.writeNumberField("ackQuorum", segment.ackQuorum());
-              json.writeStringField("state", segment.state());
+              json.writeStringField("state", ReportCodec.encodeState(segment.state()));
             });
       }
       if (topic.omitted() > 0) {
@@ -153,13 +154,13 @@ public final class SegmentCommand implements Runnable {
               json.writeNumberField("olderSegments", topic.omitted());
             });
       }
-      for (GapLine gap : topic.gaps()) {
+      for (Gap gap : topic.gaps()) {
         Json.line(
             out,
             json -> {
               json.writeStringField("topic", topic.topic());
               json.writeNumberField("partition", gap.partition());
-              json.writeNumberField("forcedSegment", gap.segment());
+              json.writeNumberField("forcedSegment", gap.segment().value());
               json.writeNumberField("gapFrom", gap.fromOffset());
               json.writeNumberField("gapTo", gap.toOffset());
               json.writeStringField("reason", gap.reason());

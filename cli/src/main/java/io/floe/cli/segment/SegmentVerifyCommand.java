@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ClusterDescription;
 import io.floe.adminclient.RemoteException;
-import io.floe.adminclient.ReplicaVerification;
-import io.floe.adminclient.ReplicaVerification.BadCopy;
+import io.floe.api.admin.ReplicaCheck;
+import io.floe.api.admin.VerificationReport;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
@@ -69,29 +69,29 @@ public final class SegmentVerifyCommand implements Runnable {
   ///
   /// @param nodes by id
   /// @param problems by the id of the node that could not be asked to the end
-  public record Findings(Map<Integer, ReplicaVerification> nodes, Map<Integer, String> problems) {
+  public record Findings(Map<Integer, VerificationReport> nodes, Map<Integer, String> problems) {
     public boolean isSound() {
       return problems.isEmpty() && badCount() == 0;
     }
 
     int badCount() {
-      return nodes.values().stream().mapToInt(ReplicaVerification::badCount).sum();
+      return nodes.values().stream().mapToInt(VerificationReport::foundCount).sum();
     }
 
     int checked() {
-      return nodes.values().stream().mapToInt(ReplicaVerification::checked).sum();
+      return nodes.values().stream().mapToInt(VerificationReport::checked).sum();
     }
 
     int total() {
-      return nodes.values().stream().mapToInt(ReplicaVerification::total).sum();
+      return nodes.values().stream().mapToInt(VerificationReport::total).sum();
     }
 
     long checkedBytes() {
-      return nodes.values().stream().mapToLong(ReplicaVerification::checkedBytes).sum();
+      return nodes.values().stream().mapToLong(VerificationReport::checkedBytes).sum();
     }
 
     int openSegments() {
-      return nodes.values().stream().mapToInt(ReplicaVerification::openSegments).sum();
+      return nodes.values().stream().mapToInt(VerificationReport::openSegments).sum();
     }
   }
 
@@ -105,7 +105,7 @@ public final class SegmentVerifyCommand implements Runnable {
         StandardOutput out = StandardOutput.open()) {
       if (topic != null) {
         // Nodes have no copies of a mistyped name, and find nothing wrong with them.
-        log.requireTopic(topic);
+        log.topics().require(topic);
       }
       findings = verify(log, Terminal.standardError());
       if (isJson) {
@@ -124,17 +124,17 @@ public final class SegmentVerifyCommand implements Runnable {
 
   private Findings verify(ClusterConnection log, Terminal terminal) {
     String token = UUID.randomUUID().toString();
-    TreeMap<Integer, ReplicaVerification> found = new TreeMap<>();
+    TreeMap<Integer, VerificationReport> found = new TreeMap<>();
     TreeMap<Integer, String> problems = new TreeMap<>();
     TreeMap<Integer, Integer> failures = new TreeMap<>();
     TreeSet<Integer> waiting = new TreeSet<>();
-    for (ClusterDescription.ClusterNode node : log.describeCluster().nodes()) {
+    for (ClusterDescription.ClusterNode node : log.cluster().describe().nodes()) {
       if (node.kafka().isEmpty()) {
         problems.put(node.id(), "not reachable");
         continue;
       }
       try {
-        log.verifyCopies(node.id(), token, topic);
+        log.segments().verify(node.id(), token, topic);
         waiting.add(node.id());
       } catch (RemoteException e) {
         problems.put(node.id(), String.valueOf(e.getMessage()));
@@ -144,7 +144,7 @@ public final class SegmentVerifyCommand implements Runnable {
       pause();
       for (int node : List.copyOf(waiting)) {
         try {
-          ReplicaVerification now = log.verification(node, token);
+          VerificationReport now = log.segments().verification(node, token);
           if (now == null) {
             problems.put(node, "it no longer knows the request; it has probably restarted");
             waiting.remove(node);
@@ -193,28 +193,30 @@ public final class SegmentVerifyCommand implements Runnable {
 
   public static List<String> lines(Findings findings) {
     List<String> lines = new ArrayList<>();
-    for (ReplicaVerification node : findings.nodes().values()) {
-      for (BadCopy copy : node.bad()) {
+    for (Map.Entry<Integer, VerificationReport> node : findings.nodes().entrySet()) {
+      VerificationReport report = node.getValue();
+      for (ReplicaCheck replica : report.found()) {
         lines.add(
-            copy.verdict()
+            replica.verdict()
                 + "  "
-                + copy.topic()
-                + "-"
-                + copy.partition()
+                + replica.partition()
                 + " segment "
-                + copy.segment()
+                + replica.segment()
                 + ", offsets ["
-                + copy.baseOffset()
+                + replica.baseOffset()
                 + ", "
-                + copy.endOffset()
+                + replica.endOffset()
                 + ") on node "
-                + node.node()
+                + node.getKey()
                 + ": "
-                + copy.problem());
+                + replica.problem());
       }
-      if (node.badCount() > node.bad().size()) {
+      if (report.foundCount() > report.found().size()) {
         lines.add(
-            (node.badCount() - node.bad().size()) + " more on node " + node.node() + " not listed");
+            (report.foundCount() - report.found().size())
+                + " more on node "
+                + node.getKey()
+                + " not listed");
       }
     }
     findings
@@ -258,9 +260,10 @@ public final class SegmentVerifyCommand implements Runnable {
           json.writeNumberField("copies", findings.checked());
           json.writeNumberField("badCopies", findings.badCount());
           json.writeArrayFieldStart("bad");
-          for (ReplicaVerification node : findings.nodes().values()) {
-            for (BadCopy copy : node.bad()) {
-              writeCopy(json, node.node(), copy);
+          for (Map.Entry<Integer, VerificationReport> node : findings.nodes().entrySet()) {
+            VerificationReport report = node.getValue();
+            for (ReplicaCheck replica : report.found()) {
+              writeReplica(json, node.getKey(), replica);
             }
           }
           json.writeEndArray();
@@ -275,16 +278,17 @@ public final class SegmentVerifyCommand implements Runnable {
         });
   }
 
-  private static void writeCopy(JsonGenerator json, int node, BadCopy copy) throws IOException {
+  private static void writeReplica(JsonGenerator json, int node, ReplicaCheck replica)
+      throws IOException {
     json.writeStartObject();
     json.writeNumberField("node", node);
-    json.writeStringField("topic", copy.topic());
-    json.writeNumberField("partition", copy.partition());
-    json.writeNumberField("segment", copy.segment());
-    json.writeNumberField("baseOffset", copy.baseOffset());
-    json.writeNumberField("endOffset", copy.endOffset());
-    json.writeStringField("verdict", copy.verdict());
-    json.writeStringField("problem", copy.problem());
+    json.writeStringField("topic", replica.partition().topic());
+    json.writeNumberField("partition", replica.partition().index());
+    json.writeNumberField("segment", replica.segment().value());
+    json.writeNumberField("baseOffset", replica.baseOffset());
+    json.writeNumberField("endOffset", replica.endOffset());
+    json.writeStringField("verdict", replica.verdict().name());
+    json.writeStringField("problem", replica.problem());
     json.writeEndObject();
   }
 }

@@ -112,12 +112,13 @@ public final class TopicCommand implements Runnable {
           StandardOutput out = StandardOutput.open()) {
         CreatedTopic created;
         try {
-          created = log.createTopic(name, partitions, replicas == null ? -1 : replicas, settings);
+          created =
+              log.topics().create(name, partitions, replicas == null ? -1 : replicas, settings);
         } catch (RemoteException e) {
           if (!isExistingAllowed || e.kind() != RemoteException.Kind.TOPIC_EXISTS) {
             throw e;
           }
-          reportExisting(out, log.existingTopic(name));
+          reportExisting(out, log.topics().existing(name));
           return;
         }
         if (isJson) {
@@ -196,7 +197,7 @@ public final class TopicCommand implements Runnable {
     public void run() {
       try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
-        for (String name : log.listTopics()) {
+        for (String name : log.topics().list()) {
           if (isJson) {
             Json.line(out, json -> json.writeStringField("topic", name));
           } else {
@@ -228,8 +229,8 @@ public final class TopicCommand implements Runnable {
       try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
         boolean isFirst = true;
-        for (String name : names.isEmpty() ? log.listTopics() : names) {
-          TopicDescription topic = log.describeTopic(name);
+        for (String name : names.isEmpty() ? log.topics().list() : names) {
+          TopicDescription topic = log.topics().describe(name);
           if (isJson) {
             writeJson(out, topic);
           } else {
@@ -408,11 +409,11 @@ public final class TopicCommand implements Runnable {
       try (ClusterConnection log = ClusterConnection.connect(node.address());
           StandardOutput out = StandardOutput.open()) {
         if (partitions != null) {
-          log.addPartitions(name, partitions);
+          log.topics().addPartitions(name, partitions);
           out.line("altered " + name + ", which has " + partitions + " partitions now");
           return;
         }
-        log.alterTopic(name, replicas == null ? -1 : replicas, settings, deleted);
+        log.topics().alter(name, replicas == null ? -1 : replicas, settings, deleted);
         out.line(
             "altered "
                 + name
@@ -447,7 +448,7 @@ public final class TopicCommand implements Runnable {
           StandardOutput out = StandardOutput.open()) {
         for (String name : names) {
           try {
-            log.deleteTopic(name);
+            log.topics().delete(name);
             out.line("deleted " + name);
           } catch (RemoteException e) {
             if (!isMissingAllowed || e.kind() != RemoteException.Kind.UNKNOWN_TOPIC) {

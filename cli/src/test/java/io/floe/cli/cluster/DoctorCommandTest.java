@@ -2,21 +2,22 @@ package io.floe.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.adminclient.ClusterHealth;
-import io.floe.adminclient.ClusterHealth.HealthFinding;
+import io.floe.api.admin.ClusterHealth;
+import io.floe.api.admin.ClusterHealth.Finding;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class DoctorCommandTest {
-  private static final HealthFinding LOWERED = finding("INFO", "FACTOR_LOWERED");
+  private static final Finding LOWERED = finding("INFO", "FACTOR_LOWERED");
 
-  private static HealthFinding finding(String severity, String kind) {
-    return new HealthFinding(severity, kind, List.of(), 0, List.of(), "what", "advice");
+  private static Finding finding(String severity, String kind) {
+    return new Finding(
+        ClusterHealth.Severity.valueOf(severity), kind, List.of(), 0, List.of(), "what", "advice");
   }
 
   @Test
   void beginsWithWhatIsWrong() {
-    HealthFinding down = finding("WARN", "NODE_DOWN");
+    Finding down = finding("WARN", "NODE_DOWN");
     ClusterHealth health =
         new ClusterHealth(List.of(finding("ERROR", "DISK_FULL"), down, down, LOWERED), List.of());
 

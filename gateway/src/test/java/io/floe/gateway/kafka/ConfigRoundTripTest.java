@@ -170,6 +170,27 @@ final class ConfigRoundTripTest {
   }
 
   @Test
+  void theReplicationFactorHasTwoNamesThatMustAgree() throws Exception {
+    String name = "floe.replication.factor";
+    String older = "floe.replicas.wished";
+    create("named", null, Map.of(name, "2"));
+    assertThat(values(topic("named"))).containsEntry(name, "2").containsEntry(older, "2");
+    assertThat(describe(topic("named")).get(name).isReadOnly()).isFalse();
+    alter(topic("named"), OpType.SET, Map.of(name, "4"));
+    assertThat(values(topic("named"))).containsEntry(name, "4").containsEntry(older, "4");
+
+    Map<String, String> contradiction = Map.of(name, "1", older, "2");
+    assertThatThrownBy(() -> alter(topic("named"), OpType.SET, contradiction))
+        .hasCauseInstanceOf(InvalidConfigurationException.class)
+        .hasMessageContaining(older + "=2 contradicts " + name + "=1");
+    assertThatThrownBy(() -> create("refused", null, contradiction))
+        .hasCauseInstanceOf(InvalidConfigurationException.class);
+    assertThatThrownBy(() -> create("refused", (short) 2, Map.of(name, "3")))
+        .hasCauseInstanceOf(InvalidConfigurationException.class);
+    assertThat(fixture.log.topic("named").replicationFactor()).isEqualTo(4);
+  }
+
+  @Test
   void aValueThatWouldHaveNoEffectIsRefused() throws Exception {
     Map<String, String> damage = Map.of(AdminConfigs.DAMAGED_SEGMENTS, "partition 0");
     assertThat(replace(topic("plain"), damage)).isEqualTo(Errors.INVALID_CONFIG);

@@ -2,7 +2,8 @@ package io.floe.multijvm.cluster;
 
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.RemoteException;
-import io.floe.adminclient.ReplicaVerification;
+import io.floe.api.admin.ReplicaCheck;
+import io.floe.api.admin.VerificationReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ public final class Tool {
   }
 
   /// Has a node verify all its sealed copies.
-  public static ReplicaVerification verify(TestCluster cluster, int node, Duration limit)
+  public static VerificationReport verify(TestCluster cluster, int node, Duration limit)
       throws IOException, InterruptedException {
     String token = UUID.randomUUID().toString();
     long end = System.nanoTime() + limit.toNanos();
@@ -46,11 +47,12 @@ public final class Tool {
         node,
         limit,
         log -> {
-          log.verifyCopies(node, token, null);
+          log.segments().verify(node, token, null);
           return true;
         });
     while (true) {
-      ReplicaVerification now = retry(cluster, node, limit, log -> log.verification(node, token));
+      VerificationReport now =
+          retry(cluster, node, limit, log -> log.segments().verification(node, token));
       if (now != null && now.isDone()) {
         return now;
       }
@@ -64,22 +66,22 @@ public final class Tool {
   /// Verifies until all copies of a node are what was sealed.
   ///
   /// @return those that were not at first
-  public static List<ReplicaVerification.BadCopy> verifyUntilSound(
-      TestCluster cluster, int node, Duration limit) throws IOException, InterruptedException {
+  public static List<ReplicaCheck> verifyUntilSound(TestCluster cluster, int node, Duration limit)
+      throws IOException, InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
-    List<ReplicaVerification.BadCopy> found = new ArrayList<>();
+    List<ReplicaCheck> found = new ArrayList<>();
     while (true) {
-      ReplicaVerification now = verify(cluster, node, limit);
-      for (ReplicaVerification.BadCopy bad : now.bad()) {
-        if (found.stream().noneMatch(known -> known.segment() == bad.segment())) {
+      VerificationReport now = verify(cluster, node, limit);
+      for (ReplicaCheck bad : now.found()) {
+        if (found.stream().noneMatch(known -> known.segment().equals(bad.segment()))) {
           found.add(bad);
         }
       }
-      if (now.badCount() == 0) {
+      if (now.foundCount() == 0) {
         return found;
       }
       if (System.nanoTime() > end) {
-        throw new IOException("node " + node + " stays damaged: " + now.bad());
+        throw new IOException("node " + node + " stays damaged: " + now.found());
       }
       Thread.sleep(PAUSE);
     }

@@ -1,5 +1,6 @@
 package io.floe.multijvm.fault;
 
+import io.floe.model.NodeId;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.cluster.Tool;
 import java.io.IOException;
@@ -54,31 +55,33 @@ final class GuestFault implements Fault {
         host(),
         LIMIT,
         log -> {
-          log.plannedMoves().stream()
+          log.segments().planRebalance().stream()
               .limit(20)
               .forEach(
                   move ->
-                      log.segments(move.topic()).segments().stream()
-                          .filter(segment -> segment.id() == move.segment())
-                          .forEach(segment -> log.move(segment.writer(), move)));
+                      log.segments().list(move.partition().topic()).segments().stream()
+                          .filter(segment -> segment.id().equals(move.segment()))
+                          .forEach(segment -> log.segments().move(segment.writer(), move)));
           return true;
         });
   }
 
   private long heldByGuest() throws IOException, InterruptedException {
-    String name = Integer.toString(guest);
+    NodeId node = new NodeId(guest);
     return Tool.retry(
         cluster,
         host(),
         LIMIT,
         log ->
-            log.listAllTopics().stream()
+            log.topics().listAll().stream()
                 .mapToLong(
                     topic ->
-                        log.segments(topic).segments().stream()
+                        log.segments().list(topic).segments().stream()
                             .filter(
                                 segment ->
-                                    segment.writer() == guest || segment.replicas().contains(name))
+                                    segment.writer().equals(node)
+                                        || segment.live().stream()
+                                            .anyMatch(replica -> replica.node().equals(node)))
                             .count())
                 .sum());
   }
@@ -98,7 +101,7 @@ final class GuestFault implements Fault {
         host(),
         LIMIT,
         log -> {
-          log.setDraining(guest, true);
+          log.cluster().setDraining(guest, true);
           return true;
         });
     Tool.retry(
@@ -106,7 +109,7 @@ final class GuestFault implements Fault {
         host(),
         LIMIT,
         log -> {
-          log.removeNode(guest);
+          log.cluster().removeNode(guest);
           return true;
         });
     cluster.kill(guest);

@@ -128,7 +128,7 @@ final class RollFault implements Fault {
           leader,
           ASK,
           log -> {
-            log.transferLeadership(next);
+            log.cluster().transferLeadership(next);
             return true;
           });
     } catch (IOException notNow) {

@@ -1,6 +1,6 @@
 package io.floe.multijvm.fault;
 
-import io.floe.adminclient.ReplicaVerification.BadCopy;
+import io.floe.api.admin.ReplicaCheck;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.cluster.Tool;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class RotFault implements Fault {
   private final Random random;
   private final When when;
   private List<BitFlips.Flipped> flipped = List.of();
-  private List<BadCopy> foundRunning = List.of();
+  private List<ReplicaCheck> foundRunning = List.of();
 
   RotFault(TestCluster cluster, int victim, int draw, When when) {
     this.cluster = cluster;
@@ -90,13 +90,13 @@ final class RotFault implements Fault {
     }
     cluster.launch(victim);
     cluster.node(victim).awaitReady(TestCluster.READY_LIMIT);
-    List<BadCopy> found = Tool.verifyUntilSound(cluster, victim, SOUND_LIMIT);
+    List<ReplicaCheck> found = Tool.verifyUntilSound(cluster, victim, SOUND_LIMIT);
     long millis = (System.nanoTime() - beganNanos) / 1_000_000;
     Set<Long> changed = new TreeSet<>();
     flipped.forEach(one -> changed.add(one.segment()));
     Set<Long> seen = new TreeSet<>();
-    foundRunning.forEach(bad -> seen.add(bad.segment()));
-    found.forEach(bad -> seen.add(bad.segment()));
+    foundRunning.forEach(bad -> seen.add(bad.segment().value()));
+    found.forEach(bad -> seen.add(bad.segment().value()));
     return new Proof(
         !flipped.isEmpty() && changed.containsAll(seen) && !seen.isEmpty(),
         "changed segments "

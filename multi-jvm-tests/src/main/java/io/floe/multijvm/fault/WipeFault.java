@@ -2,8 +2,10 @@ package io.floe.multijvm.fault;
 
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ClusterDescription;
-import io.floe.adminclient.TopicSegments;
+import io.floe.api.admin.PartitionName;
+import io.floe.api.admin.TopicSegments;
 import io.floe.cli.process.NodeProcess;
+import io.floe.model.NodeId;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.cluster.Tool;
 import java.io.IOException;
@@ -78,12 +80,14 @@ final class WipeFault implements Fault {
 
   /// Never more than that: a record of which others have copies must not need it.
   private void giveUpSingleCopies(ClusterConnection log, int via) {
-    for (String topic : log.listAllTopics()) {
-      for (TopicSegments.SegmentLine segment : log.segments(topic).segments()) {
+    for (String topic : log.topics().listAll()) {
+      for (TopicSegments.Segment segment : log.segments().list(topic).segments()) {
         if (segment.replicas().size() == 1
             && !segment.isSealed()
-            && segment.isLostWith(Set.of(victim))) {
-          log.forceSeal(via, topic, segment.partition(), "its only disk was wiped");
+            && segment.isLostWith(Set.of(new NodeId(victim)))) {
+          log.segments()
+              .forceSeal(
+                  via, new PartitionName(topic, segment.partition()), "its only disk was wiped");
         }
       }
     }
@@ -103,18 +107,18 @@ final class WipeFault implements Fault {
 
   private boolean bearsAnotherLoss(ClusterConnection log) {
     long voters =
-        log.describeCluster().nodes().stream()
+        log.cluster().describe().nodes().stream()
             .filter(ClusterDescription.ClusterNode::isVoter)
             .count();
     return voters >= Math.min(VOTERS, cluster.ids().size())
-        && log.listAllTopics().stream()
-            .flatMap(topic -> log.segments(topic).segments().stream())
+        && log.topics().listAll().stream()
+            .flatMap(topic -> log.segments().list(topic).segments().stream())
             .allMatch(WipeFault::hasSpareCopy);
   }
 
-  private static boolean hasSpareCopy(TopicSegments.SegmentLine segment) {
+  private static boolean hasSpareCopy(TopicSegments.Segment segment) {
     int needed = segment.isSealed() ? 1 : segment.recoveryQuorum();
-    return segment.replicas().size() == 1 || segment.answering().size() > needed;
+    return segment.replicas().size() == 1 || segment.live().size() > needed;
   }
 
   @Override

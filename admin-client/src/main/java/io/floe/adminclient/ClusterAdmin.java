@@ -1,0 +1,110 @@
+package io.floe.adminclient;
+
+import io.floe.actors.node.HostPort;
+import io.floe.api.admin.ClusterHealth;
+import io.floe.api.admin.tunnel.AdminConfigs;
+import io.floe.api.admin.tunnel.ReportCodec;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterResult;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.RaftVoterEndpoint;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/// Describes and changes the nodes of a cluster and its metadata quorum.
+///
+/// Thread-safety: any thread. Errors: every method throws [RemoteException] and nothing else.
+public final class ClusterAdmin {
+  private final Admin admin;
+  private final TunnelClient tunnel;
+
+  ClusterAdmin(Admin admin, TunnelClient tunnel) {
+    this.admin = admin;
+    this.tunnel = tunnel;
+  }
+
+  /// How many nodes the connected node considers live.
+  public int liveNodeCount() {
+    return RemoteFailures.await("list the nodes", admin.describeCluster().nodes()).size();
+  }
+
+  /// The cluster as its leader sees it, or, when there is none, as the connected node does.
+  public ClusterDescription describe() {
+    String action = "describe the cluster";
+    DescribeClusterResult cluster = admin.describeCluster();
+    Map<Integer, String> addresses = new HashMap<>();
+    for (Node node : RemoteFailures.await(action, cluster.nodes())) {
+      addresses.put(node.id(), new HostPort(node.host(), node.port()).toString());
+    }
+    String clusterId = RemoteFailures.await(action, cluster.clusterId());
+    QuorumInfo quorum = RemoteFailures.await(action, admin.describeMetadataQuorum().quorumInfo());
+    TreeMap<Integer, ClusterDescription.ClusterNode> nodes = new TreeMap<>();
+    for (QuorumInfo.ReplicaState voter : quorum.voters()) {
+      nodes.put(voter.replicaId(), clusterNode(voter, true, addresses));
+    }
+    for (QuorumInfo.ReplicaState observer : quorum.observers()) {
+      nodes.put(observer.replicaId(), clusterNode(observer, false, addresses));
+    }
+    return new ClusterDescription(
+        clusterId,
+        quorum.leaderId(),
+        quorum.leaderEpoch(),
+        quorum.highWatermark(),
+        List.copyOf(nodes.values()));
+  }
+
+  private static ClusterDescription.ClusterNode clusterNode(
+      QuorumInfo.ReplicaState state, boolean isVoter, Map<Integer, String> addresses) {
+    return new ClusterDescription.ClusterNode(
+        state.replicaId(),
+        isVoter,
+        addresses.getOrDefault(state.replicaId(), ""),
+        Math.max(-1, state.logEndOffset() - 1));
+  }
+
+  /// Makes an observer of the metadata quorum a voter.
+  public void addVoter(int node) {
+    RemoteFailures.await(
+        "add voter " + node,
+        admin
+            .addRaftVoter(
+                node, Uuid.ZERO_UUID, Set.of(new RaftVoterEndpoint("CLUSTER", "0.0.0.0", 1)))
+            .all());
+  }
+
+  /// Removes a node from the cluster permanently.
+  public void removeNode(int node) {
+    RemoteFailures.await("remove node " + node, admin.unregisterBroker(node).all());
+  }
+
+  /// Makes a voter the leader of the metadata quorum.
+  public void transferLeadership(int node) {
+    RemoteFailures.await(
+        "transfer the leadership to node " + node,
+        admin
+            .alterPartitionReassignments(
+                Map.of(
+                    new TopicPartition("__cluster_metadata", 0),
+                    Optional.of(new NewPartitionReassignment(List.of(node)))))
+            .all());
+  }
+
+  /// Starts or stops moving all leaders and replicas off a node.
+  public void setDraining(int node, boolean isDraining) {
+    tunnel.setDraining(
+        (isDraining ? "drain node " : "stop draining node ") + node, node, isDraining);
+  }
+
+  /// What is wrong with the cluster and what is safe to do, as the connected node sees it.
+  public ClusterHealth health() {
+    return tunnel.report("diagnose the cluster", AdminConfigs.DOCTOR, ReportCodec::decodeHealth);
+  }
+}

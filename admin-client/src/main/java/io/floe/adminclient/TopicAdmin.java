@@ -1,0 +1,285 @@
+package io.floe.adminclient;
+
+import io.floe.adminclient.RemoteException.Kind;
+import io.floe.api.admin.TopicSegments;
+import io.floe.api.admin.tunnel.AdminConfigs;
+import io.floe.api.admin.tunnel.ReportCodec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.jspecify.annotations.Nullable;
+
+/// Creates, describes, alters and deletes topics.
+///
+/// Thread-safety: any thread. Errors: every method throws [RemoteException] and nothing else.
+public final class TopicAdmin {
+  /// For offsets that are only displayed. A busy leader may need several attempts of 3 s.
+  private static final Duration OFFSETS_TIMEOUT = Duration.ofSeconds(10);
+
+  private final Admin admin;
+  private final SegmentAdmin segments;
+
+  TopicAdmin(Admin admin, SegmentAdmin segments) {
+    this.admin = admin;
+    this.segments = segments;
+  }
+
+  /// Creates a topic; returns when it can be used.
+  ///
+  /// @param partitions -1 for the node's default
+  /// @param replicas -1 for the node's default
+  public CreatedTopic create(
+      String name, int partitions, int replicas, Map<String, String> configs) {
+    if (replicas < -1 || replicas > Short.MAX_VALUE) {
+      throw new RemoteException(
+          "replicas " + replicas + " is not between 1 and " + Short.MAX_VALUE, Kind.INVALID);
+    }
+    NewTopic topic =
+        new NewTopic(
+            name,
+            partitions == -1 ? Optional.empty() : Optional.of(partitions),
+            replicas == -1 ? Optional.empty() : Optional.of((short) replicas));
+    topic.configs(configs);
+    String action = "create topic " + name;
+    CreateTopicsResult result = admin.createTopics(List.of(topic));
+    return new CreatedTopic(
+        toUuid(RemoteFailures.await(action, result.topicId(name))),
+        RemoteFailures.await(action, result.numPartitions(name)),
+        RemoteFailures.await(action, result.replicationFactor(name)));
+  }
+
+  /// What [#create] reports, for a topic that already exists.
+  public CreatedTopic existing(String name) {
+    org.apache.kafka.clients.admin.TopicDescription topic = lookUp("describe topic " + name, name);
+    return new CreatedTopic(
+        toUuid(topic.topicId()),
+        topic.partitions().size(),
+        topic.partitions().getFirst().replicas().size());
+  }
+
+  /// Names of all topics, sorted.
+  public List<String> list() {
+    return List.copyOf(
+        new TreeSet<>(RemoteFailures.await("list topics", admin.listTopics().names())));
+  }
+
+  /// Names of all topics including the internal ones, sorted.
+  public List<String> listAll() {
+    return List.copyOf(
+        new TreeSet<>(
+            RemoteFailures.await(
+                "list topics",
+                admin.listTopics(new ListTopicsOptions().listInternal(true)).names())));
+  }
+
+  public TopicDescription describe(String name) {
+    String action = "describe topic " + name;
+    org.apache.kafka.clients.admin.TopicDescription topic = lookUp(action, name);
+    Set<TopicPartition> written = new HashSet<>();
+    for (TopicPartitionInfo partition : topic.partitions()) {
+      if (partition.leader() != null) {
+        written.add(new TopicPartition(name, partition.partition()));
+      }
+    }
+    Map<TopicPartition, ListOffsetsResultInfo> earliest =
+        knownOffsets(admin, action, written, OffsetSpec.earliest());
+    Map<TopicPartition, ListOffsetsResultInfo> latest =
+        knownOffsets(admin, action, earliest.keySet(), OffsetSpec.latest());
+    List<TopicDescription.PartitionDescription> partitions = new ArrayList<>();
+    for (TopicPartitionInfo partition : topic.partitions()) {
+      TopicPartition id = new TopicPartition(name, partition.partition());
+      ListOffsetsResultInfo begin = earliest.get(id);
+      ListOffsetsResultInfo end = latest.get(id);
+      Node leader = partition.leader();
+      partitions.add(
+          new TopicDescription.PartitionDescription(
+              partition.partition(),
+              leader == null ? -1 : leader.id(),
+              end == null ? -1 : end.leaderEpoch().orElse(-1),
+              partition.replicas().stream().map(Node::id).toList(),
+              partition.isr().stream().map(Node::id).toList(),
+              begin == null ? -1 : begin.offset(),
+              end == null ? -1 : end.offset()));
+    }
+    Config configs = configs(name);
+    return new TopicDescription(
+        toUuid(topic.topicId()),
+        name,
+        partitions,
+        configsSet(configs),
+        retentionDefaults(configs),
+        replicationFactor(configs),
+        damagedSegments(configs),
+        quorumShortfall(name, configs));
+  }
+
+  private TopicDescription.@Nullable QuorumShortfall quorumShortfall(String topic, Config configs) {
+    ConfigEntry setting = configs.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
+    int minInsync = setting == null ? 1 : Integer.parseInt(setting.value());
+    // Kafka's own brokers have neither this config nor a list of segments.
+    if (minInsync == 1 || configs.get(AdminConfigs.REPLICAS_WISHED) == null) {
+      return null;
+    }
+    int ackQuorum =
+        segments.list(topic).segments().stream()
+            .filter(segment -> !segment.isSealed())
+            .mapToInt(TopicSegments.Segment::ackQuorum)
+            .min()
+            .orElse(minInsync);
+    return ackQuorum < minInsync
+        ? new TopicDescription.QuorumShortfall(ackQuorum, minInsync)
+        : null;
+  }
+
+  /// The offsets of the partitions whose leaders answer in time. A partition without a leader must
+  /// not hide the others.
+  static Map<TopicPartition, ListOffsetsResultInfo> knownOffsets(
+      Admin admin, String action, Set<TopicPartition> partitions, OffsetSpec which) {
+    Map<TopicPartition, OffsetSpec> query = new HashMap<>();
+    partitions.forEach(partition -> query.put(partition, which));
+    ListOffsetsResult result =
+        admin.listOffsets(
+            query, new ListOffsetsOptions().timeoutMs((int) OFFSETS_TIMEOUT.toMillis()));
+    Map<TopicPartition, ListOffsetsResultInfo> known = new HashMap<>();
+    for (TopicPartition partition : partitions) {
+      try {
+        known.put(partition, RemoteFailures.await(action, result.partitionResult(partition)));
+      } catch (RemoteException e) {
+        if (e.kind() == Kind.INTERRUPTED) {
+          throw e;
+        }
+      }
+    }
+    return known;
+  }
+
+  /// Fails when there is no such topic; asks none of its partitions.
+  public void require(String name) {
+    lookUp("look for topic " + name, name);
+  }
+
+  /// Fails when there is no such topic, or it has no such partition.
+  ///
+  /// @param partition -1 for any
+  public void requirePartition(String topic, int partition) {
+    int count = lookUp("look for topic " + topic, topic).partitions().size();
+    if (partition < -1 || partition >= count) {
+      throw RemoteFailures.noPartition(topic, partition, count - 1);
+    }
+  }
+
+  private org.apache.kafka.clients.admin.TopicDescription lookUp(String action, String topic) {
+    return RemoteFailures.await(
+        action, admin.describeTopics(List.of(topic)).topicNameValues().get(topic));
+  }
+
+  private Config configs(String topic) {
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    return RemoteFailures.await(
+        "describe configs of topic " + topic,
+        admin.describeConfigs(List.of(resource)).values().get(resource));
+  }
+
+  private static SortedMap<String, String> configsSet(Config configs) {
+    SortedMap<String, String> set = new TreeMap<>();
+    for (ConfigEntry entry : configs.entries()) {
+      if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+        set.put(entry.name(), entry.value());
+      }
+    }
+    return set;
+  }
+
+  private static SortedMap<String, String> retentionDefaults(Config configs) {
+    SortedMap<String, String> defaults = new TreeMap<>();
+    for (String name :
+        List.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.RETENTION_BYTES_CONFIG)) {
+      ConfigEntry entry = configs.get(name);
+      if (entry != null && entry.isDefault()) {
+        defaults.put(name, entry.value());
+      }
+    }
+    return defaults;
+  }
+
+  private static int replicationFactor(Config configs) {
+    ConfigEntry factor = configs.get(AdminConfigs.REPLICAS_WISHED);
+    return factor == null ? -1 : Integer.parseInt(factor.value());
+  }
+
+  private static List<String> damagedSegments(Config configs) {
+    ConfigEntry damaged = configs.get(AdminConfigs.DAMAGED_SEGMENTS);
+    return damaged == null ? List.of() : ReportCodec.decodeDamagedSegments(damaged.value());
+  }
+
+  /// Sets some configs of a topic and restores the defaults of others, all or nothing.
+  ///
+  /// @param replicas the new replication factor, or -1 to keep it
+  public void alter(String name, int replicas, Map<String, String> set, Collection<String> unset) {
+    List<AlterConfigOp> changes = new ArrayList<>();
+    if (replicas != -1) {
+      // By its older name, which nodes of every version accept.
+      changes.add(
+          new AlterConfigOp(
+              new ConfigEntry(AdminConfigs.REPLICAS_WISHED, Integer.toString(replicas)),
+              AlterConfigOp.OpType.SET));
+    }
+    set.forEach(
+        (key, value) ->
+            changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
+    unset.forEach(
+        key ->
+            changes.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE)));
+    RemoteFailures.await(
+        "alter topic " + name,
+        admin
+            .incrementalAlterConfigs(
+                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), changes))
+            .all());
+  }
+
+  /// Adds partitions to a topic.
+  ///
+  /// @param partitions the new total
+  public void addPartitions(String topic, int partitions) {
+    RemoteFailures.await(
+        "add partitions to topic " + topic,
+        admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partitions))).all());
+  }
+
+  public void delete(String name) {
+    RemoteFailures.await(
+        "delete topic " + name, admin.deleteTopics(List.of(name)).topicNameValues().get(name));
+  }
+
+  private static UUID toUuid(org.apache.kafka.common.Uuid id) {
+    return new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
+  }
+}

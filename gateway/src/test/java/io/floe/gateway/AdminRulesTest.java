@@ -1,0 +1,98 @@
+package io.floe.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.api.Caller;
+import io.floe.api.admin.Admin;
+import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.AdminResult.Reason;
+import io.floe.api.admin.ConfigUpdate;
+import io.floe.api.admin.TopicChange;
+import io.floe.api.admin.TopicSpec;
+import io.floe.api.admin.TrimResult;
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.SegmentId;
+import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.TopicNames;
+import io.floe.model.metadata.TopicRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// The rules that [Admin] applies for every front end.
+final class AdminRulesTest {
+  private static final Caller CLIENT = Caller.ANONYMOUS;
+
+  private final MemoryLog log = new MemoryLog();
+  private final Admin admin = log.admin();
+
+  @BeforeEach
+  void start() {
+    log.register(MemoryLog.NODE, "127.0.0.1", 9092);
+  }
+
+  @AfterEach
+  void stop() {
+    log.close();
+  }
+
+  private static <T> T get(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+  }
+
+  private static void assertRefused(Reason reason, CompletionStage<AdminResult> stage) {
+    assertThat(get(stage))
+        .isInstanceOfSatisfying(
+            AdminResult.Refused.class, refused -> assertThat(refused.reason()).isEqualTo(reason));
+  }
+
+  @Test
+  void protectsTheInternalTopicFromClients() {
+    TopicSpec offsets = TopicSpec.of(TopicNames.GROUP_OFFSETS, 1, 1, Map.of());
+    assertRefused(Reason.INVALID_NAME, admin.createTopic(CLIENT, offsets, false));
+    assertThat(get(admin.createTopic(Caller.NODE, offsets, false))).isEqualTo(AdminResult.DONE);
+
+    assertRefused(Reason.INVALID_REQUEST, admin.addPartitions(CLIENT, offsets.id(), 2, false));
+    assertRefused(Reason.INVALID_REQUEST, admin.deleteTopic(CLIENT, offsets.id()));
+    PartitionId first = new PartitionId(offsets.id(), 0);
+    Map<PartitionId, Long> all = Map.of(first, Admin.HIGH_WATERMARK);
+    assertThat(get(admin.deleteRecords(CLIENT, all)).get(first))
+        .isInstanceOf(TrimResult.NotAllowed.class);
+    assertThat(get(admin.deleteRecords(Caller.NODE, all)).get(first))
+        .isInstanceOf(TrimResult.Trimmed.class);
+  }
+
+  @Test
+  void validationChangesNothing() {
+    TopicRecord topic = log.create("t", 1, Map.of());
+    PartitionId partition = new PartitionId(topic.id(), 0);
+    SegmentId open = topic.partitions().get(0).last().id();
+    List<ConfigUpdate> updates = List.of(new ConfigUpdate("retention.ms", "1"));
+    MetadataState before = log.metadata();
+
+    assertThat(
+            List.of(
+                admin.createTopic(CLIENT, TopicSpec.of("u", 1, 1, Map.of()), true),
+                admin.addPartitions(CLIENT, topic.id(), 2, true),
+                admin.alterTopic(
+                    CLIENT, new TopicChange(topic.id(), TopicChange.ANY_VERSION, updates, 2), true),
+                admin.alterGroupConfigs(CLIENT, "g", updates, true),
+                admin.moveLeader(CLIENT, partition, open, new NodeId(3), true),
+                admin.moveReplica(CLIENT, partition, open, new NodeId(2), new NodeId(3), true)))
+        .allSatisfy(stage -> assertThat(get(stage)).isEqualTo(AdminResult.DONE));
+    assertRefused(
+        Reason.TOPIC_EXISTS, admin.createTopic(CLIENT, TopicSpec.of("t", 1, 1, Map.of()), true));
+    assertRefused(
+        Reason.UNKNOWN_TOPIC, admin.addPartitions(CLIENT, new TopicId(UUID.randomUUID()), 2, true));
+
+    assertThat(log.metadata()).isSameAs(before);
+    assertThat(log.admin.replication.told).isEmpty();
+  }
+}
