@@ -1,6 +1,5 @@
 package io.floe.simulation.raft;
 
-import io.floe.consensus.raft.core.Entry;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.core.RaftReader;
 import io.floe.consensus.raft.core.RaftWriter;
@@ -13,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The replicated state machine of a simulation: registers with client sessions around them.
 final class KeyValueMachine {
-  private static final int SESSIONS_MAX = 6;
-  private static final int ANSWERS_MAX = 4;
+  private static final int SESSIONS_MAX = 5;
+  static final int ANSWERS_MAX = 8;
 
   private final @Nullable RaftBug bug;
   private SessionTable sessions = new SessionTable(SESSIONS_MAX, ANSWERS_MAX);
@@ -42,16 +41,11 @@ final class KeyValueMachine {
     return registers.getOrDefault(key, 0L);
   }
 
-  /// What an entry came to; null when it is no command.
-  @Nullable SessionResult apply(Entry entry) {
-    if (entry.kind() != Entry.Kind.COMMAND) {
-      return null;
-    }
-    SessionCommand command = SessionCommand.decode(entry.payload());
+  SessionResult apply(long index, SessionCommand command) {
     if (bug == RaftBug.SESSIONS_NOT_CHECKED && command instanceof SessionCommand.Execute execute) {
       return new SessionResult.Done(execute(execute.command()), false);
     }
-    return sessions.apply(entry.index(), command, this::execute);
+    return sessions.apply(index, command, this::execute);
   }
 
   private Payload execute(Payload command) {

@@ -3,13 +3,17 @@ package io.floe.simulation.raft;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.Entry;
+import io.floe.consensus.raft.core.GroupId;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;
 import io.floe.consensus.raft.core.Payload;
+import io.floe.consensus.raft.core.RaftCodec;
 import io.floe.consensus.raft.core.RaftCore;
 import io.floe.consensus.raft.core.RaftMessage;
 import io.floe.consensus.raft.core.RaftRole;
 import io.floe.consensus.raft.core.Snapshot;
+import io.floe.model.NodeId;
+import io.floe.simulation.World;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,14 +33,24 @@ final class RaftInvariants {
   /// A committed entry: its term, and that of the leader that committed it first.
   private record Committed(long term, long byTerm) {}
 
+  private final World<RaftFault> world;
   private final List<SimulatedMember> members;
   private final TreeMap<Long, MemberId> leaders = new TreeMap<>();
   private final Map<Place, Content> contents = new HashMap<>();
   private final TreeMap<Long, Committed> committed = new TreeMap<>();
   private final TreeMap<Long, Entry> applied = new TreeMap<>();
 
-  /// The disks of lives that ended by a wipe, as they were then: what they acked they had.
-  private final TreeMap<MemberId, DurableState> ghosts = new TreeMap<>();
+  /// A store at the moment when it was wiped.
+  private record Wiped(DurableState disk, long atNanos) {}
+
+  private final TreeMap<MemberId, Wiped> wiped = new TreeMap<>();
+  private final TreeSet<MemberId> removed = new TreeSet<>();
+
+  /// Nodes that were removed as wiped voters and are not voters again yet.
+  private final TreeSet<NodeId> replacing = new TreeSet<>();
+
+  private Membership committedMembership = Membership.NONE;
+  private @Nullable GroupId cluster;
 
   private final Map<SimulatedMember, Seen> seen = new HashMap<>();
 
@@ -49,7 +63,8 @@ final class RaftInvariants {
     private Membership membership = Membership.NONE;
   }
 
-  RaftInvariants(List<SimulatedMember> members) {
+  RaftInvariants(World<RaftFault> world, List<SimulatedMember> members) {
+    this.world = world;
     this.members = members;
   }
 
@@ -59,10 +74,23 @@ final class RaftInvariants {
   }
 
   void wiped(MemberId id, DurableState disk) {
-    ghosts.put(id, disk);
+    wiped.put(id, new Wiped(disk, world.nowNanos()));
   }
 
-  void began(SimulatedMember member, RaftCore core) {
+  Membership committedMembership() {
+    return committedMembership;
+  }
+
+  boolean wasRemoved(MemberId member) {
+    return removed.contains(member);
+  }
+
+  void began(SimulatedMember member, GroupId group, RaftCore core) {
+    check(
+        cluster == null || cluster.equals(group),
+        "R16 one cluster",
+        () -> member + " is in " + group + ", others are in " + cluster);
+    cluster = group;
     Seen fresh = new Seen();
     fresh.commitIndex = core.commitIndex();
     fresh.term = core.term();
@@ -82,8 +110,9 @@ final class RaftInvariants {
       before.ledTerm = core.term();
       elected(core);
     }
+    long commitIndexBefore = before.commitIndex;
     commit(before, core);
-    membership(before, core);
+    membership(before, core, commitIndexBefore);
   }
 
   /// R4 log matching: an index and a term name one entry, and one term of the entry before. By
@@ -175,6 +204,37 @@ final class RaftInvariants {
         copies >= core.membership().quorum(),
         "R9 synced on a quorum",
         () -> core + " commits " + index + "@" + term + ", which is on " + copies + " disks");
+    if (core.entry(index).kind() == Entry.Kind.CONFIG) {
+      membershipCommitted(RaftCodec.decodeMembership(core.entry(index).payload()));
+    }
+  }
+
+  private void membershipCommitted(Membership after) {
+    Membership before = committedMembership;
+    committedMembership = after;
+    for (MemberId member : before.members()) {
+      if (!after.isMember(member)) {
+        removed.add(member);
+        world.count(RaftFault.REMOVED);
+        if (before.isVoter(member) && wiped.containsKey(member)) {
+          replacing.add(member.node());
+          world.count(RaftFault.WIPED_VOTER_REMOVED);
+        }
+      } else if (after.isVoter(member) && !before.isVoter(member)) {
+        world.count(RaftFault.PROMOTED);
+        if (replacing.remove(member.node())) {
+          world.count(RaftFault.WIPED_VOTER_REPLACED);
+        }
+      }
+    }
+    for (MemberId observer : after.observers()) {
+      if (!before.isMember(observer)) {
+        world.count(RaftFault.OBSERVER_ADDED);
+        if (observer.incarnation().value() > 1) {
+          world.count(RaftFault.NEW_INCARNATION_ADDED);
+        }
+      }
+    }
   }
 
   private boolean has(MemberId voter, long index, long term) {
@@ -187,7 +247,7 @@ final class RaftInvariants {
   }
 
   /// R12: one voter at a time, one change at a time, nobody promoted who is behind.
-  private void membership(Seen before, RaftCore core) {
+  private void membership(Seen before, RaftCore core, long commitIndexBefore) {
     if (core.role() != RaftRole.LEADER) {
       before.membership = core.membership();
       return;
@@ -207,12 +267,12 @@ final class RaftInvariants {
         "R12 one change at a time",
         () -> core + " has uncommitted memberships at " + pending);
     if (!core.membership().equals(before.membership)) {
-      changed(before.membership, core);
+      changed(before.membership, core, commitIndexBefore);
       before.membership = core.membership();
     }
   }
 
-  private void changed(Membership before, RaftCore core) {
+  private void changed(Membership before, RaftCore core, long commitIndexBefore) {
     Membership after = core.membership();
     TreeSet<MemberId> joined = new TreeSet<>(after.voters());
     joined.removeAll(before.voters());
@@ -220,13 +280,28 @@ final class RaftInvariants {
     left.removeAll(after.voters());
     check(
         joined.size() + left.size() <= 1, "R12 one voter at a time", () -> core + " had " + before);
+    for (MemberId member : before.members()) {
+      Wiped store = wiped.get(member);
+      check(
+          store == null
+              || after.isMember(member)
+              || isRunning(member)
+              || world.nowNanos() - store.atNanos() >= SimulatedMember.REPLACE_AFTER_NANOS,
+          "R18 replaced after silence",
+          () -> core + " removes " + member + ", which was wiped moments ago");
+    }
     for (MemberId voter : joined) {
-      long needed = core.commitIndex() - SimulatedMember.PROMOTION_LAG_MAX;
+      // A leader advances its commit index at the end of a step, after it has promoted.
+      long needed = commitIndexBefore - SimulatedMember.PROMOTION_LAG_MAX;
       check(
           endOf(voter) >= needed,
           "R12 promoted when caught up",
           () -> core + " promotes " + voter + ", which has not all up to " + needed);
     }
+  }
+
+  private boolean isRunning(MemberId id) {
+    return members.stream().anyMatch(member -> member.id().equals(id));
   }
 
   private long endOf(MemberId voter) {
@@ -240,7 +315,8 @@ final class RaftInvariants {
         return member.journal.synced();
       }
     }
-    return ghosts.get(voter);
+    Wiped store = wiped.get(voter);
+    return store == null ? null : store.disk();
   }
 
   /// R9 persisted before sent.
@@ -359,9 +435,5 @@ final class RaftInvariants {
     if (!holds) {
       throw new BrokenInvariant(invariant, detail.text());
     }
-  }
-
-  void fail(String invariant, @Nullable String detail) {
-    throw new BrokenInvariant(invariant, String.valueOf(detail));
   }
 }

@@ -1,9 +1,6 @@
 package io.floe.simulation.raft;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.raft.core.DurableState;
-import io.floe.consensus.raft.core.MemberId;
-import io.floe.consensus.raft.core.Membership;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.core.RaftCore;
 import io.floe.consensus.raft.trace.RaftTraceWriter;
@@ -14,15 +11,17 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One run: five sites of which three, or all, found a group, clients that read and write
-/// registers, an operator, and faults as the seed draws them. Then the faults end, and the group
-/// must agree and answer; then all that clients saw is judged.
+/// One run of the metadata quorum: five nodes that found or join a cluster of three or five voters,
+/// clients that read and write registers, an operator, and the faults that the seed selects. When
+/// the faults end, every node must become a member, agree and commit a command. The history of the
+/// clients is then checked.
 ///
 /// Errors: [BrokenInvariant] when a checker, or a core itself, finds a promise broken.
 public final class RaftSimulation {
   private static final int SITES = 5;
   private static final int CLIENTS = 6;
   private static final int CALM_STEPS_MAX = 60_000;
+  private static final long WRITE_TIMEOUT_NANOS = 2_000 * World.MILLISECOND;
   private static final int COMPARE_EVERY = 250;
 
   private final Plan plan;
@@ -34,6 +33,7 @@ public final class RaftSimulation {
   private final RaftInvariants invariants;
   private final RaftTraceWriter trace;
   private final SimulatedOperator operator;
+  private final int votersMax;
 
   /// How rare faults are in this run: some groups get work done, others hardly elect a leader.
   private final int mildness;
@@ -61,9 +61,10 @@ public final class RaftSimulation {
     trace = new RaftTraceWriter(traceLines);
     world = new World<>(plan.seed(), RaftFault.class, story);
     network = new SimulatedNetwork(world, SITES);
-    invariants = new RaftInvariants(members);
+    invariants = new RaftInvariants(world, members);
     history = new RaftHistory(world);
     operator = new SimulatedOperator(world, members);
+    votersMax = world.below(2) == 0 ? 3 : SITES;
     mildness = 1 + world.below(4);
   }
 
@@ -83,7 +84,7 @@ public final class RaftSimulation {
   }
 
   private Report run() {
-    found();
+    start();
     while (world.steps() < plan.steps()) {
       step();
       disturb();
@@ -96,19 +97,15 @@ public final class RaftSimulation {
     return new Report(world.steps(), history.size(), invariants.committedIndex(), world.faults());
   }
 
-  private void found() {
+  private void start() {
     for (int site = 0; site < SITES; site++) {
       SimulatedMember member =
-          new SimulatedMember(world, network, invariants, trace, site, plan.bug());
+          new SimulatedMember(
+              world, network, invariants, history, trace, site, votersMax, plan.bug());
       members.add(member);
       network.connect(member);
     }
-    int count = world.below(2) == 0 ? 3 : SITES;
-    List<MemberId> founders = members.stream().limit(count).map(SimulatedMember::id).toList();
-    trace.founded(founders);
-    for (SimulatedMember member : members.subList(0, count)) {
-      member.journal.format(DurableState.founding(Membership.ofVoters(founders)));
-    }
+    trace.founded(members.stream().limit(votersMax).map(SimulatedMember::id).toList());
     members.forEach(SimulatedMember::start);
     for (int id = 1; id <= CLIENTS; id++) {
       clients.add(new SimulatedClient(world, members, history, id));
@@ -193,7 +190,7 @@ public final class RaftSimulation {
     if (strikes(40)) {
       operator.act();
     }
-    if (strikes(500)) {
+    if (strikes(150)) {
       operator.wipeOne();
     }
   }
@@ -205,7 +202,7 @@ public final class RaftSimulation {
     for (SimulatedMember member : members) {
       member.resume();
       member.start();
-      member.mendClock();
+      member.resetClock();
     }
     clients.forEach(SimulatedClient::stop);
   }
@@ -220,13 +217,20 @@ public final class RaftSimulation {
     }
   }
 
-  /// A new command is committed, and everyone has it.
+  /// A command of each member is committed. A member refuses it while too many are in flight, and
+  /// drops it if its session has expired.
   private void writeOnceMore() {
     SimulatedClient client = clients.getFirst();
-    int before = client.completed();
-    while (client.completed() == before) {
-      client.writeOnce();
-      settle();
+    for (SimulatedMember member : members) {
+      int before = client.completed();
+      long deadlineNanos = world.nowNanos() + WRITE_TIMEOUT_NANOS;
+      while (client.completed() == before) {
+        RaftInvariants.check(
+            world.nowNanos() < deadlineNanos, "R15 progress", () -> member + " commits no command");
+        client.writeOnce(member);
+        step();
+        settle();
+      }
     }
   }
 
@@ -244,6 +248,7 @@ public final class RaftSimulation {
     return leader != null
         && leader.commitIndex() == leader.lastIndex()
         && leader.isMembershipCommitted()
+        && leader.membership().voters().size() >= votersMax
         && allAgree(leader);
   }
 
@@ -251,10 +256,9 @@ public final class RaftSimulation {
     Payload state = null;
     for (SimulatedMember member : members) {
       RaftCore core = member.core();
-      if (!leader.membership().isMember(member.id())) {
-        continue;
-      }
       if (core == null
+          || !member.isServing()
+          || !leader.membership().isMember(member.id())
           || !leader.self().equals(core.leader())
           || core.appliedIndex() != leader.commitIndex()) {
         return false;

@@ -1,97 +1,156 @@
 package io.floe.simulation.raft;
 
+import io.floe.consensus.metadata.quorum.Bootstrap;
+import io.floe.consensus.metadata.quorum.ClusterIdentity;
+import io.floe.consensus.metadata.quorum.MembershipChanges;
+import io.floe.consensus.metadata.quorum.ProposalClient;
+import io.floe.consensus.metadata.quorum.QuorumHost;
+import io.floe.consensus.metadata.quorum.QuorumMember;
+import io.floe.consensus.metadata.quorum.QuorumMessage;
+import io.floe.consensus.metadata.quorum.QuorumSettings;
+import io.floe.consensus.metadata.quorum.Snapshotter;
+import io.floe.consensus.placement.LivenessView;
+import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.Entry;
 import io.floe.consensus.raft.core.GroupId;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;
-import io.floe.consensus.raft.core.MembershipChange;
 import io.floe.consensus.raft.core.Outcome;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.core.RaftCore;
 import io.floe.consensus.raft.core.RaftEffect;
 import io.floe.consensus.raft.core.RaftEvent;
-import io.floe.consensus.raft.core.RaftMessage;
 import io.floe.consensus.raft.core.RaftRole;
 import io.floe.consensus.raft.core.RaftSettings;
 import io.floe.consensus.raft.core.RaftTrace;
 import io.floe.consensus.raft.core.SafetyRules;
+import io.floe.consensus.raft.core.Snapshot;
 import io.floe.consensus.raft.sessions.SessionCommand;
 import io.floe.consensus.raft.sessions.SessionResult;
 import io.floe.consensus.raft.trace.RaftTraceWriter;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.MetadataState;
 import io.floe.simulation.World;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.UUID;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The host of a core at one site: a process with a journal, a state machine and a clock, which is
-/// killed, paused, wiped and started again.
-final class SimulatedMember {
-  static final GroupId GROUP = new GroupId(new UUID(3, 14));
+/// A process that runs a [QuorumMember] with a journal, a state machine and a clock. It is killed,
+/// paused, wiped and restarted.
+final class SimulatedMember implements QuorumHost {
   static final int PROMOTION_LAG_MAX = 5;
-  private static final int TAIL_ENTRIES = 6;
+
+  /// How long a wiped member must be silent before it is replaced, in the world's time.
+  static final long REPLACE_AFTER_NANOS = 120 * World.MILLISECOND;
+
   private static final RaftSettings SETTINGS =
       new RaftSettings(
-          10, 2, 80, 3, 1_000, 60, 350, 3, 60, 1 << 20, 3, TAIL_ENTRIES, 10_000, PROMOTION_LAG_MAX);
+          10, 2, 104, 3, 1_000, 84, 350, 3, 60, 1 << 20, 3, 6, 10_000, PROMOTION_LAG_MAX);
   private static final long TICK_NANOS = 15 * World.MILLISECOND;
-  private static final int SNAPSHOT_EVERY = 15;
 
-  /// How long events are left for one step, in a life that does so.
-  private static final long GATHER_NANOS = 2 * World.MILLISECOND;
+  /// A real tick takes 100 ms, so the cores get a clock that runs this much faster.
+  private static final int CLOCK_RATE = 7;
+
+  private static final int SNAPSHOT_EVERY = 15;
+  private static final long FLUSH_NANOS = 2 * World.MILLISECOND;
 
   private final World<RaftFault> world;
   private final SimulatedNetwork network;
   private final RaftInvariants invariants;
+  private final RaftHistory history;
   private final RaftTraceWriter trace;
   private final @Nullable RaftBug bug;
-  private final SafetyRules rules;
   private final int site;
+  private final int votersMax;
   private final List<Runnable> missed = new ArrayList<>();
-  private final List<RaftEvent> gathered = new ArrayList<>();
-  private final TreeMap<Long, Answer> answers = new TreeMap<>();
-  private final TreeMap<Long, SessionResult> results = new TreeMap<>();
+  private final KeyValueMachine machine;
   final SimulatedJournal journal;
-  private KeyValueMachine machine;
   private MemberId id;
-  private @Nullable RaftCore core;
-  private boolean isUp;
-  private boolean isPaused;
-  private boolean isSnapshotting;
-  private boolean isGathering;
-  private long life;
-  private long token;
-  private long tickNanos = TICK_NANOS;
-  private long appliedIndex;
-  private long snapshotIndex;
-  private long membershipIndex;
-  private @Nullable SessionResult latestResult;
+  private Identity identity = new Identity();
 
-  private interface Answer {
-    void come(Outcome outcome);
+  /// Whether the trace shows this store in term 1, as its header does for the founders.
+  private boolean isInTrace;
+
+  private long tickNanos = TICK_NANOS;
+  private long reads;
+
+  // The state of the current process.
+  private long process;
+  private @Nullable QuorumMember<Consumer<@Nullable Long>> member;
+  private Snapshotter snapshotter = new Snapshotter(SNAPSHOT_EVERY);
+  private boolean isPaused;
+  private boolean isCaughtUp;
+  private boolean isFlushDelayed;
+  private boolean isFlushDue;
+  private boolean isTickDue;
+  private boolean isHandlingProbeAnswer;
+  private @Nullable String failure;
+  private long appliedIndex;
+  private long membershipIndex;
+  private long previousResult;
+
+  private static final class Identity implements ClusterIdentity {
+    private @Nullable String clusterId;
+    private boolean isJoined;
+    private long memberAt;
+
+    @Override
+    public @Nullable String clusterId() {
+      return clusterId;
+    }
+
+    @Override
+    public boolean isJoined() {
+      return isJoined;
+    }
+
+    @Override
+    public void joining(String id) {
+      clusterId = id;
+    }
+
+    @Override
+    public void joined() {
+      isJoined = true;
+    }
+
+    @Override
+    public long memberAt() {
+      return memberAt;
+    }
+
+    @Override
+    public void memberAt(long commitIndex) {
+      memberAt = commitIndex;
+    }
   }
 
   SimulatedMember(
       World<RaftFault> world,
       SimulatedNetwork network,
       RaftInvariants invariants,
+      RaftHistory history,
       RaftTraceWriter trace,
       int site,
+      int votersMax,
       @Nullable RaftBug bug) {
     this.world = world;
     this.network = network;
     this.invariants = invariants;
+    this.history = history;
     this.trace = trace;
     this.site = site;
+    this.votersMax = votersMax;
     this.bug = bug;
-    rules = bug == null ? SafetyRules.RAFT : new BuggyRules(bug);
     journal = new SimulatedJournal(world, bug);
     machine = new KeyValueMachine(bug);
     id = new MemberId(new NodeId(site + 1), new StoreIncarnation(1));
+    isInTrace = site < votersMax;
   }
 
   MemberId id() {
@@ -99,93 +158,134 @@ final class SimulatedMember {
   }
 
   @Nullable RaftCore core() {
-    return core;
+    return member == null ? null : member.raft().core();
   }
 
   boolean isUp() {
-    return isUp && !isPaused && core != null;
+    return !isPaused && core() != null;
+  }
+
+  /// Whether a real node would accept clients.
+  boolean isServing() {
+    return member != null && isCaughtUp;
   }
 
   boolean isLeader() {
-    return isUp() && core != null && core.role() == RaftRole.LEADER;
+    RaftCore core = core();
+    return !isPaused && core != null && core.role() == RaftRole.LEADER;
+  }
+
+  Membership membership() {
+    RaftCore core = core();
+    return core == null ? Membership.NONE : core.membership();
   }
 
   Payload stateBytes() {
     return machine.snapshot();
   }
 
+  private long nowNanos() {
+    return world.nowNanos() * CLOCK_RATE;
+  }
+
   // ---- the process
 
   void start() {
-    if (isUp) {
+    if (member != null) {
       return;
     }
-    isUp = true;
-    isPaused = false;
-    life++;
-    isGathering = world.below(2) == 0;
+    process++;
+    isFlushDelayed = world.below(2) == 0;
+    snapshotter = new Snapshotter(SNAPSHOT_EVERY);
     world.tell(() -> this + " starts");
-    beginCore();
-    scheduleTick(life);
+    List<String> seeds = network.addresses();
+    member =
+        new QuorumMember<>(
+            new QuorumSettings(
+                new Bootstrap.Setup(id, seeds.get(site), seeds, false, votersMax),
+                "host",
+                SETTINGS,
+                KeyValueMachine.ANSWERS_MAX,
+                REPLACE_AFTER_NANOS * CLOCK_RATE),
+            new BuggyQuorumRules(bug),
+            this,
+            identity,
+            new UUID(site, process),
+            process << 32,
+            nowNanos());
+    readLog(5 * World.MILLISECOND);
+    tickLater(process);
   }
 
-  private void beginCore() {
-    DurableState durable = journal.recover();
-    machine = new KeyValueMachine(bug);
-    results.clear();
-    isSnapshotting = false;
-    membershipIndex = 0;
-    RaftCore fresh =
-        new RaftCore(
-            GROUP, id, SETTINGS, durable, world.below(Integer.MAX_VALUE), this::traced, rules);
-    core = fresh;
-    trace.restarted(fresh);
-    invariants.began(this, fresh);
-    invariants.stepped(this, fresh);
-    carryOut(fresh.start());
+  private void readLog(long delayNanosMax) {
+    later(
+        delayNanosMax,
+        member -> member.logRead(journal.recover(), nowNanos()).forEach(lost -> lost.accept(null)));
   }
 
-  /// Ends at once; requests are never answered.
+  /// Ends the process. Its open requests are never answered.
   void kill() {
-    if (!isUp) {
+    if (member == null) {
       return;
     }
     world.count(RaftFault.KILL);
     world.tell(() -> this + " is killed");
-    isUp = false;
+    process++;
+    member = null;
+    failure = null;
     isPaused = false;
-    life++;
+    isCaughtUp = false;
+    isFlushDue = false;
+    isTickDue = false;
     missed.clear();
-    gathered.clear();
-    answers.clear();
-    core = null;
     journal.crash();
   }
 
+  /// Replaces the data directory with an empty one and restarts.
   void wipe() {
     kill();
     world.count(RaftFault.STORE_WIPED);
     invariants.wiped(id, journal.synced().copy());
     journal.wipe();
+    identity = new Identity();
+    isInTrace = false;
     if (bug != RaftBug.WIPED_NODE_KEEPS_ITS_INCARNATION) {
       id = new MemberId(id.node(), new StoreIncarnation(id.incarnation().value() + 1));
     }
     trace.wiped(id);
     world.tell(() -> this + " has an empty store");
+    world.soon(100 * World.MILLISECOND, this::start);
+  }
+
+  /// The node stops with an error. An operator adds a removed node again, with an empty directory.
+  private void exit(String reason) {
+    world.tell(() -> this + " stops: " + reason);
+    boolean wasRemoved = invariants.wasRemoved(id);
+    // The reply to a probe does not name its addressee, so it may be for a previous incarnation.
+    boolean mayBeStale = isHandlingProbeAnswer && id.incarnation().value() > 1;
+    RaftInvariants.check(
+        wasRemoved || mayBeStale, "R17 stops only when removed", () -> this + ": " + reason);
+    world.count(wasRemoved ? RaftFault.REMOVED_NODE_STOPPED : RaftFault.RESTART);
+    if (wasRemoved && !invariants.committedMembership().isMember(id)) {
+      wipe();
+    } else {
+      kill();
+      world.soon(100 * World.MILLISECOND, this::start);
+    }
   }
 
   void pause(long nanos) {
-    if (!isUp || isPaused) {
+    if (member == null || isPaused) {
       return;
     }
     world.count(RaftFault.PAUSE);
     world.tell(() -> this + " is paused");
     isPaused = true;
-    long paused = life;
+    long paused = process;
     world.after(
         nanos,
         () -> {
-          if (paused == life) {
+          if (paused == process) {
             resume();
           }
         });
@@ -201,9 +301,9 @@ final class SimulatedMember {
     jumpClock();
     List<Runnable> burst = new ArrayList<>(missed);
     missed.clear();
-    long resumed = life;
+    long resumed = process;
     for (Runnable event : burst) {
-      if (resumed == life) {
+      if (resumed == process) {
         event.run();
       }
     }
@@ -213,7 +313,7 @@ final class SimulatedMember {
     world.count(RaftFault.CLOCK_JUMP);
     int ticks = 1 + world.below(15);
     for (int i = 0; i < ticks; i++) {
-      step(new RaftEvent.Tick());
+      handle(member -> member.tick(nowNanos()));
     }
   }
 
@@ -222,88 +322,180 @@ final class SimulatedMember {
     tickNanos = TICK_NANOS / 2 + (long) (world.below(100) / 100.0 * 2 * TICK_NANOS);
   }
 
-  void mendClock() {
+  void resetClock() {
     tickNanos = TICK_NANOS;
   }
 
-  private void scheduleTick(long scheduledIn) {
+  private void tickLater(long scheduledIn) {
     world.after(
         tickNanos,
         () -> {
-          if (scheduledIn == life) {
+          if (scheduledIn == process) {
             if (!isPaused) {
-              step(new RaftEvent.Tick());
+              handle(member -> member.tick(nowNanos()));
             }
-            scheduleTick(scheduledIn);
+            tickLater(scheduledIn);
           }
         });
   }
 
-  // ---- events
+  // ---- input
 
-  private void whenAwake(Runnable event) {
+  /// Runs an input now, or after the pause.
+  private void handle(Consumer<QuorumMember<Consumer<@Nullable Long>>> input) {
+    QuorumMember<Consumer<@Nullable Long>> current = member;
     if (isPaused) {
-      missed.add(event);
-    } else if (isUp) {
-      event.run();
+      missed.add(() -> handle(input));
+    } else if (current != null) {
+      isHandlingProbeAnswer = false;
+      input.accept(current);
+      while (failure == null && (isFlushDue || isTickDue)) {
+        if (isFlushDue) {
+          isFlushDue = false;
+          flush(current);
+        } else {
+          isTickDue = false;
+          current.tick(nowNanos());
+        }
+      }
+      if (failure != null) {
+        exit(failure);
+      }
     }
   }
 
-  void receive(RaftMessage message) {
-    whenAwake(() -> gather(new RaftEvent.Received(message)));
+  /// Runs an input after a random delay, unless the process has ended by then.
+  private void later(long delayNanosMax, Consumer<QuorumMember<Consumer<@Nullable Long>>> input) {
+    long scheduledIn = process;
+    world.soon(
+        delayNanosMax,
+        () -> {
+          if (scheduledIn == process) {
+            handle(input);
+          }
+        });
   }
 
-  /// Steps at once, or with what comes in the next moment: hosts do both.
-  private void gather(RaftEvent event) {
-    if (!isGathering) {
-      step(event);
-      return;
-    }
-    gathered.add(event);
-    if (gathered.size() == 1) {
-      long gatheredIn = life;
-      world.after(
-          GATHER_NANOS,
-          () -> {
-            if (gatheredIn == life) {
-              whenAwake(this::stepGathered);
-            }
-          });
-    }
-  }
-
-  private void step(RaftEvent event) {
-    gathered.add(event);
-    stepGathered();
-  }
-
-  private void stepGathered() {
-    List<RaftEvent> events = List.copyOf(gathered);
-    gathered.clear();
-    RaftCore stepped = core;
-    if (stepped == null || events.isEmpty()) {
-      return; // Its journal is being read again.
-    }
-    if (events.size() > 1) {
+  private void flush(QuorumMember<?> current) {
+    if (current.raft().queuedEvents() > 1) {
       world.count(RaftFault.EVENTS_TOGETHER);
     }
-    List<RaftEffect> effects = stepped.step(events);
-    invariants.stepped(this, stepped);
-    carryOut(effects);
+    current.flush(nowNanos());
   }
 
-  private void carryOut(List<RaftEffect> effects) {
+  void receive(QuorumMessage message) {
+    handle(
+        member -> {
+          isHandlingProbeAnswer = message instanceof QuorumMessage.ProbeAnswered;
+          member.receive(message, nowNanos());
+        });
+  }
+
+  /// Submits a command. `reply` receives its result, or null if it will never be executed.
+  void submit(Payload command, Consumer<@Nullable Long> reply) {
+    handle(
+        member -> {
+          if (member.proposals().submit(command, reply, nowNanos()) != null) {
+            reply.accept(null);
+          }
+        });
+  }
+
+  /// Reads a register. `reply` receives its value, or null if the read is refused.
+  void read(int key, Consumer<@Nullable Long> reply) {
+    handle(
+        member -> {
+          RaftCore core = member.raft().core();
+          if (core == null) {
+            return;
+          }
+          if (bug == RaftBug.READ_OF_LOCAL_STATE) {
+            reply.accept(machine.read(key));
+            return;
+          }
+          long read = ++reads;
+          long committedBefore = invariants.committedIndex();
+          trace.askedRead(core, read);
+          member
+              .raft()
+              .request(
+                  RaftEvent.Read::new,
+                  outcome -> {
+                    if (outcome instanceof Outcome.ReadAt(long index)) {
+                      trace.servedRead(core, read, index);
+                      invariants.reads(this, committedBefore, index, appliedIndex);
+                      world.count(isLeader() ? RaftFault.READ_BY_LEADER : RaftFault.READ_BY_OTHER);
+                      reply.accept(machine.read(key));
+                    } else {
+                      world.count(RaftFault.READ_REFUSED);
+                      reply.accept(null);
+                    }
+                  });
+        });
+  }
+
+  void change(MembershipChanges.Kind kind, NodeId node, MembershipChanges.Reply reply) {
+    handle(member -> member.changes().request(kind, node, reply, nowNanos()));
+  }
+
+  void handOver(MembershipChanges.Reply reply) {
+    handle(member -> member.changes().handOver(reply, nowNanos()));
+  }
+
+  // ---- effects
+
+  @Override
+  public RaftCore newCore(GroupId group, DurableState durable) {
+    RaftCore core =
+        new RaftCore(
+            group,
+            id,
+            SETTINGS,
+            durable,
+            world.below(Integer.MAX_VALUE),
+            this::traced,
+            bug == null ? SafetyRules.RAFT : new BuggyRules(bug));
+    if (!isInTrace) {
+      isInTrace = true;
+      trace.happened(RaftTrace.Action.BECOME_FOLLOWER, core);
+      trace.persisted(core, trace.lastLine());
+    }
+    trace.restarted(core);
+    invariants.began(this, group, core);
+    membershipIndex = 0;
+    return core;
+  }
+
+  @Override
+  public void execute(RaftCore core, List<RaftEffect> effects) {
+    var current = Objects.requireNonNull(member);
+    invariants.stepped(this, core);
     for (RaftEffect effect : effects) {
       switch (effect) {
-        case RaftEffect.Persist persist -> persist(persist);
+        case RaftEffect.Persist persist -> write(persist.batchId(), persist.events());
         case RaftEffect.Send send -> {
           invariants.sends(this, send.message());
-          network.send(site, send.message());
+          current.send(send.message());
         }
-        case RaftEffect.Restore restore -> restore(restore);
-        case RaftEffect.Apply apply -> apply.entries().forEach(this::apply);
-        case RaftEffect.Answered answered -> answered(answered);
-        case RaftEffect.LeadershipChanged changed -> world.tell(() -> this + ": " + changed);
+        case RaftEffect.Restore(Snapshot snapshot) -> {
+          machine.restore(snapshot.data());
+          appliedIndex = snapshot.lastIndex();
+          snapshotter.restored(appliedIndex);
+          invariants.restored(this, snapshot);
+        }
+        case RaftEffect.Apply apply ->
+            apply.entries().forEach(entry -> apply(current.proposals(), entry));
+        case RaftEffect.Answered answered -> {
+          count(answered.outcome());
+          RaftInvariants.check(
+              current.raft().answered(answered),
+              "R11 one answer",
+              () -> this + " answers twice or nobody: " + answered);
+        }
+        case RaftEffect.LeadershipChanged changed -> {
+          world.tell(() -> this + ": " + changed);
+          current.leadershipChanged(changed);
+        }
         case RaftEffect.MembershipChanged changed -> {
           if (changed.index() < membershipIndex) {
             world.count(RaftFault.MEMBERSHIP_REVERTED);
@@ -313,97 +505,156 @@ final class SimulatedMember {
         }
       }
     }
-    takeSnapshotWhenDue();
   }
 
-  private void persist(RaftEffect.Persist persist) {
-    long writtenIn = life;
-    RaftCore writer = core;
+  private void count(Outcome outcome) {
+    if (outcome instanceof Outcome.Unknown) {
+      world.count(RaftFault.COMMAND_UNKNOWN);
+    } else if (outcome instanceof Outcome.Refused refused) {
+      switch (refused.reason()) {
+        case BUSY -> world.count(RaftFault.COMMAND_BUSY);
+        case CHANGE_PENDING -> world.count(RaftFault.CHANGE_REFUSED_PENDING);
+        case NOT_CAUGHT_UP -> world.count(RaftFault.CHANGE_REFUSED_NOT_CAUGHT_UP);
+        default -> {}
+      }
+    }
+  }
+
+  private void write(long batchId, List<DurableEvent> events) {
     long lastLine = trace.lastLine();
     journal.write(
-        persist.events(),
+        events,
         new SimulatedJournal.Outcome() {
           @Override
           public void durable() {
-            if (writtenIn == life) {
-              whenAwake(
-                  () -> {
-                    if (writer == core && writer != null) {
-                      trace.persisted(writer, lastLine);
-                      gather(new RaftEvent.Persisted(persist.batchId()));
-                    }
-                  });
-            }
+            handle(
+                member -> {
+                  RaftCore core = member.raft().core();
+                  if (core != null) {
+                    trace.persisted(core, lastLine);
+                  }
+                  member.logWritten(batchId);
+                });
           }
 
           @Override
           public void failed() {
-            if (writtenIn == life) {
-              whenAwake(SimulatedMember.this::restartLog);
-            }
+            world.tell(() -> SimulatedMember.this + ": a write failed; reads its journal again");
+            readLog(60 * World.MILLISECOND);
           }
         });
   }
 
-  /// A persist failed: what was written is known only after the journal was read again.
-  private void restartLog() {
-    world.tell(() -> this + ": a persist failed, reads its journal again");
-    step(new RaftEvent.Stop());
-    core = null;
-    long restarting = life;
-    world.soon(
-        60 * World.MILLISECOND,
-        () -> {
-          if (restarting == life) {
-            whenAwake(this::beginCore);
-          }
-        });
-  }
-
-  private void restore(RaftEffect.Restore restore) {
-    machine.restore(restore.snapshot().data());
-    appliedIndex = restore.snapshot().lastIndex();
-    snapshotIndex = appliedIndex;
-    invariants.restored(this, restore.snapshot());
-  }
-
-  private void apply(Entry entry) {
+  private void apply(ProposalClient<Consumer<@Nullable Long>> proposals, Entry entry) {
     invariants.applies(this, appliedIndex, entry);
     appliedIndex = entry.index();
-    SessionResult result = machine.apply(entry);
-    if (result != null) {
-      results.put(entry.index(), result);
-      latestResult = result;
-      if (result instanceof SessionResult.Done done && done.isDuplicate()) {
-        world.count(RaftFault.COMMAND_DUPLICATED);
+    if (entry.kind() == Entry.Kind.COMMAND) {
+      SessionCommand command = SessionCommand.decode(entry.payload());
+      SessionResult result = machine.apply(entry.index(), command);
+      Consumer<@Nullable Long> caller = proposals.applied(command, result);
+      if (result instanceof SessionResult.Expired) {
+        world.count(RaftFault.SESSION_EXPIRED);
+      } else if (result instanceof SessionResult.Done done
+          && command instanceof SessionCommand.Execute execute) {
+        if (done.isDuplicate()) {
+          world.count(RaftFault.COMMAND_DUPLICATED);
+        } else {
+          history.executed(execute.command(), entry.index());
+        }
+        long value = KeyValueMachine.number(done.result());
+        if (caller != null) {
+          caller.accept(bug == RaftBug.ANSWERS_WITH_ANOTHERS_RESULT ? previousResult : value);
+        }
+        previousResult = value;
       }
     }
-    results.headMap(entry.index() - 200).clear();
+    if (snapshotter.tryStart(appliedIndex)) {
+      encodeSnapshot(appliedIndex, machine.snapshot());
+    }
   }
 
-  private void takeSnapshotWhenDue() {
-    if (core == null || isSnapshotting || appliedIndex - snapshotIndex < SNAPSHOT_EVERY) {
-      return;
-    }
-    isSnapshotting = true;
-    long index = appliedIndex;
-    Payload data = machine.snapshot();
-    RaftCore taker = core;
-    world.soon(
+  private void encodeSnapshot(long index, Payload data) {
+    later(
         20 * World.MILLISECOND,
-        () ->
-            whenAwake(
-                () -> {
-                  if (taker == core) {
-                    isSnapshotting = false;
-                    world.count(RaftFault.SNAPSHOT_TAKEN);
-                    if (appliedIndex > index) {
-                      world.count(RaftFault.SNAPSHOT_TAKEN_WHILE_ENTRIES_CAME);
-                    }
-                    snapshotIndex = Math.max(snapshotIndex, index);
-                    step(new RaftEvent.SnapshotTaken(index, data));
-                  }
-                }));
+        member -> {
+          if (snapshotter.finish(index, appliedIndex)) {
+            world.count(RaftFault.SNAPSHOT_TAKEN);
+            if (appliedIndex > index) {
+              world.count(RaftFault.SNAPSHOT_TAKEN_WHILE_ENTRIES_CAME);
+            }
+            member.raft().step(new RaftEvent.SnapshotTaken(index, data));
+          }
+        });
+  }
+
+  @Override
+  public void startLog(List<DurableEvent> events) {
+    boolean isFounding = events.stream().anyMatch(DurableEvent.Appended.class::isInstance);
+    world.count(isFounding ? RaftFault.CLUSTER_FOUNDED : RaftFault.CLUSTER_JOINED);
+    write(0, events);
+  }
+
+  @Override
+  public void send(String address, QuorumMessage message) {
+    if (message instanceof QuorumMessage.Forwarded) {
+      world.count(RaftFault.COMMAND_FORWARDED);
+    } else if (message instanceof QuorumMessage.ForwardedChange) {
+      world.count(RaftFault.CHANGE_FORWARDED);
+    }
+    network.send(site, address, message);
+  }
+
+  @Override
+  public void scheduleFlush() {
+    if (isFlushDelayed) {
+      later(FLUSH_NANOS, this::flush);
+    } else {
+      isFlushDue = true;
+    }
+  }
+
+  @Override
+  public void scheduleTick() {
+    isTickDue = true;
+  }
+
+  @Override
+  public void unregister(long requestId, NodeId node) {
+    throw new IllegalStateException("node " + node + " is not registered");
+  }
+
+  @Override
+  public void caughtUp() {
+    isCaughtUp = true;
+  }
+
+  @Override
+  public void dropped(String from, String cause) {
+    throw new IllegalStateException(this + " cannot decode a message of " + from + ": " + cause);
+  }
+
+  @Override
+  public void waiting(String reason) {}
+
+  @Override
+  public void failed(String reason) {
+    failure = reason;
+  }
+
+  @Override
+  public void replaced(MemberId previous, MemberId replacement) {
+    world.tell(() -> this + " removed " + previous + " to admit " + replacement);
+  }
+
+  /// The state machine holds registers, so no node is registered and no segment needs a store.
+  @Override
+  public MetadataState metadata() {
+    return MetadataState.EMPTY;
+  }
+
+  @Override
+  public @Nullable LivenessView livenessView() {
+    return isCaughtUp ? LivenessView.of(MetadataState.EMPTY, List.of()) : null;
   }
 
   private void traced(RaftTrace.Action action, RaftCore of, String detail) {
@@ -432,104 +683,6 @@ final class SimulatedMember {
           COMPACT,
           TRANSFER -> {}
     }
-  }
-
-  // ---- requests
-
-  private void answered(RaftEffect.Answered answered) {
-    Answer answer = answers.remove(answered.token());
-    if (answer == null) {
-      invariants.fail("R11 one answer", this + " answers twice or nobody: " + answered);
-    } else {
-      answer.come(answered.outcome());
-    }
-  }
-
-  /// Proposes a command.
-  ///
-  /// @param reply hears the outcome, and the result when it is committed
-  void propose(SessionCommand command, BiConsumer<Outcome, @Nullable SessionResult> reply) {
-    whenAwake(
-        () -> {
-          if (core == null) {
-            return;
-          }
-          long asked = ++token;
-          answers.put(
-              asked,
-              outcome -> {
-                SessionResult result = null;
-                if (outcome instanceof Outcome.Committed committed) {
-                  result =
-                      bug == RaftBug.ANSWERS_WITH_ANOTHERS_RESULT
-                          ? latestResult
-                          : results.get(committed.index());
-                }
-                reply.accept(outcome, result);
-              });
-          gather(new RaftEvent.Propose(asked, command.encode()));
-        });
-  }
-
-  /// Reads a register.
-  ///
-  /// @param reply hears the outcome, and the value when there is one
-  void read(int key, BiConsumer<Outcome, @Nullable Long> reply) {
-    whenAwake(
-        () -> {
-          RaftCore asking = core;
-          if (asking == null) {
-            return;
-          }
-          if (bug == RaftBug.READ_OF_LOCAL_STATE) {
-            reply.accept(new Outcome.ReadAt(appliedIndex), machine.read(key));
-            return;
-          }
-          long asked = ++token;
-          long committedBefore = invariants.committedIndex();
-          trace.askedRead(asking, asked);
-          answers.put(
-              asked,
-              outcome -> {
-                if (outcome instanceof Outcome.ReadAt at) {
-                  trace.servedRead(asking, asked, at.index());
-                  invariants.reads(this, committedBefore, at.index(), appliedIndex);
-                  world.count(isLeader() ? RaftFault.READ_BY_LEADER : RaftFault.READ_BY_OTHER);
-                  reply.accept(outcome, machine.read(key));
-                } else {
-                  reply.accept(outcome, null);
-                }
-              });
-          step(new RaftEvent.Read(asked));
-        });
-  }
-
-  void change(MembershipChange change, BiConsumer<MembershipChange, Outcome> reply) {
-    whenAwake(
-        () -> {
-          if (core == null) {
-            return;
-          }
-          long asked = ++token;
-          answers.put(asked, outcome -> reply.accept(change, outcome));
-          step(new RaftEvent.ChangeMembership(asked, change));
-        });
-  }
-
-  void transfer(MemberId target, java.util.function.Consumer<Outcome> reply) {
-    whenAwake(
-        () -> {
-          if (core == null) {
-            return;
-          }
-          long asked = ++token;
-          answers.put(asked, reply::accept);
-          step(new RaftEvent.TransferLeadership(asked, target));
-        });
-  }
-
-  Membership membership() {
-    return core == null ? Membership.NONE : core.membership();
   }
 
   @Override

@@ -1,21 +1,20 @@
 package io.floe.simulation.raft;
 
-import io.floe.consensus.raft.core.RaftCodec;
-import io.floe.consensus.raft.core.RaftMessage;
+import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.simulation.World;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The links between the sites. Each message goes as bytes, and may be lost, late, doubled,
-/// overtaken or cut off.
+/// The links between the sites. A message may be lost, late, doubled, overtaken or cut off.
 final class SimulatedNetwork {
   private static final long DELAY_NANOS_MAX = 4 * World.MILLISECOND;
   private static final long LATE_NANOS_MAX = 150 * World.MILLISECOND;
 
   private final World<RaftFault> world;
   private final List<SimulatedMember> sites = new ArrayList<>();
+  private final List<String> addresses = new ArrayList<>();
   private final boolean[][] isCut;
 
   /// The latest arrival that was drawn, by link.
@@ -32,23 +31,28 @@ final class SimulatedNetwork {
 
   void connect(SimulatedMember site) {
     sites.add(site);
+    addresses.add("site:" + sites.size());
   }
 
-  void send(int from, RaftMessage message) {
-    int to = message.header().to().node().value() - 1;
-    byte[] bytes = RaftCodec.encodeMessage(message);
+  /// The address of each site.
+  List<String> addresses() {
+    return addresses;
+  }
+
+  void send(int from, String address, QuorumMessage message) {
+    int to = addresses.indexOf(address);
     if (world.strikes(dropOneIn)) {
       world.count(RaftFault.MESSAGE_DROPPED);
       return;
     }
-    transmit(from, to, bytes);
+    transmit(from, to, message);
     if (world.strikes(2 * dropOneIn)) {
       world.count(RaftFault.MESSAGE_DUPLICATED);
-      transmit(from, to, bytes);
+      transmit(from, to, message);
     }
   }
 
-  private void transmit(int from, int to, byte[] bytes) {
+  private void transmit(int from, int to, QuorumMessage message) {
     long delayMax = DELAY_NANOS_MAX;
     if (world.strikes(2 * dropOneIn)) {
       world.count(RaftFault.MESSAGE_LATE);
@@ -68,7 +72,7 @@ final class SimulatedNetwork {
           if (isCut[from][to]) {
             world.count(RaftFault.MESSAGE_CUT_OFF);
           } else {
-            sites.get(to).receive(RaftCodec.decodeMessage(bytes));
+            sites.get(to).receive(message);
           }
         });
   }

@@ -1,20 +1,17 @@
 package io.floe.simulation.raft;
 
+import io.floe.consensus.metadata.quorum.MembershipChanges.Kind;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;
-import io.floe.consensus.raft.core.MembershipChange;
-import io.floe.consensus.raft.core.Outcome;
 import io.floe.consensus.raft.core.RaftCore;
 import io.floe.simulation.World;
-import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
-/// Changes memberships, hands the office over, and replaces disks. Never does what would cost the
-/// group its quorum for good; everything else it does at bad times.
+/// Promotes and removes members, transfers leadership and replaces disks, at bad times. It never
+/// does what would cost the cluster its quorum for good, and it leaves wiped members to the leader.
 final class SimulatedOperator {
   private static final int VOTERS_MIN = 2;
-  private static final int VOTERS_MAX = 5;
 
   private final World<RaftFault> world;
   private final List<SimulatedMember> members;
@@ -29,120 +26,77 @@ final class SimulatedOperator {
     if (leaders.isEmpty()) {
       return;
     }
-    SimulatedMember leader = leaders.get(world.below(leaders.size()));
+    SimulatedMember leader = any(leaders);
     Membership membership = leader.membership();
-    if (world.below(5) == 0) {
-      MemberId target = membership.voters().get(world.below(membership.voters().size()));
-      leader.transfer(target, outcome -> transferred(target, leader.id(), outcome));
-      return;
-    }
-    MembershipChange change = draw(membership);
-    if (change != null) {
-      world.tell(() -> "operator: asks " + leader + " for " + change);
-      leader.change(change, this::changed);
-    }
-  }
-
-  private void transferred(MemberId target, MemberId old, Outcome outcome) {
-    world.tell(() -> "operator: transfer to " + target + ": " + outcome);
-    if (outcome instanceof Outcome.Transferred(MemberId leader)) {
-      if (!leader.equals(old)) {
-        world.count(RaftFault.TRANSFERRED);
-      }
-    } else {
-      world.count(RaftFault.TRANSFER_FAILED);
-    }
-  }
-
-  private void changed(MembershipChange change, Outcome outcome) {
-    world.tell(() -> "operator: " + change + ": " + outcome);
-    if (outcome instanceof Outcome.Committed) {
-      switch (change) {
-        case MembershipChange.AddObserver add -> {
-          world.count(RaftFault.OBSERVER_ADDED);
-          if (add.member().incarnation().value() > 1) {
-            world.count(RaftFault.NEW_INCARNATION_ADDED);
-          }
+    switch (world.below(8)) {
+      case 0 -> leader.handOver(this::transferred);
+      case 1 ->
+          any(members)
+              .change(Kind.TRANSFER_LEADERSHIP, any(membership.voters()).node(), this::transferred);
+      case 2, 3, 4 -> {
+        MemberId target = any(membership.members());
+        // Only the leader is asked: a forwarded request could arrive when it is no longer harmless.
+        if (isAlive(target) && keepsQuorumWithout(membership, target)) {
+          leader.change(Kind.REMOVE_NODE, target.node(), this::tell);
         }
-        case MembershipChange.Promote promote -> world.count(RaftFault.PROMOTED);
-        case MembershipChange.Remove remove -> world.count(RaftFault.REMOVED);
       }
-    } else if (outcome instanceof Outcome.Refused refused) {
-      if (refused.reason() == Outcome.Reason.CHANGE_PENDING) {
-        world.count(RaftFault.CHANGE_REFUSED_PENDING);
-      } else if (refused.reason() == Outcome.Reason.NOT_CAUGHT_UP) {
-        world.count(RaftFault.CHANGE_REFUSED_NOT_CAUGHT_UP);
+      default -> {
+        if (!membership.observers().isEmpty()) {
+          SimulatedMember asked = world.below(2) == 0 ? leader : any(members);
+          asked.change(Kind.ADD_VOTER, any(membership.observers()).node(), this::tell);
+        }
       }
     }
   }
 
-  private @Nullable MembershipChange draw(Membership membership) {
-    List<MemberId> dead = membership.members().stream().filter(member -> !isAlive(member)).toList();
-    if (!dead.isEmpty() && world.below(4) > 0) {
-      return new MembershipChange.Remove(dead.getFirst());
+  private <T> T any(List<T> choices) {
+    return choices.get(world.below(choices.size()));
+  }
+
+  private void transferred(boolean isDone, String message) {
+    tell(isDone, message);
+    if (!isDone) {
+      world.count(RaftFault.TRANSFER_FAILED);
+    } else if (message.endsWith("leads")) {
+      world.count(RaftFault.TRANSFERRED);
     }
-    List<MembershipChange> possible = new ArrayList<>();
-    for (MemberId observer : membership.observers()) {
-      if (membership.voters().size() < VOTERS_MAX && isAlive(observer)) {
-        possible.add(new MembershipChange.Promote(observer));
-      }
-      possible.add(new MembershipChange.Remove(observer));
-    }
-    for (SimulatedMember member : members) {
-      if (!membership.isMember(member.id())) {
-        possible.add(new MembershipChange.AddObserver(member.id()));
-      }
-    }
-    for (MemberId voter : membership.voters()) {
-      if (keepsQuorumWithout(membership, voter)) {
-        possible.add(new MembershipChange.Remove(voter));
-      }
-    }
-    return possible.isEmpty() ? null : possible.get(world.below(possible.size()));
+  }
+
+  private void tell(boolean isDone, String message) {
+    world.tell(() -> "operator: " + (isDone ? "done: " : "failed: ") + message);
   }
 
   private boolean isAlive(MemberId member) {
     return members.stream().anyMatch(site -> site.id().equals(member));
   }
 
-  private boolean keepsQuorumWithout(Membership membership, MemberId voter) {
-    List<MemberId> rest = membership.voters().stream().filter(v -> !v.equals(voter)).toList();
+  private boolean keepsQuorumWithout(Membership membership, MemberId member) {
+    List<MemberId> rest = membership.voters().stream().filter(v -> !v.equals(member)).toList();
     return rest.size() >= VOTERS_MIN
-        && rest.stream().filter(this::isAlive).count() >= Membership.ofVoters(rest).quorum();
+        && hasQuorum(new Membership(rest, membership.observers()), this::isAlive);
   }
 
-  /// Replaces the disk of a member, when the group is quiet and keeps its quorum.
+  /// Replaces the disk of a member, when no change is pending and the quorum survives.
   void wipeOne() {
-    SimulatedMember victim = members.get(world.below(members.size()));
-    Membership agreed = null;
+    SimulatedMember victim = any(members);
     for (SimulatedMember member : members) {
       RaftCore core = member.core();
       if (!member.isUp() || core == null) {
         return;
       }
-      if (member.membership().members().isEmpty()) {
-        continue; // Empty and waiting.
-      }
-      if (agreed == null) {
-        agreed = core.membership();
-      }
-      if (!core.isMembershipCommitted()) {
+      // A removed member may not know it yet, so its outdated membership must survive too.
+      if (!core.membership().members().isEmpty()
+          && !(core.isMembershipCommitted()
+              && hasQuorum(core.membership(), id -> isAlive(id) && !id.equals(victim.id())))) {
         return;
       }
-      // A member that was removed may not know; what it knows must be harmless as well.
-      if (!survives(core.membership(), victim.id())) {
-        return;
-      }
-    }
-    if (agreed == null) {
-      return;
     }
     victim.wipe();
-    world.soon(100 * World.MILLISECOND, victim::start);
   }
 
-  private boolean survives(Membership membership, MemberId victim) {
-    long left = membership.voters().stream().filter(v -> isAlive(v) && !v.equals(victim)).count();
-    return left >= membership.quorum();
+  /// Dead observers count as voters, because the leader may promote one before it notices.
+  private static boolean hasQuorum(Membership membership, Predicate<MemberId> isAlive) {
+    return membership.voters().stream().filter(isAlive).count()
+        > membership.members().stream().filter(isAlive.negate()).count();
   }
 }

@@ -50,6 +50,11 @@ class PlantedRaftBugsSimulationTest {
       case ANSWERS_WITH_ANOTHERS_RESULT -> List.of("R11", "R14");
       case PROMOTES_WHO_IS_BEHIND, CHANGES_MEMBERSHIP_WHILE_ONE_IS_PENDING -> List.of("R12");
       case WIPED_NODE_KEEPS_ITS_INCARNATION -> List.of("R3", "R5", "R6", "R9");
+      case RESENDS_IN_A_NEW_SESSION -> List.of("R11");
+      case OVERFILLS_ITS_SESSION -> List.of("R15");
+      case FOUNDS_WITHOUT_ALL_SEEDS -> List.of("R16");
+      case STOPS_BEFORE_ITS_ADMISSION -> List.of("R17");
+      case REPLACES_WITHOUT_WAITING -> List.of("R18");
     };
   }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// What the core does under the simulator is a behaviour of the TLA+ specification. Short runs: TLC
 /// takes a second and a half for each.
 class RaftTraceSimulationTest {
-  private static final int STEPS = 700;
+  private static final int STEPS = 1_200;
   private static final int SEEDS = 60;
 
   /// A planted bug needs the right moment to show.
@@ -108,7 +108,10 @@ class RaftTraceSimulationTest {
   private static List<Run> variedRuns() {
     List<Run> candidates =
         runsOfTheCore().stream()
-            .filter(run -> run.lines().size() <= LINES_MAX)
+            .map(
+                run ->
+                    new Run(
+                        run.seed(), run.lines().stream().limit(LINES_MAX).toList(), run.broken()))
             .collect(toCollection(ArrayList::new));
     List<Run> chosen = new ArrayList<>();
     Set<String> missing = new TreeSet<>(INTERESTING);

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 ///    └───────────────────────log exists───────────────────────────────▲
 /// ```
 ///
-/// A node probes the seeds and the known members while it has no log, is not a member, lacks a
-/// member's address or has no leader. A removed node learns of its removal this way, because the
-/// leader sends it nothing more.
+/// A node probes the seeds and the known members while it has not caught up, is not a member, lacks
+/// a member's address or has no leader. A removed node learns of its removal this way, because the
+/// leader replicates nothing more to it.
 ///
 /// Thread-safety: none.
 final class JoinProtocol {
@@ -153,7 +153,7 @@ final class JoinProtocol {
         && core.isMembershipCommitted()
         && rules.isRemoved(identity.memberAt(), core.commitIndex())) {
       host.failed(QuorumPolicy.REMOVED);
-    } else if (!isMember || lacksAnAddress(core) || !hasLiveLeader(nowNanos)) {
+    } else if (!isCaughtUp || !isMember || lacksAnAddress(core) || !hasLiveLeader(nowNanos)) {
       probe(nowNanos);
     }
   }

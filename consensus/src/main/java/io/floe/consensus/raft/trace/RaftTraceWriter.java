@@ -27,9 +27,15 @@ public final class RaftTraceWriter {
     this.sink = sink;
   }
 
-  /// The first line.
+  /// Writes the header. All founders but the first start with an empty log.
   public void founded(List<MemberId> founders) {
-    write("{\"format\":\"floe-raft-trace/1\",\"founders\":" + array(founders) + "}");
+    String late = array(founders.subList(1, founders.size()));
+    write(
+        "{\"format\":\"floe-raft-trace/1\",\"founders\":"
+            + array(founders)
+            + ",\"late\":"
+            + late
+            + "}");
   }
 
   /// Number of the last line: all that a write holds that begins now.
