@@ -14,6 +14,7 @@
     <floe.test.jit>1</floe.test.jit>
   </properties>
   <dependencies>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-consensus</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-storage-io</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>

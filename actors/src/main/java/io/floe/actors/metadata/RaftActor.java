@@ -25,6 +25,7 @@ import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.core.RaftCore;
 import io.floe.consensus.raft.core.RaftEffect;
 import io.floe.consensus.raft.core.RaftEvent;
+import io.floe.consensus.raft.core.RaftTrace;
 import io.floe.consensus.raft.core.Snapshot;
 import io.floe.consensus.raft.sessions.SessionResult;
 import io.floe.model.NodeId;
@@ -33,6 +34,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -76,7 +78,9 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
   private final AppliedEverywhere everywhere;
   private final QuorumViews views;
   private final Snapshotter snapshotter;
-  private final MemberTrace trace;
+
+  /// Does nothing unless a test has put a trace writer on the class path.
+  private final RaftTrace trace;
 
   /// Leaves room for the entries in the same journal write.
   private final long snapshotBytesMax;
@@ -117,7 +121,10 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
     snapshotter = new Snapshotter(settings.snapshotEntries());
     snapshotBytesMax =
         context.getSystem().settings().config().getBytes("floe.journal.write-bytes-max") / 4 * 3;
-    trace = MemberTrace.of(settings.self());
+    trace =
+        ServiceLoader.load(RaftTrace.class, RaftTrace.class.getClassLoader())
+            .findFirst()
+            .orElse(RaftTrace.NONE);
     context.setLoggerName(RaftActor.class);
     log = context.spawn(new RaftLogActor(context.getSelf()), "log");
     context.watch(log);

@@ -139,7 +139,7 @@ public final class TestCluster implements AutoCloseable {
                 javaOptions.addAll(
                     List.of(
                         "-D" + DiskFaults.UNSAFE + "=true", "-D" + DiskFaults.FILE + "=" + file)));
-    if (options.hasFaultyDisks()) {
+    if (javaOptions.stream().anyMatch(option -> option.startsWith("-Dfloe.test."))) {
       environment.put("FLOE_CLASSPATH", testSupport().toString());
     }
     if (!javaOptions.isEmpty()) {
@@ -160,7 +160,7 @@ public final class TestCluster implements AutoCloseable {
     return node;
   }
 
-  /// The jar or directory with the fault injector, which a node's own class path lacks.
+  /// The jar or directory with the test hooks, which a node's own class path lacks.
   private static Path testSupport() {
     URL location = DiskFaults.class.getProtectionDomain().getCodeSource().getLocation();
     return Path.of(URI.create(location.toString()));

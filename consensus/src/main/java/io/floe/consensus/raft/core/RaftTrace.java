@@ -12,6 +12,15 @@ public interface RaftTrace {
   /// @param detail what the core does not show, such as a reason; often empty
   void happened(Action action, RaftCore core, String detail);
 
+  /// The host created a core from the log on disk.
+  default void restarted(RaftCore core) {}
+
+  /// The host starts to write a batch.
+  default void writing(long batchId) {}
+
+  /// A batch is durable; the core does not know it yet.
+  default void written(RaftCore core, long batchId) {}
+
   /// What a core does, in the words of the specification.
   enum Action {
     BECOME_PRE_CANDIDATE,

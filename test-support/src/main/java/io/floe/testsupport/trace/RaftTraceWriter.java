@@ -1,4 +1,4 @@
-package io.floe.consensus.raft.trace;
+package io.floe.testsupport.trace;
 
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;
@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Writes what the members of one group, or one of them, do as the NDJSON trace of
-/// `spec/README.md`, in the order in which it happens: one line for each action of a core, and for
-/// what only its host sees. No name in it needs escaping.
+/// Formats the actions of Raft members as the NDJSON trace of `spec/README.md`, in the order in
+/// which they happen. It writes one line for each action of a core and for each event that only the
+/// host sees. No name in a trace needs escaping.
 ///
 /// Thread-safety: none. Source: "Validating Traces of Distributed Programs Against TLA+
 /// Specifications" (Cirstea, Kuppe, Loillier, Merz).
@@ -20,9 +20,7 @@ public final class RaftTraceWriter {
   private final @Nullable Consumer<String> sink;
   private long lastLine;
 
-  /// A trace without lines.
-  ///
-  /// @param sink hears each line, without its end; null when nobody wants a trace
+  /// @param sink receives each line without its terminator; null disables the trace
   public RaftTraceWriter(@Nullable Consumer<String> sink) {
     this.sink = sink;
   }
@@ -43,7 +41,7 @@ public final class RaftTraceWriter {
     return lastLine;
   }
 
-  /// A core tells of an action.
+  /// A core took an action.
   public void happened(RaftTrace.Action action, RaftCore core) {
     String more = "";
     if (sink != null && action == RaftTrace.Action.CHANGE_MEMBERSHIP) {
@@ -57,7 +55,7 @@ public final class RaftTraceWriter {
     line(action.name(), core, more);
   }
 
-  /// A write ended well; before the core hears of it.
+  /// A write succeeded. Must be called before the core learns of it.
   ///
   /// @param upTo the [#lastLine()] when it began
   public void persisted(RaftCore core, long upTo) {
@@ -71,7 +69,7 @@ public final class RaftTraceWriter {
 
   /// A node has an empty store.
   ///
-  /// @param successor who it is from now on
+  /// @param successor its new incarnation
   public void wiped(MemberId successor) {
     write(state("WIPE", successor, RaftRole.FOLLOWER, 0, null, 0, 0, 0, 0) + "}");
   }
