@@ -82,7 +82,7 @@ final class OperatorCommandsMultiJvmTest {
     assertThat(Commands.floe("", "cluster", "drain", "3", "-b", node).ok().out())
         .contains("node 3 drains");
     long beganNanos = System.nanoTime();
-    String healthy = awaitHealthy(node, "node 3 drains and holds nothing any more");
+    String healthy = awaitHealthy(node, "node 3 is drained and holds no replicas");
     System.out.printf(
         "RESULT node 3 was empty %d ms after it began to drain%n",
         (System.nanoTime() - beganNanos) / 1_000_000);

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 ///
 /// @param findings worst first
 /// @param safeToStop live nodes each of which can be stopped now, one at a time, without any
-///   partition refusing writes or reads for want of copies
+///   partition refusing writes or reads for lack of replicas
 public record Diagnosis(List<Finding> findings, SortedSet<NodeId> safeToStop) {
   public Diagnosis {
     findings = List.copyOf(findings);

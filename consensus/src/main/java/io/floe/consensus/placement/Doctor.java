@@ -18,9 +18,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Says what is wrong with a cluster, why, and what is safe to do: which partitions cannot be
-/// written and what they wait for, what has too few copies or copies that are behind, which nodes
-/// may be stopped.
+/// Reports what is wrong with a cluster, why, and what is safe to do: which partitions cannot be
+/// written and what they wait for, what has too few or lagging replicas, which nodes may be
+/// stopped.
 ///
 /// Findings that are the same for many partitions are one finding.
 public final class Doctor {
@@ -33,7 +33,7 @@ public final class Doctor {
   private final List<Finding> findings = new ArrayList<>();
   private final TreeSet<NodeId> safeToStop = new TreeSet<>();
 
-  /// Live nodes without room for records, and the partitions that suffer from it.
+  /// Live nodes without room for records, and the partitions that it affects.
   private final TreeMap<NodeId, TreeSet<PartitionId>> full = new TreeMap<>();
 
   private final int liveCount;
@@ -73,7 +73,7 @@ public final class Doctor {
   /// Examines. O(segments).
   ///
   /// @param voters nodes that keep the metadata; empty when not known
-  /// @param status what the nodes say of themselves
+  /// @param status the status that the nodes report
   public static Diagnosis examine(
       LivenessView livenessView, Collection<NodeId> voters, ClusterStatus status) {
     Doctor doctor = new Doctor(livenessView, status);
@@ -130,25 +130,25 @@ public final class Doctor {
             Finding.Kind.NODE_DOWN,
             self,
             "node " + node.id() + " is not reachable",
-            "start it again with its data directory; if it will never come back, run 'floe cluster"
-                + " drain "
+            "start it again with its data directory; if it will never return, run 'floe cluster drain "
                 + node.id()
                 + "', and 'floe cluster remove-node "
                 + node.id()
-                + "' when nothing is left on it");
+                + "' when it is empty");
       } else if (!status.isKnown(node.id())) {
         found(
             Finding.Kind.NODE_SILENT,
             self,
-            "node " + node.id() + " is reachable and does not say how its disk and its copies are",
-            "ask again in some seconds. If it stays, look at its log, its disk and the network to"
-                + " it; until then no node is safe to stop that has copies of what it writes");
+            "node "
+                + node.id()
+                + " is reachable but does not report the status of its disk and replicas",
+            "check again in a few seconds. If this persists, check its log, disk and network. Until it reports, no node with a replica of its partitions is safe to stop");
       }
       if (node.isDraining() && load.equals(NodeLoad.NONE)) {
         found(
             Finding.Kind.DRAINED,
             self,
-            "node " + node.id() + " drains and holds nothing any more",
+            "node " + node.id() + " is drained and holds no replicas",
             "it is safe to stop and to remove: floe cluster remove-node " + node.id());
       } else if (node.isDraining()) {
         found(
@@ -156,17 +156,16 @@ public final class Doctor {
             self,
             "node "
                 + node.id()
-                + " drains: "
+                + " is draining: "
                 + load.leaders()
                 + " leaders, "
                 + load.openCopies()
                 + " open and "
                 + load.sealedCopies()
-                + " sealed copies are left",
+                + " sealed replicas are left",
             livenessView.isLive(node.id())
                 ? "wait, and do not stop it before it is empty"
-                : "wait while others make the copies. What only this node had, and no disk has any"
-                    + " more, is given up with 'floe cluster force-seal --lost-node "
+                : "wait while other nodes re-replicate its segments. If its disk is lost, give up the segments that only it held with 'floe cluster force-seal --lost-node "
                     + node.id()
                     + "'");
       }
@@ -184,8 +183,8 @@ public final class Doctor {
             List.of(),
             "the replication factor is above the "
                 + metadata.takerCount()
-                + " nodes that are registered and do not drain",
-            "add nodes; the next roll of each segment makes the copies");
+                + " nodes that are registered and not draining",
+            "add nodes; each partition gains replicas at its next segment roll");
       }
       checkAckQuorum(topic, id, partition.last().ackQuorum());
       if (!partition.gaps().isEmpty()) {
@@ -245,10 +244,8 @@ public final class Doctor {
             Finding.Kind.DATA_LOST,
             id,
             List.of(),
-            "every store that held a sealed segment is gone for good; its records are lost",
-            "restore the data directory of one of its nodes if it still exists; 'floe segment list'"
-                + " names them. If none does, 'floe cluster force-seal --lost-node ID' lets readers"
-                + " pass");
+            "every replica of a sealed segment is permanently lost; its records are lost",
+            "restore the data directory of one of its nodes if it still exists; 'floe segment list' names them. If none does, 'floe cluster force-seal --lost-node ID' lets consumers skip the lost records");
       } else {
         found(
             Finding.Kind.NOT_READABLE,
@@ -257,8 +254,7 @@ public final class Doctor {
             "no live node holds a sealed segment; it is on nodes " + down + ", which are down",
             "start one of the nodes "
                 + down
-                + "; if none will ever come back, 'floe cluster force-seal --lost-node ID' says what"
-                + " would be lost");
+                + "; if none will ever return, 'floe cluster force-seal --lost-node ID' shows what would be lost");
       }
     } else if (good < topic.copies(metadata.takerCount())) {
       underReplicated(id, sealed.replicas(), "sealed");
@@ -268,9 +264,8 @@ public final class Doctor {
           Finding.Kind.DATA_DAMAGED,
           id,
           List.of(),
-          "a range of a sealed segment cannot be read on any copy",
-          "reads there fail and say so; what lies behind is served. Look at the disk of the node"
-              + " before it takes more");
+          "a range of a sealed segment cannot be read on any replica",
+          "reads of that range fail; later records are still served. Check the node's disk before it stores more");
     }
     oneRack(topic, id, sealed.replicas());
   }
@@ -282,12 +277,13 @@ public final class Doctor {
         id,
         down,
         which
-            + " segments have fewer live copies than wished"
+            + " segments have fewer live replicas than the replication factor"
             + (down.isEmpty() ? "" : "; nodes " + down + " are down"),
         down.isEmpty()
-            ? "wait: copies are made as soon as a node can take them; add a node if there are too"
-                + " few"
-            : "start the nodes " + down + "; if they stay away, the copies are made elsewhere");
+            ? "wait: segments are re-replicated as soon as a node can take them; add a node if there are too few"
+            : "start the nodes "
+                + down
+                + "; if they stay down, their segments are re-replicated to other nodes");
   }
 
   private void oneRack(TopicRecord topic, PartitionId id, Collection<ReplicaId> replicas) {
@@ -304,7 +300,7 @@ public final class Doctor {
           Finding.Kind.ONE_RACK,
           id,
           List.of(),
-          "all copies of some segments are in rack " + racks.first(),
+          "all replicas of some segments are in rack " + racks.first(),
           "start the nodes of the other racks; open segments spread at their next roll");
     }
   }
@@ -317,7 +313,7 @@ public final class Doctor {
             && livenessView.isLive(last.writer().node())
             && livenessView.isWriterRegistered(last)
             && good >= last.ackQuorum();
-    stopsOf(topic, last, isWritten);
+    excludeFromSafeToStop(topic, last, isWritten);
     if (isWritten) {
       if (good < topic.copies(metadata.takerCount())) {
         underReplicated(id, last.replicas(), "open");
@@ -333,8 +329,8 @@ public final class Doctor {
           List.of(last.writer().node()),
           "the writer on node "
               + last.writer().node()
-              + " cannot go on; its segment is being sealed",
-          "wait some seconds; if it stays, look at the logs of the live replicas");
+              + " cannot continue; its segment is being sealed",
+          "wait a few seconds; if this persists, check the logs of the live replicas");
       return;
     }
     notWritable(topic, id, last, good, recoveryQuorum);
@@ -352,11 +348,10 @@ public final class Doctor {
               + (good + down.size())
               + " of the "
               + last.replicas().size()
-              + " stores of the open segment exist any more; "
+              + " replicas of the open segment still exist; "
               + recoveryQuorum
-              + " are needed to know what was acknowledged",
-          "restore the data directory of a lost node. If none exists: 'floe cluster force-seal"
-              + " TOPIC PARTITION' says what would be lost, and makes the partition writable again");
+              + " are needed to establish which records were acknowledged",
+          "restore the data directory of a lost node. If none exists: 'floe cluster force-seal TOPIC PARTITION' shows what would be lost, and makes the partition writable again");
     } else if (good < recoveryQuorum) {
       found(
           Finding.Kind.NOT_WRITABLE,
@@ -366,14 +361,12 @@ public final class Doctor {
               + (recoveryQuorum - good)
               + " of its nodes "
               + down
-              + ", which are down, to know what was acknowledged",
+              + ", which are down, to establish which records were acknowledged",
           "start "
               + (recoveryQuorum - good)
               + " of the nodes "
               + down
-              + " with their data directories; do not wipe them. If they will never come back:"
-              + " 'floe cluster force-seal TOPIC PARTITION', or with --lost-node, says what would"
-              + " be lost");
+              + " with their data directories; do not wipe them. If they will never return: 'floe cluster force-seal TOPIC PARTITION', or with --lost-node, shows what would be lost");
     } else {
       List<NodeId> others = new ArrayList<>();
       for (NodeRecord node : metadata.nodes()) {
@@ -391,22 +384,21 @@ public final class Doctor {
               + " nodes are live, which is how many must hold a record before it is acknowledged",
           "start one of the nodes "
               + others
-              + ". Nothing is lost; if a node will never come back, 'floe cluster drain' takes it"
-              + " out of the count");
+              + ". Nothing is lost; if a node will never return, 'floe cluster drain' stops counting it");
     }
   }
 
-  /// Which of the replicas' nodes must not be stopped now: those without which too few copies would
-  /// have everything. One that is behind would have to catch up first, perhaps from that very node.
-  private void stopsOf(TopicRecord topic, SegmentRecord last, boolean isWritten) {
+  /// A node is not safe to stop if too few in-sync replicas would remain. A lagging replica does
+  /// not count, because it may need to catch up from that very node.
+  private void excludeFromSafeToStop(TopicRecord topic, SegmentRecord last, boolean isWritten) {
     int recoveryQuorum = last.replicas().size() - last.ackQuorum() + 1;
     int ackQuorum = topic.ackQuorum(metadata.takerCount());
-    List<ReplicaId> whole =
+    List<ReplicaId> inSync =
         isWritten && !status.isKnown(last.writer().node())
             ? List.of()
-            : last.replicas().stream().filter(replica -> isWhole(last, replica)).toList();
+            : last.replicas().stream().filter(replica -> isInSync(last, replica)).toList();
     for (ReplicaId replica : last.replicas()) {
-      int others = whole.size() - (whole.contains(replica) ? 1 : 0);
+      int others = inSync.size() - (inSync.contains(replica) ? 1 : 0);
       int takers = liveCount - full.size() - (full.containsKey(replica.node()) ? 0 : 1);
       boolean isFollower = !replica.node().equals(last.writer().node());
       boolean goesOn = isWritten && isFollower && others >= last.ackQuorum();
@@ -417,14 +409,14 @@ public final class Doctor {
     }
   }
 
-  /// Whether a copy has what it should have, and takes more.
-  private boolean isWhole(SegmentRecord last, ReplicaId replica) {
+  /// Whether a replica is caught up and accepts more records.
+  private boolean isInSync(SegmentRecord last, ReplicaId replica) {
     return livenessView.isGood(replica)
         && !full.containsKey(replica.node())
         && !status.isLate(last, replica.node());
   }
 
-  /// What its writer says of a segment that is written now.
+  /// Checks the lag that the writer of an open segment reports.
   private void progress(PartitionId id, SegmentRecord open) {
     TreeSet<NodeId> late = new TreeSet<>();
     int inTime = 0;
@@ -439,9 +431,9 @@ public final class Doctor {
       } else {
         inTime++;
       }
-      TreeSet<PartitionId> suffering = full.get(node);
-      if (suffering != null && (isLate || node.equals(open.writer().node()))) {
-        suffering.add(id);
+      TreeSet<PartitionId> affected = full.get(node);
+      if (affected != null && (isLate || node.equals(open.writer().node()))) {
+        affected.add(id);
       }
     }
     if (inTime < open.ackQuorum()) {
@@ -449,15 +441,14 @@ public final class Doctor {
           Finding.Kind.WRITER_IN_TROUBLE,
           id,
           late,
-          "records wait to be acknowledged, which takes "
+          "records are not being acknowledged, which needs "
               + open.ackQuorum()
               + " of "
               + open.replicas().size()
-              + " copies: those on nodes "
+              + " replicas: those on nodes "
               + late
-              + " are behind",
-          "look at the disks of these nodes and at the network to them. What was acknowledged is"
-              + " safe; the rest goes on when they have caught up");
+              + " are lagging",
+          "check the disks and the network of these nodes. Acknowledged records are safe; writes continue when the replicas have caught up");
       return;
     }
     late.removeAll(full.keySet());
@@ -466,9 +457,8 @@ public final class Doctor {
           Finding.Kind.LAGGING,
           id,
           List.of(node),
-          "node " + node + " is behind with its copies of open segments",
-          "wait, and stop no other node: it catches up by itself. If it does not, look at its disk"
-              + " and at the network to it");
+          "node " + node + " has lagging replicas of open segments",
+          "wait, and stop no other node: it catches up by itself. If it does not, check its disk and network");
     }
   }
 
@@ -481,9 +471,7 @@ public final class Doctor {
                     List.of(node),
                     List.copyOf(partitions),
                     "node " + node + " has no room for more records: " + status.shortage(node),
-                    "free space on its disk: delete topics, shorten their retention or enlarge it"
-                        + " (or let the node open more files, if it says that). It then goes on by"
-                        + " itself; nothing that was acknowledged is lost")));
+                    "free space on its disk: delete topics, shorten their retention or enlarge it (or raise the limit on open files, if that is the cause). The node then resumes by itself; no acknowledged record is lost")));
   }
 
   private void balance() {
@@ -494,8 +482,8 @@ public final class Doctor {
       found(
           Finding.Kind.UNBALANCED,
           List.of(),
-          "leaders or open copies are uneven: leaders by node " + plan.leadersBefore(),
-          "it evens out by itself; 'floe cluster rebalance' does it at once");
+          "leaders or open replicas are unbalanced: leaders by node " + plan.leadersBefore(),
+          "the cluster rebalances by itself; 'floe cluster rebalance' does it at once");
     }
   }
 }

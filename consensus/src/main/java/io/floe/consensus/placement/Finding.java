@@ -35,41 +35,41 @@ public record Finding(
 
   /// What is found.
   public enum Kind {
-    /// Acknowledged records may be lost: no copy of a sealed segment is left.
+    /// Acknowledged records may be lost: no replica of a sealed segment is left.
     DATA_LOST(Severity.ERROR),
-    /// A range of a sealed segment can be read on no copy.
+    /// A range of a sealed segment can be read on no replica.
     DATA_DAMAGED(Severity.ERROR),
-    /// No live copy of some records: reads of them wait.
+    /// No live replica of some records: reads of them wait.
     NOT_READABLE(Severity.ERROR),
     /// Writes are refused, and will be until nodes come back.
     NOT_WRITABLE(Severity.ERROR),
     /// A node's disk takes no more records.
     DISK_FULL(Severity.ERROR),
-    /// Records are taken and not acknowledged: too few copies keep up with their writer.
+    /// Records are taken and not acknowledged: too few replicas keep up with their writer.
     WRITER_IN_TROUBLE(Severity.ERROR),
     /// Writes are refused, and a seal is under way or about to be.
     FAILING_OVER(Severity.WARN),
     /// A registered node is not reachable.
     NODE_DOWN(Severity.WARN),
-    /// A node that is reachable does not say how it stands.
+    /// A node that is reachable does not report its status.
     NODE_SILENT(Severity.WARN),
     /// An operator's forced seal left a gap: records there may be lost.
     FORCED_GAP(Severity.WARN),
-    /// Fewer copies than wished, of open or of sealed segments.
+    /// Segments have fewer replicas than the replication factor.
     UNDER_REPLICATED(Severity.WARN),
     /// Records are acknowledged by fewer replicas than the topic's `min.insync.replicas`.
     QUORUM_BELOW_MIN_INSYNC(Severity.WARN),
-    /// A copy of an open segment stays behind its writer.
+    /// A replica of an open segment lags behind its writer.
     LAGGING(Severity.WARN),
-    /// All copies are in one rack although there are several.
+    /// All replicas are in one rack although there are several.
     ONE_RACK(Severity.WARN),
-    /// The topic wishes more copies than there are nodes.
+    /// The replication factor is above the number of nodes.
     FACTOR_LOWERED(Severity.INFO),
     /// A node is being emptied.
     DRAINING(Severity.INFO),
     /// A node is empty and can be removed.
     DRAINED(Severity.INFO),
-    /// Leaders or copies are uneven.
+    /// Leaders or replicas are uneven.
     UNBALANCED(Severity.INFO);
 
     private final Severity severity;

@@ -105,7 +105,7 @@ class DoctorTest {
     cluster.register(0, 900, 1, null);
     cluster.register(1, 901, 1, null);
     Finding finding = only(examine(cluster), Finding.Kind.NOT_WRITABLE);
-    assertThat(finding.what()).contains("only 1 of the 3 stores").contains("2 are needed");
+    assertThat(finding.what()).contains("only 1 of the 3 replicas").contains("2 are needed");
     assertThat(finding.advice()).contains("force-seal").contains("what would be lost");
   }
 
@@ -156,7 +156,7 @@ class DoctorTest {
     cluster.topic(1, 4, 3);
     cluster.apply(new SetDraining(node(3), true));
     assertThat(only(examine(cluster), Finding.Kind.DRAINING).what())
-        .contains("1 leaders, 3 open and 0 sealed copies");
+        .contains("1 leaders, 3 open and 0 sealed replicas");
     PlacementCluster empty = PlacementCluster.of(4);
     empty.apply(new SetDraining(node(3), true));
     assertThat(only(examine(empty), Finding.Kind.DRAINED).advice())
@@ -239,7 +239,7 @@ class DoctorTest {
     Finding finding = diagnosis.findings().getFirst();
     assertThat(finding.severity()).isEqualTo(Finding.Severity.ERROR);
     assertThat(finding.nodes()).hasSize(2).doesNotContain(node(writer));
-    assertThat(finding.what()).contains("2 of 3 copies");
+    assertThat(finding.what()).contains("2 of 3 replicas");
     assertThat(diagnosis.safeToStop()).isEmpty();
   }
 
