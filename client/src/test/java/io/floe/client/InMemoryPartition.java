@@ -4,6 +4,7 @@ import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.model.LogSlice;
+import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -237,6 +239,31 @@ final class InMemoryPartition implements PartitionLog {
   }
 
   // ---- PartitionLog
+
+  @Override
+  public List<NodeId> holders(long offset) {
+    throw new AssertionError("not used by the client");
+  }
+
+  @Override
+  public void append(
+      ByteBuffer batch,
+      BatchInfo info,
+      long connection,
+      Runnable onTaken,
+      Consumer<AppendResult> onResult) {
+    throw new AssertionError("not used by the client");
+  }
+
+  @Override
+  public CompletionStage<Boolean> confirmLeadership() {
+    return CompletableFuture.completedStage(true);
+  }
+
+  @Override
+  public void refused(BatchInfo first, Runnable onRecorded) {
+    onRecorded.run();
+  }
 
   @Override
   public PartitionId id() {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -184,6 +185,16 @@ public final class MemoryPartition implements PartitionLog {
   }
 
   @Override
+  public CompletionStage<Boolean> confirmLeadership() {
+    return CompletableFuture.completedStage(true);
+  }
+
+  @Override
+  public void refused(BatchInfo first, Runnable onRecorded) {
+    onRecorded.run();
+  }
+
+  @Override
   public PartitionId id() {
     return id;
   }
@@ -219,7 +230,13 @@ public final class MemoryPartition implements PartitionLog {
       append(batch, info, onResult);
       onTaken.run();
     } else {
-      PartitionLog.super.append(batch, info, connection, onTaken, onResult);
+      append(
+          batch,
+          info,
+          result -> {
+            onTaken.run();
+            onResult.accept(result);
+          });
     }
   }
 

@@ -27,7 +27,7 @@ public final class ClockSteps {
   /// One look; the oftener, the smaller the jumps that show.
   ///
   /// @return milliseconds by which the time of day jumped since the last look, or 0
-  public long look(long nowMillis, long nowNanos) {
+  public long check(long nowMillis, long nowNanos) {
     long jump = nowMillis - millis - (nowNanos - nanos) / 1_000_000;
     millis = nowMillis;
     nanos = nowNanos;

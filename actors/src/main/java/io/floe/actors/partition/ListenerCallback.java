@@ -3,8 +3,8 @@ package io.floe.actors.partition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Calls back into an edge. A mistake there must not end a segment writer, and the node with it: it
-/// is logged, and only that caller is left without what it wanted.
+/// Runs a listener's callback. An exception from it is logged, so that it cannot stop a segment
+/// writer, and the node with it.
 final class ListenerCallback {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerCallback.class);
 
@@ -14,7 +14,7 @@ final class ListenerCallback {
     try {
       callback.run();
     } catch (RuntimeException e) {
-      LOG.atError().setCause(e).log("a callback of an edge failed");
+      LOG.atError().setCause(e).log("a listener's callback failed");
     }
   }
 }

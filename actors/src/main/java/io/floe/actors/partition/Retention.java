@@ -43,9 +43,9 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
   }
 
   /// All partitions were looked at.
-  private record Looked(@Nullable List<RetentionCheck.Step> steps, @Nullable Throwable failure)
+  private record Checked(@Nullable List<RetentionCheck.Step> steps, @Nullable Throwable failure)
       implements Command {
-    private Looked {
+    private Checked {
       steps = steps == null ? null : List.copyOf(steps);
     }
   }
@@ -65,7 +65,7 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
   private final Rolls rolls;
   private final LongSupplier clockMillis;
   private final ClockSteps clockSteps;
-  private final RetentionCheck look;
+  private final RetentionCheck check;
   private final Deque<List<TrimItem>> proposals = new ArrayDeque<>();
   private final Supplier<MetadataState> state;
   private boolean isBusy;
@@ -86,7 +86,7 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
     this.rolls = rolls;
     this.clockMillis = clockMillis;
     this.clockSteps = new ClockSteps(clockMillis.getAsLong(), System.nanoTime());
-    this.look = new RetentionCheck(shared, directory, clockMillis);
+    this.check = new RetentionCheck(shared, directory, clockMillis);
     timers.startTimerWithFixedDelay(Tick.TICK, interval);
   }
 
@@ -114,7 +114,7 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
   public Behavior<Command> onMessage(Command command) {
     switch (command) {
       case Tick tick -> onTick();
-      case Looked looked -> onLooked(looked);
+      case Checked checked -> onChecked(checked);
       case Proposed proposed -> onProposed(proposed);
     }
     return this;
@@ -122,15 +122,14 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
 
   private void onTick() {
     long nowMillis = clockMillis.getAsLong();
-    long jumpMillis = clockSteps.look(nowMillis, System.nanoTime());
+    long jumpMillis = clockSteps.check(nowMillis, System.nanoTime());
     if (jumpMillis != 0) {
       getContext()
           .getLog()
           .atWarn()
           .addKeyValue("jump", Duration.ofMillis(jumpMillis))
           .log(
-              "the clock of this machine jumped: nothing goes by its age until it was in step for"
-                  + " {}",
+              "the wall clock jumped; time-based retention is suspended until it has been steady for {}",
               ClockSteps.DOUBT);
     }
     if (isBusy || !shared.isMetadataAnswering().getAsBoolean()) {
@@ -141,23 +140,23 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
     long ageMillis = clockSteps.isDoubted() ? RetentionCheck.CLOCK_IN_DOUBT : nowMillis;
     getContext()
         .pipeToSelf(
-            CompletableFuture.supplyAsync(() -> look.at(seen, ageMillis), shared.mayBlock()),
-            Looked::new);
+            CompletableFuture.supplyAsync(() -> check.at(seen, ageMillis), shared.mayBlock()),
+            Checked::new);
   }
 
-  private void onLooked(Looked looked) {
-    List<RetentionCheck.Step> steps = looked.steps();
+  private void onChecked(Checked checked) {
+    List<RetentionCheck.Step> steps = checked.steps();
     if (steps == null) {
       isBusy = false;
       getContext()
           .getLog()
           .atWarn()
-          .addKeyValue("cause", String.valueOf(looked.failure()))
-          .log("old records stay for now");
+          .addKeyValue("cause", String.valueOf(checked.failure()))
+          .log("retention check failed; retrying at the next check");
       return;
     }
     List<TrimItem> items = new ArrayList<>();
-    long tableBytes = 0;
+    long producerBytes = 0;
     for (RetentionCheck.Step step : steps) {
       SegmentId roll = step.roll();
       if (roll != null) {
@@ -171,15 +170,15 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
             .addKeyValue("partition", step.partition())
             .addKeyValue("offset", trim.logStartOffset())
             .addKeyValue("cause", step.why())
-            .log("old segments are to go");
+            .log("deleting segments by retention");
         if (items.size() == MetadataLimits.TRIM_ITEMS_MAX
-            || tableBytes + step.tableBytes() > MetadataLimits.TRIM_TABLE_BYTES_MAX) {
+            || producerBytes + step.producerBytes() > MetadataLimits.TRIM_TABLE_BYTES_MAX) {
           proposals.add(List.copyOf(items));
           items.clear();
-          tableBytes = 0;
+          producerBytes = 0;
         }
         items.add(trim);
-        tableBytes += step.tableBytes();
+        producerBytes += step.producerBytes();
       }
     }
     if (!items.isEmpty()) {
@@ -214,7 +213,7 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
           .getLog()
           .atInfo()
           .addKeyValue("cause", refused.refusal().message())
-          .log("old segments stay for now");
+          .log("segments were not deleted; retrying at the next check");
     }
     proposeNext();
   }

@@ -53,10 +53,10 @@ final class RetentionCheck {
       @Nullable SegmentId roll,
       RetentionPlan.Why why) {
 
-    int tableBytes() {
+    int producerBytes() {
       OpenFact open = trim == null ? null : trim.open();
-      StoredProducers table = open == null ? null : open.producersAtBase();
-      return table == null ? 0 : table.sizeBytes();
+      StoredProducers producers = open == null ? null : open.producersAtBase();
+      return producers == null ? 0 : producers.sizeBytes();
     }
   }
 
@@ -145,9 +145,9 @@ final class RetentionCheck {
       TopicRecord topic, PartitionId id, PartitionRecord partition, RetentionPlan plan) {
     SegmentRecord last = partition.last();
     OpenFact open = null;
-    if (plan.isTableNeeded()) {
-      StoredProducers table = tableAtBase(id, partition);
-      open = table == null ? null : new OpenFact(last.id(), false, table);
+    if (plan.isProducerStateNeeded()) {
+      StoredProducers producers = producersAtBase(id, partition);
+      open = producers == null ? null : new OpenFact(last.id(), false, producers);
     } else if (plan.logStartOffset() >= last.baseOffset()) {
       open = new OpenFact(last.id(), true, null);
     }
@@ -156,15 +156,18 @@ final class RetentionCheck {
 
   /// Null when it cannot be read now, or is too large to be kept by the metadata: then the segment
   /// that has it stays until the open one has a record.
-  private @Nullable StoredProducers tableAtBase(PartitionId id, PartitionRecord partition) {
+  private @Nullable StoredProducers producersAtBase(PartitionId id, PartitionRecord partition) {
     try {
-      byte[] table = shared.tables().atBaseOfLast(partition).toCompletableFuture().join().encode();
-      return table.length <= MetadataLimits.TABLE_BYTES_MAX ? StoredProducers.of(table) : null;
+      byte[] producers =
+          shared.tables().atBaseOfLast(partition).toCompletableFuture().join().encode();
+      return producers.length <= MetadataLimits.TABLE_BYTES_MAX
+          ? StoredProducers.of(producers)
+          : null;
     } catch (CompletionException e) {
       LOG.atWarn()
           .addKeyValue("partition", id)
           .addKeyValue("cause", e.getMessage())
-          .log("producer table cannot be read: the segment that has it stays");
+          .log("producer state cannot be read; keeping the segment that contains it");
       return null;
     }
   }
@@ -178,8 +181,8 @@ final class RetentionCheck {
     }
 
     @Override
-    public @Nullable SegmentStatus facts(SegmentRecord segment) {
-      return ages.facts(chain, segment);
+    public @Nullable SegmentStatus status(SegmentRecord segment) {
+      return ages.status(chain, segment);
     }
 
     @Override

@@ -136,7 +136,7 @@ final class SegmentAges {
   }
 
   /// Facts about a sealed segment of the chain, or null while no replica can tell.
-  @Nullable SegmentStatus facts(List<SegmentRecord> chain, SegmentRecord segment) {
+  @Nullable SegmentStatus status(List<SegmentRecord> chain, SegmentRecord segment) {
     if (!(segment.state() instanceof SegmentState.Sealed sealed)) {
       return null;
     }

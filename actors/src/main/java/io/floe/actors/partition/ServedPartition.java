@@ -124,8 +124,8 @@ final class ServedPartition implements PartitionLog {
 
   /// The writer refuses the batch again, in order with the producer's other batches.
   @Override
-  public void refused(BatchInfo first, Runnable onTold) {
-    append(AppendLimiter.EMPTY, first, result -> onTold.run());
+  public void refused(BatchInfo first, Runnable onRecorded) {
+    append(AppendLimiter.EMPTY, first, result -> onRecorded.run());
   }
 
   @Override

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// does not come is news, too.
 public final class StatusExchange extends AbstractMatchingBehavior<StatusExchange.Command> {
 
-  /// What it is told.
+  /// What it is reported.
   public sealed interface Command {}
 
   private enum Tick implements Command {
@@ -35,7 +35,7 @@ public final class StatusExchange extends AbstractMatchingBehavior<StatusExchang
   }
 
   /// What a node said of itself, or null when it did not answer.
-  private record Told(NodeId node, @Nullable NodeStatus status) implements Command {}
+  private record Reported(NodeId node, @Nullable NodeStatus status) implements Command {}
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -93,10 +93,10 @@ public final class StatusExchange extends AbstractMatchingBehavior<StatusExchang
   public Behavior<Command> onMessage(Command command) {
     switch (command) {
       case Tick tick -> onTick();
-      case Told told -> {
-        NodeStatus status = told.status();
+      case Reported reported -> {
+        NodeStatus status = reported.status();
         if (status != null) {
-          hear(told.node(), status);
+          hear(reported.node(), status);
         }
       }
     }
@@ -125,7 +125,7 @@ public final class StatusExchange extends AbstractMatchingBehavior<StatusExchang
     boolean isFull =
         plane != null && plane.deprioritized().excluded(nowNanos).contains(shared.self().node());
     return shortage == null && isFull
-        ? "its disk is nearly full, and nothing new is written there while other nodes have room"
+        ? "its disk is nearly full; new segments go to nodes that have space"
         : shortage;
   }
 
@@ -133,7 +133,8 @@ public final class StatusExchange extends AbstractMatchingBehavior<StatusExchang
     getContext()
         .pipeToSelf(
             calls.call(node, PeerService.STATUS, ByteBuffer.allocate(0), TIMEOUT),
-            (answer, failure) -> new Told(node, answer == null ? null : NodeStatus.decode(answer)));
+            (answer, failure) ->
+                new Reported(node, answer == null ? null : NodeStatus.decode(answer)));
   }
 
   private void hear(NodeId node, NodeStatus status) {

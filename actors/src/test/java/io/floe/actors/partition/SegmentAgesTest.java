@@ -109,8 +109,8 @@ class SegmentAgesTest {
   }
 
   private long writtenMillis(SegmentRecord segment) {
-    SegmentStatus facts = ages.facts(List.of(segment), segment);
-    return Objects.requireNonNull(facts).writtenMillis();
+    SegmentStatus status = ages.status(List.of(segment), segment);
+    return Objects.requireNonNull(status).writtenMillis();
   }
 
   @Test
@@ -138,7 +138,7 @@ class SegmentAgesTest {
   void aSegmentWithoutALocalReplicaWasWrittenBeforeTheNextLocalOneWasSealed() {
     assertThat(writtenMillis(sealed(1))).as("without one, when it was first seen").isEqualTo(1_000);
     local.put(new SegmentId(3), new SegmentReads.Summary(1, 1, 300));
-    assertThat(ages.facts(List.of(sealed(1), sealed(2), sealed(3)), sealed(1)))
+    assertThat(ages.status(List.of(sealed(1), sealed(2), sealed(3)), sealed(1)))
         .isEqualTo(new SegmentStatus(1, Long.MAX_VALUE, 300));
   }
 

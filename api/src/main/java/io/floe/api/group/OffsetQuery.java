@@ -14,7 +14,7 @@ public record OffsetQuery(
     String groupId, @Nullable GroupMember member, @Nullable SortedSet<GroupPartition> partitions) {
   public OffsetQuery {
     if (groupId.isEmpty()) {
-      throw new IllegalArgumentException("a question needs a group");
+      throw new IllegalArgumentException("an offset query needs a group");
     }
     partitions = partitions == null ? null : new TreeSet<>(partitions);
   }

@@ -38,15 +38,11 @@ public interface PartitionLog {
   /// the partition: what [#highWatermark()] shows once the stage is complete is then the end that
   /// whoever asked may rely on. False when too few other replicas answer: another node may write
   /// the partition by now.
-  default CompletionStage<Boolean> confirmLeadership() {
-    return CompletableFuture.completedStage(true);
-  }
+  CompletionStage<Boolean> confirmLeadership();
 
   /// Other nodes whose replica has the record at `offset`, as the writer knows: they may be read
   /// instead ([Log#replica]).
-  default List<NodeId> holders(long offset) {
-    return List.of();
-  }
+  List<NodeId> holders(long offset);
 
   /// Appends one validated batch. Never blocks; batches of one caller to one partition keep their
   /// order. An idempotent producer repeats a batch only when all before it are answered.
@@ -63,29 +59,19 @@ public interface PartitionLog {
   /// @param connection above 0, and the same only for batches that came over one connection
   /// @param onTaken called once when the batch belongs to the caller again, at the latest with the
   ///   result; on any thread, and must not block
-  default void append(
+  void append(
       ByteBuffer batch,
       BatchInfo info,
       long connection,
       Runnable onTaken,
-      Consumer<AppendResult> onResult) {
-    append(
-        batch,
-        info,
-        result -> {
-          onTaken.run();
-          onResult.accept(result);
-        });
-  }
+      Consumer<AppendResult> onResult);
 
   /// Tells that the listener has refused a producer's first batch for what it is, and the producer
   /// will send it again, or in parts. Its next one, which may be on its way, must not pass as its
   /// first.
   ///
-  /// @param onTold called once, on a thread of the log, and must not block
-  default void refused(BatchInfo first, Runnable onTold) {
-    onTold.run();
-  }
+  /// @param onRecorded called once, on a thread of the log, and must not block
+  void refused(BatchInfo first, Runnable onRecorded);
 
   /// Reads committed batches from the one that contains `offset`. Errors are values of [LogRead].
   ///

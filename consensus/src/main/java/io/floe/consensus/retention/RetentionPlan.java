@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 /// @param logStartOffset where the log is to begin; the present start when nothing changes
 /// @param isTrim whether the metadata has to be told: a new start, or segments below the present
 ///   one
-/// @param isTableNeeded whether the last sealed segment goes while the open one holds no committed
-///   record: the producer table has to be kept elsewhere
+/// @param isProducerStateNeeded whether the last sealed segment goes while the open one holds no
+///   committed record: the producer table has to be kept elsewhere
 /// @param isRoll whether the open segment has to be sealed, so that it can go
 /// @param why for people
 public record RetentionPlan(
-    long logStartOffset, boolean isTrim, boolean isTableNeeded, boolean isRoll, Why why) {
+    long logStartOffset, boolean isTrim, boolean isProducerStateNeeded, boolean isRoll, Why why) {
 
   /// How far a producer's clock may be ahead before its timestamps count as lying in the future.
   static final long CLOCK_SKEW_MILLIS = 60_000;
@@ -61,7 +61,7 @@ public record RetentionPlan(
   public interface SealedSegments {
 
     /// Null while no replica can tell: then the segment stays.
-    @Nullable SegmentStatus facts(SegmentRecord segment);
+    @Nullable SegmentStatus status(SegmentRecord segment);
 
     /// Largest timestamp of the records themselves; empty when one has none or they cannot be read
     /// now. Reads the whole segment: asked for only when the answer decides.
@@ -153,7 +153,7 @@ public record RetentionPlan(
     }
 
     private boolean isExpired(SegmentRecord segment) {
-      SegmentStatus known = segments.facts(segment);
+      SegmentStatus known = segments.status(segment);
       if (known == null || !looksExpired(known.maxTimestamp(), known.writtenMillis())) {
         return false;
       }
@@ -186,7 +186,7 @@ public record RetentionPlan(
     }
 
     private long sizeBytes(SegmentRecord segment) {
-      SegmentStatus known = segments.facts(segment);
+      SegmentStatus known = segments.status(segment);
       return known == null ? 0 : known.sizeBytes();
     }
   }

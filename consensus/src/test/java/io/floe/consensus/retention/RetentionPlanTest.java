@@ -85,7 +85,7 @@ class RetentionPlanTest {
         open,
         new RetentionPlan.SealedSegments() {
           @Override
-          public @Nullable SegmentStatus facts(SegmentRecord segment) {
+          public @Nullable SegmentStatus status(SegmentRecord segment) {
             return facts.get(segment.id().value());
           }
 

@@ -284,7 +284,7 @@ public final class ConsumerGroups implements AutoCloseable {
                       LOG.atWarn()
                           .addKeyValue("topic", TopicNames.GROUP_OFFSETS)
                           .addKeyValue("cause", failure == null ? result : failure)
-                          .log("the internal topic of groups was not created");
+                          .log("the offsets topic was not created");
                     }
                   }
                   synchronized (this) {
@@ -310,7 +310,7 @@ public final class ConsumerGroups implements AutoCloseable {
   /// broker does before it asks its coordinator.
   public CompletableFuture<OffsetCommitResponseData> commit(
       RequestContext context, OffsetCommitRequestData request) {
-    if (CursorMoves.isOrder(request)) {
+    if (CursorMoves.isMove(request)) {
       return cursorMoves.carryOut(request);
     }
     MetadataState state = log.metadata();
@@ -416,7 +416,9 @@ public final class ConsumerGroups implements AutoCloseable {
                 try {
                   task.run();
                 } catch (RuntimeException | Error e) {
-                  LOG.atError().setCause(e).log("the group coordinator could not follow");
+                  LOG.atError()
+                      .setCause(e)
+                      .log("the group coordinator could not apply a metadata change");
                 }
               },
               delayMillis,
@@ -461,7 +463,7 @@ public final class ConsumerGroups implements AutoCloseable {
     if (!topic.id().equals(topicId)) {
       LOG.atError()
           .addKeyValue("topic", topic.name())
-          .log("the internal topic of groups was replaced: restart the node");
+          .log("the offsets topic was replaced; restart the node");
       return;
     }
     for (PartitionRecord partition : topic.partitions()) {
@@ -479,7 +481,7 @@ public final class ConsumerGroups implements AutoCloseable {
             && partition.last().writer().node().equals(log.nodeId());
     OffsetsLog.Elected now = offsets.elected(index);
     if (now != null && !(isWriter && now.epoch() == epoch && now.log().equals(served))) {
-      resign(index, "another writer has the partition");
+      resign(index, "another node leads the partition");
       now = null;
     }
     if (now == null && isWriter && served != null) {
@@ -513,7 +515,7 @@ public final class ConsumerGroups implements AutoCloseable {
     LOG.atWarn()
         .addKeyValue("partition", index)
         .addKeyValue("cause", why)
-        .log("the groups of a partition are loaded again");
+        .log("reloading the groups of an offsets partition");
     run(
         () -> {
           // Elected again since, the trouble is over.

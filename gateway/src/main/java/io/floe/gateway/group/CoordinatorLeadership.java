@@ -204,7 +204,7 @@ final class CoordinatorLeadership {
     if (!(BatchValidation.check(bytes, 0, bytes.limit(), BatchValidation.Origin.INTERNAL)
             instanceof BatchValidation.Valid valid)
         || valid.info().sizeBytes() != bytes.limit()) {
-      throw new IllegalStateException("the coordinator wrote something else than one batch");
+      throw new IllegalStateException("the coordinator must write exactly one batch");
     }
     nextSequence = (int) ((nextSequence + (long) count) & Integer.MAX_VALUE);
     nextOffset += count;

@@ -35,11 +35,12 @@ final class CoordinatorTime implements Time {
   public synchronized long milliseconds() {
     long nowMillis = clockMillis.getAsLong();
     long nowNanos = System.nanoTime();
-    long jumpMillis = steps.look(nowMillis, nowNanos);
+    long jumpMillis = steps.check(nowMillis, nowNanos);
     if (jumpMillis != 0) {
       LOG.atWarn()
           .addKeyValue("jump", Duration.ofMillis(jumpMillis))
-          .log("the clock of this machine jumped: committed offsets do not grow old by it for now");
+          .log(
+              "the wall clock jumped; offset expiration ignores the jump until the clock is steady");
     }
     if (steps.isDoubted()) {
       return believedMillis + (nowNanos - believedNanos) / 1_000_000;

@@ -55,9 +55,9 @@ final class CursorCommits {
 
   CompletableFuture<OffsetCommitResponseData> commit(
       RequestContext context, OffsetCommitRequestData request) {
-    OffsetFetchRequestGroup question = new OffsetFetchRequestGroup().setGroupId(request.groupId());
+    OffsetFetchRequestGroup query = new OffsetFetchRequestGroup().setGroupId(request.groupId());
     for (var topic : request.topics()) {
-      question
+      query
           .topics()
           .add(
               new OffsetFetchRequestTopics()
@@ -67,7 +67,7 @@ final class CursorCommits {
                       topic.partitions().stream().map(each -> each.partitionIndex()).toList()));
     }
     return coordinator
-        .fetchOffsets(context, question, false)
+        .fetchOffsets(context, query, false)
         .exceptionally(
             failure ->
                 new OffsetFetchResponseGroup().setErrorCode(Errors.forException(failure).code()))

@@ -36,7 +36,7 @@ final class CursorMoves {
   }
 
   /// Whether a commit is such an order. Those of members are not: Kafka's rules decide about them.
-  static boolean isOrder(OffsetCommitRequestData request) {
+  static boolean isMove(OffsetCommitRequestData request) {
     return request.groupId().equals(GroupCursorStore.GROUP)
         && request.generationIdOrMemberEpoch() < 0
         && request.topics().stream()

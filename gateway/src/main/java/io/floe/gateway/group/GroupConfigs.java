@@ -132,7 +132,7 @@ public final class GroupConfigs {
       if (!all.containsKey(name)) {
         return name.startsWith(SHARE)
             ? "there are no share groups here, so " + name + " means nothing"
-            : name + " is no config of a group; there are " + String.join(", ", all.keySet());
+            : name + " is not a group config; valid configs are " + String.join(", ", all.keySet());
       }
     }
     try {

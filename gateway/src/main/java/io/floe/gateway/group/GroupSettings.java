@@ -115,7 +115,7 @@ public record GroupSettings(
       if (GroupCoordinatorConfig.CONFIG_DEF.names().contains(name)) {
         found.put(name, String.valueOf(entry.getValue().unwrapped()));
       } else {
-        mistakes.add("kafka." + name + " is no setting of the group coordinator");
+        mistakes.add("kafka." + name + " is not a setting of the group coordinator");
       }
     }
     try {

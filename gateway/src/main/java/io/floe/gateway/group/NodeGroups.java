@@ -65,7 +65,7 @@ final class NodeGroups implements Groups {
     // 600 classes, and a node inside of a test often has no groups.
     peers.serve(
         PeerService.GROUPS,
-        (from, question, reply) -> new GroupQuestions(groups).answer(from, question, reply));
+        (from, request, reply) -> new GroupRpc(groups).answer(from, request, reply));
   }
 
   @Override
@@ -96,7 +96,7 @@ final class NodeGroups implements Groups {
                   .setCommittedLeaderEpoch(offset.leaderEpoch())
                   .setCommittedMetadata(offset.metadata()));
     }
-    return ask(commit.groupId(), GroupQuestions.COMMIT, request)
+    return ask(commit.groupId(), GroupRpc.COMMIT, request)
         .thenApply(answer -> result((OffsetCommitResponseData) answer));
   }
 
@@ -145,7 +145,7 @@ final class NodeGroups implements Groups {
       }
       request.setTopics(topics);
     }
-    return ask(query.groupId(), GroupQuestions.FETCH, request)
+    return ask(query.groupId(), GroupRpc.FETCH, request)
         .thenApply(answer -> offsets((OffsetFetchResponseGroup) answer));
   }
 
@@ -183,7 +183,7 @@ final class NodeGroups implements Groups {
             .setSubscribedTopicNames(topics == null ? null : List.copyOf(topics))
             .setServerAssignor(heartbeat.assignor())
             .setTopicPartitions(owned(heartbeat.owned()));
-    return ask(heartbeat.groupId(), GroupQuestions.HEARTBEAT, request)
+    return ask(heartbeat.groupId(), GroupRpc.HEARTBEAT, request)
         .thenApply(answer -> membership((ConsumerGroupHeartbeatResponseData) answer));
   }
 
@@ -248,7 +248,7 @@ final class NodeGroups implements Groups {
 
   private <Q extends org.apache.kafka.common.protocol.Message>
       CompletableFuture<org.apache.kafka.common.protocol.Message> ask(
-          String groupId, GroupQuestions.Kind<Q> kind, Q question) {
+          String groupId, GroupRpc.Kind<Q> kind, Q request) {
     return groups
         .ensureTopic()
         .thenCompose(
@@ -257,12 +257,12 @@ final class NodeGroups implements Groups {
               if (node == null) {
                 throw new GroupException(
                     GroupError.COORDINATOR_UNAVAILABLE,
-                    "nobody writes the partition of group " + groupId + " now");
+                    "no node leads the offsets partition of group " + groupId + " now");
               }
               return node.id().equals(log.nodeId())
-                  ? kind.ask(groups, question)
+                  ? kind.ask(groups, request)
                   : peers
-                      .call(node.id(), PeerService.GROUPS, kind.encode(question), REMOTE_TIMEOUT)
+                      .call(node.id(), PeerService.GROUPS, kind.encode(request), REMOTE_TIMEOUT)
                       .thenApply(kind::decodeAnswer)
                       .toCompletableFuture();
             })
@@ -275,8 +275,8 @@ final class NodeGroups implements Groups {
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    if (cause instanceof GroupException told) {
-      return told;
+    if (cause instanceof GroupException refusal) {
+      return refusal;
     }
     Errors known = Errors.forException(cause);
     return known == Errors.UNKNOWN_SERVER_ERROR

@@ -234,7 +234,8 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
                         .addKeyValue("partition", partition.id())
                         .addKeyValue("offset", checkpointStart)
                         .addKeyValue("cause", result)
-                        .log("what is below a checkpoint stays until the next one");
+                        .log(
+                            "records below the checkpoint were not deleted; retrying at the next checkpoint");
                   }
                 });
   }

@@ -316,7 +316,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
       case StreamsGroupDescribeRequest r ->
           groups.streamsDescribe(new Call<>(exchange, context, r));
       case DeleteGroupsRequest r -> groups.delete(new Call<>(exchange, context, r));
-      default -> throw new IllegalStateException(context.header.apiKey() + " is served by nobody");
+      default -> throw new IllegalStateException(context.header.apiKey() + " has no handler");
     }
   }
 }

@@ -223,7 +223,7 @@ public final class Connection {
     double timeoutSeconds = settings.transferTimeout().toNanos() / 1e9;
     TimedSend answer = sending;
     if (answer != null && answer.behindSeconds(nowNanos) > timeoutSeconds && isMemoryShort) {
-      return "reads its answer too slowly while others wait for memory";
+      return "reads its response too slowly while others wait for memory";
     }
     if (receiving == null || isMuted || isWaitingForMemory(receiving)) {
       partial = null;

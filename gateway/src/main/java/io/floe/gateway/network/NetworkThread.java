@@ -182,7 +182,7 @@ final class NetworkThread implements Runnable {
         selector.register(id, socket);
         connections.put(id, new Connection(id, address, this, selector, settings));
       } catch (IOException | RuntimeException e) {
-        LOG.atDebug().addKeyValue("peer", address).setCause(e).log("connection lost at its start");
+        LOG.atDebug().addKeyValue("peer", address).setCause(e).log("connection lost during setup");
         counts.remove(address);
         closeQuietly(socket);
       }

@@ -14,21 +14,21 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The clients' connections to this node, and the question to other nodes which of theirs are gone.
+/// The clients' connections to this node, and the request to other nodes which of theirs are gone.
 ///
 /// A connection says itself what became of a record that it was given. It cannot when the record's
 /// reply was lost on the way to it, or when its node could not reach the writer as it ended: the
-/// writer finds out by this question.
+/// writer finds out by this request.
 ///
 /// ```
-///   question   2 (1)  connection (8)…
+///   request   2 (1)  connection (8)…
 ///   answer     connection (8)…           those that are not there
 /// ```
 ///
 /// Thread-safety: any thread; nothing blocks.
 final class Connections {
   /// Where a [WriterRequest] has its version.
-  private static final byte QUESTION = 2;
+  private static final byte REQUEST = 2;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -59,10 +59,10 @@ final class Connections {
   /// Which of some connections to a node, perhaps this one, are not there any more. The stage fails
   /// when the node does not answer.
   CompletionStage<Set<Holder>> gone(NodeId node, Set<Holder> holders) {
-    ByteBuffer question = ByteBuffer.allocate(1 + holders.size() * Long.BYTES).put(QUESTION);
-    holders.forEach(holder -> question.putLong(holder.connection()));
+    ByteBuffer request = ByteBuffer.allocate(1 + holders.size() * Long.BYTES).put(REQUEST);
+    holders.forEach(holder -> request.putLong(holder.connection()));
     return peers
-        .call(node, PeerService.WALRUS, question.flip(), TIMEOUT)
+        .call(node, PeerService.WALRUS, request.flip(), TIMEOUT)
         .thenApply(
             answer -> {
               Set<Long> numbers = new HashSet<>();
@@ -75,15 +75,15 @@ final class Connections {
             });
   }
 
-  static boolean isQuestion(ByteBuffer request) {
-    return request.hasRemaining() && request.get(request.position()) == QUESTION;
+  static boolean isRequest(ByteBuffer request) {
+    return request.hasRemaining() && request.get(request.position()) == REQUEST;
   }
 
-  ByteBuffer answer(ByteBuffer question) {
-    ByteBuffer answer = ByteBuffer.allocate(question.remaining());
-    question.get();
-    while (question.remaining() >= Long.BYTES) {
-      long connection = question.getLong();
+  ByteBuffer answer(ByteBuffer request) {
+    ByteBuffer answer = ByteBuffer.allocate(request.remaining());
+    request.get();
+    while (request.remaining() >= Long.BYTES) {
+      long connection = request.getLong();
       if (!open.contains(connection)) {
         answer.putLong(connection);
       }

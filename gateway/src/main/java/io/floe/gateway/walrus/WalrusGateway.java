@@ -153,7 +153,7 @@ public final class WalrusGateway implements AutoCloseable {
         long now = System.nanoTime();
         connections.forEach(connection -> connection.sweep(now));
       } catch (RuntimeException | Error e) {
-        LOG.atError().setCause(e).log("looking after Walrus connections failed");
+        LOG.atError().setCause(e).log("maintenance of Walrus connections failed");
       }
     }
   }

@@ -84,7 +84,7 @@ public final class WriterSide implements AutoCloseable {
   }
 
   private void onCall(NodeId from, ByteBuffer request, PeerRpc.Reply reply) {
-    if (Connections.isQuestion(request)) {
+    if (Connections.isRequest(request)) {
       reply.send(connections.answer(request));
       return;
     }
@@ -114,7 +114,7 @@ public final class WriterSide implements AutoCloseable {
           refresh();
         }
       } catch (RuntimeException | Error e) {
-        LOG.atError().setCause(e).log("looking after cursors failed");
+        LOG.atError().setCause(e).log("maintenance of Walrus cursors failed");
       }
     }
   }
@@ -330,7 +330,7 @@ public final class WriterSide implements AutoCloseable {
         }
       }
     } catch (ExecutionException | TimeoutException | CursorException e) {
-      LOG.atWarn().addKeyValue("cause", e.toString()).log("cursors were not saved again");
+      LOG.atWarn().addKeyValue("cause", e.toString()).log("Walrus cursors were not refreshed");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

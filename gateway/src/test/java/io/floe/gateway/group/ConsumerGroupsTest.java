@@ -115,7 +115,7 @@ final class ConsumerGroupsTest {
                         .setPartitions(List.of(partition))));
     var answer =
         groups
-            .commit(GroupQuestions.context(ApiKeys.OFFSET_COMMIT, (short) 4), request)
+            .commit(GroupRpc.context(ApiKeys.OFFSET_COMMIT, (short) 4), request)
             .get(30, TimeUnit.SECONDS);
     return Errors.forCode(answer.topics().get(0).partitions().get(0).errorCode());
   }
@@ -131,7 +131,7 @@ final class ConsumerGroupsTest {
                         .setPartitionIndexes(List.of(partition))));
     var answer =
         groups
-            .fetch(GroupQuestions.context(ApiKeys.OFFSET_FETCH, (short) 8), question, false)
+            .fetch(GroupRpc.context(ApiKeys.OFFSET_FETCH, (short) 8), question, false)
             .get(30, TimeUnit.SECONDS);
     assertThat(answer.errorCode()).isZero();
     return answer.topics().get(0).partitions().get(0).committedOffset();

@@ -213,7 +213,7 @@ final class OffsetsLogTest {
     assertThatThrownBy(() -> load(offsets(1 << 20), new Replayed()))
         .hasMessageContaining("offsets before 2 are damaged")
         .hasMessageContaining("floe.groups.skip-damage = true");
-    assertThat(troubles).hasSize(1);
+    until(() -> troubles.size() == 1);
     OffsetsLog skipping =
         new OffsetsLog(
             log, log.admin(), Runnable::run, 1 << 20, true, (as, why) -> troubles.add(why));
@@ -416,18 +416,21 @@ final class OffsetsLogTest {
     OffsetsLog offsets = active(1 << 20);
     append(offsets, "a=1");
     until(() -> committed.size() == 1);
-    CompletableFuture<?>[] second = new CompletableFuture<?>[1];
+    CompletableFuture<Boolean> second = new CompletableFuture<>();
     Replayed duringFirst =
         new Replayed() {
           @Override
           public void replay(long offset, long producerId, short epoch, CoordinatorRecord record) {
             offsets.resign(0);
             offsets.elect(0, election());
-            second[0] = offsets.load(NAME, new Replayed());
+            var _ = offsets.load(NAME, new Replayed()).thenRun(() -> second.complete(true));
           }
         };
-    assertThat(offsets.load(NAME, duringFirst)).as("the runtime waits for the second").isNotDone();
-    assertThat(second[0]).isCompleted();
+    var first = offsets.load(NAME, duringFirst);
+    // The second load runs inside or behind the first one, on the log's thread.
+    until(second::isDone);
+    var _ = log.nextProducerId(Caller.NODE).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    assertThat(first).as("the runtime waits for the second").isNotDone();
     assertThat(troubles).isEmpty();
     assertThat(append(offsets, "a=2")).isEqualTo(2);
   }
@@ -504,8 +507,11 @@ final class OffsetsLogTest {
     for (ByteBuffer batch : partition.stored()) {
       assertThat(partition.logStartOffset()).isEqualTo(start);
       partition.commitOneHeld();
-      // Comes behind the commit, on the same thread.
-      var _ = log.nextProducerId(Caller.ANONYMOUS).toCompletableFuture().get(60, TimeUnit.SECONDS);
+      // Both run on the log's thread: the first behind the commit, the second behind the trim that
+      // the commit submits.
+      for (int barrier = 0; barrier < 2; barrier++) {
+        var _ = log.nextProducerId(Caller.NODE).toCompletableFuture().get(60, TimeUnit.SECONDS);
+      }
       if (BatchHeader.maxTimestamp(batch, 0) >= Checkpoint.MARKER_TIME) {
         start = BatchHeader.maxTimestamp(batch, 0) - Checkpoint.MARKER_TIME;
         checkpoints++;

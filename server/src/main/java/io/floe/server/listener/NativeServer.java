@@ -26,7 +26,7 @@ public final class NativeServer implements AutoCloseable {
   private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
 
   /// Changes of the metadata that follow each other faster are told together.
-  private static final long TELL_GAP_MILLIS = 5;
+  private static final long UPDATE_GAP_MILLIS = 5;
 
   private static final long SWEEP_MILLIS = 500;
   private static final long REFUSAL_LOG_NANOS = Duration.ofSeconds(10).toNanos();
@@ -38,7 +38,7 @@ public final class NativeServer implements AutoCloseable {
   private final Set<ServerConnection> connections = ConcurrentHashMap.newKeySet();
   private final Semaphore changed = new Semaphore(0);
   private final Thread accepting;
-  private final Thread telling;
+  private final Thread updating;
   private int nextNumber;
   private long nextRefusalLogNanos = System.nanoTime();
   private volatile boolean isClosing;
@@ -49,9 +49,9 @@ public final class NativeServer implements AutoCloseable {
     this.listener = listener;
     this.requestMemory = new ByteBound(settings.requestMemoryBytes());
     this.accepting = new Thread(this::accept, "floe-native-accept");
-    this.telling = new Thread(this::tell, "floe-native-tell");
+    this.updating = new Thread(this::sendUpdates, "floe-native-tell");
     accepting.setDaemon(true);
-    telling.setDaemon(true);
+    updating.setDaemon(true);
   }
 
   /// Serves a bound listener, which the server then owns.
@@ -60,7 +60,7 @@ public final class NativeServer implements AutoCloseable {
     NativeServer server = new NativeServer(node, settings, listener);
     node.log().onMetadataChange(server.changed::release);
     server.accepting.start();
-    server.telling.start();
+    server.updating.start();
     return server;
   }
 
@@ -126,7 +126,7 @@ public final class NativeServer implements AutoCloseable {
     try {
       connection.start();
     } catch (RuntimeException | Error e) {
-      connection.close("it got no thread");
+      connection.close("no thread is available");
       throw e;
     }
     if (isClosing) {
@@ -144,11 +144,11 @@ public final class NativeServer implements AutoCloseable {
     }
   }
 
-  private void tell() {
+  private void sendUpdates() {
     while (!isClosing) {
       try {
         if (changed.tryAcquire(SWEEP_MILLIS, TimeUnit.MILLISECONDS)) {
-          Thread.sleep(TELL_GAP_MILLIS);
+          Thread.sleep(UPDATE_GAP_MILLIS);
           changed.drainPermits();
         }
       } catch (InterruptedException e) {
@@ -158,7 +158,7 @@ public final class NativeServer implements AutoCloseable {
       for (ServerConnection connection : connections) {
         connection.run(
             () -> {
-              connection.tellTopics();
+              connection.sendTopicUpdates();
               connection.sweep(now);
             });
       }
@@ -183,7 +183,7 @@ public final class NativeServer implements AutoCloseable {
     } catch (IOException e) {
       LOG.debug("close failed", e);
     }
-    telling.interrupt();
+    updating.interrupt();
     Set<ServerConnection> left = Set.copyOf(connections);
     left.forEach(ServerConnection::drain);
     long deadlineNanos = System.nanoTime() + settings.shutdownTimeout().toNanos();

@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /// `request-memory` of all connections, reads to one slice (the writing thread reads the next when
 /// the last is sent), waits by `awaits-max`.
 ///
-/// Thread-safety: [#start], [#run], [#tellTopics], [#sweep], [#drain] and [#close] from any thread.
+/// Thread-safety: [#start], [#run], [#sendTopicUpdates], [#sweep], [#drain] and [#close] from any
+/// thread.
 final class ServerConnection {
   private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
 
@@ -54,7 +55,7 @@ final class ServerConnection {
   private final ReadHandler reads;
   private final Awaits awaits;
   private final GroupHandler groups;
-  private final TopicTeller topics;
+  private final TopicUpdates topics;
   private final Semaphore requests;
   private final LinkedBlockingQueue<Job> jobs = new LinkedBlockingQueue<>();
   private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -62,7 +63,7 @@ final class ServerConnection {
   private final Thread writing;
 
   private @Nullable Integer topicsWaiting;
-  private boolean isGreeted;
+  private boolean isHandshakeDone;
   private boolean isEnding;
   private int unfinishedBytes;
   private volatile long receivedNanos = System.nanoTime();
@@ -106,7 +107,7 @@ final class ServerConnection {
             jobs::add,
             requests::release);
     this.awaits = new Awaits(settings.awaitsMax(), this::woken);
-    this.topics = new TopicTeller(log);
+    this.topics = new TopicUpdates(log);
     this.groups = new GroupHandler(caller, groups);
     this.reading = thread(this::read, "floe-native-" + number + "-in");
     this.writing = thread(this::write, "floe-native-" + number + "-out");
@@ -162,7 +163,7 @@ final class ServerConnection {
   }
 
   private void read() {
-    String cause = "the client has gone";
+    String cause = "the client disconnected";
     try {
       ByteBuffer frame;
       while ((frame = in.next()) != null) {
@@ -186,7 +187,7 @@ final class ServerConnection {
       LOG.atWarn()
           .addKeyValue("peer", peer)
           .addKeyValue("cause", e.getMessage())
-          .log("native connection closed: not understood");
+          .log("native connection closed: malformed request");
       end(new Reply.Failed(true, String.valueOf(e.getMessage())));
       return;
     } catch (IOException e) {
@@ -206,11 +207,11 @@ final class ServerConnection {
 
   private void handle(RequestCodec.Received received, int bytes) {
     int correlation = received.correlation();
-    if (!isGreeted && !(received.request() instanceof Request.Hello)) {
+    if (!isHandshakeDone && !(received.request() instanceof Request.Hello)) {
       throw new WireException("the first request must be a hello");
     }
     switch (received.request()) {
-      case Request.Hello hello -> greet(correlation, hello);
+      case Request.Hello hello -> handshake(correlation, hello);
       case Request.Ping _ -> reply(correlation, new Reply.Pong());
       case Request.Topics wanted -> topics(correlation, wanted.mayWait());
       case Request.ProducerId _ ->
@@ -220,7 +221,7 @@ final class ServerConnection {
                       reply(
                           correlation,
                           id == null
-                              ? new Reply.Failed(false, "no producer id now: " + failure)
+                              ? new Reply.Failed(false, "no producer id is available: " + failure)
                               : new Reply.ProducerId(id)));
       case Request.Produce produce -> {
         appends.append(
@@ -246,8 +247,8 @@ final class ServerConnection {
     }
   }
 
-  private void greet(int correlation, Request.Hello hello) {
-    if (isGreeted) {
+  private void handshake(int correlation, Request.Hello hello) {
+    if (isHandshakeDone) {
       throw new WireException("a second hello");
     }
     int version = Math.min(hello.versionMax(), Wire.VERSION_MAX);
@@ -266,7 +267,7 @@ final class ServerConnection {
                   + Wire.VERSION_MAX));
       return;
     }
-    isGreeted = true;
+    isHandshakeDone = true;
     reply(
         correlation,
         new Reply.Welcome(
@@ -343,7 +344,7 @@ final class ServerConnection {
   }
 
   /// Answers the request that waits for a change, if there is one.
-  void tellTopics() {
+  void sendTopicUpdates() {
     synchronized (topics) {
       Integer correlation = topicsWaiting;
       Reply.Topics piece = correlation == null ? null : topics.next();
@@ -392,8 +393,8 @@ final class ServerConnection {
     } catch (InterruptedException e) {
       close("closed");
     } catch (RuntimeException | Error e) {
-      LOG.atError().addKeyValue("peer", peer).setCause(e).log("a native answer failed");
-      close("an answer failed: " + e);
+      LOG.atError().addKeyValue("peer", peer).setCause(e).log("a native response failed");
+      close("a response failed: " + e);
     } finally {
       // Whatever ended this thread: a client must not wait for what nobody sends.
       close("no longer written");
@@ -428,7 +429,9 @@ final class ServerConnection {
     long sendUntil = sendUntilNanos;
     long keptUp = keptUpNanos;
     if (sendUntil != 0 && nowNanos - sendUntil > 0) {
-      LOG.atWarn().addKeyValue("peer", peer).log("native connection closed: it does not read");
+      LOG.atWarn()
+          .addKeyValue("peer", peer)
+          .log("native connection closed: the client is not reading responses");
       close("it does not read");
     } else if (keptUp != 0
         && nowNanos - keptUp > settings.receiveTimeout().toNanos()
@@ -458,7 +461,7 @@ final class ServerConnection {
     LOG.atDebug()
         .addKeyValue("peer", peer)
         .addKeyValue("cause", cause)
-        .log("native connection ends");
+        .log("native connection closed");
     try {
       channel.close();
     } catch (IOException e) {

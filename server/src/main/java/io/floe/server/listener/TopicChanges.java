@@ -26,8 +26,8 @@ record TopicChanges(List<Reply.Topic> changed, List<TopicId> gone) {
       if (isSame(topic, known)) {
         continue;
       }
-      Reply.Topic now = told(topic);
-      if (known == null || !told(known).equals(now)) {
+      Reply.Topic now = sent(topic);
+      if (known == null || !sent(known).equals(now)) {
         changed.add(now);
       }
     }
@@ -47,7 +47,7 @@ record TopicChanges(List<Reply.Topic> changed, List<TopicId> gone) {
     return topic == known;
   }
 
-  private static Reply.Topic told(TopicRecord topic) {
+  private static Reply.Topic sent(TopicRecord topic) {
     return new Reply.Topic(topic.id(), topic.name(), topic.batchBytesMax(), writers(topic));
   }
 

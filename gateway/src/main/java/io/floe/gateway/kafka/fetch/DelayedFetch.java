@@ -162,7 +162,7 @@ final class DelayedFetch {
             return Long.MAX_VALUE;
           }
         }
-        case Target.Nearer _, Target.Refused _ -> {
+        case Target.Redirect _, Target.Refused _ -> {
           return Long.MAX_VALUE;
         }
       }

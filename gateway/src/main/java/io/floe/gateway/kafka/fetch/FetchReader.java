@@ -70,7 +70,7 @@ final class FetchReader {
             switch (targets.of(call, part)) {
               case Target.Writer writer -> writer.log().readableBytes(part.offset(), limit);
               case Target.Follower follower -> follower.log().readableBytes(part.offset(), limit);
-              case Target.Nearer _, Target.Refused _ -> 0;
+              case Target.Redirect _, Target.Refused _ -> 0;
             };
       }
     }
@@ -95,7 +95,7 @@ final class FetchReader {
   private boolean tryRead(FetchPart part) {
     switch (targets.of(call, part)) {
       case Target.Refused refused -> response.addError(part, refused);
-      case Target.Nearer(PartitionLog log, NodeId node) -> response.addRedirect(part, log, node);
+      case Target.Redirect(PartitionLog log, NodeId node) -> response.addRedirect(part, log, node);
       case Target.Writer(PartitionLog log) -> {
         return tryRead(part, log);
       }

@@ -63,7 +63,7 @@ final class FetchTargets {
     record Follower(PartitionLog log, boolean isStuck, Refused whenStuck) implements Target {}
 
     /// The client should ask that node.
-    record Nearer(PartitionLog log, NodeId node) implements Target {}
+    record Redirect(PartitionLog log, NodeId node) implements Target {}
 
     record Refused(Errors error, Lookup.@Nullable NotServed hint) implements Target {}
   }
@@ -86,7 +86,7 @@ final class FetchTargets {
             version < FOLLOWER_SINCE || rack.isEmpty()
                 ? null
                 : nearer(served, partition, part, rack);
-        yield nearer == null ? new Target.Writer(served) : new Target.Nearer(served, nearer);
+        yield nearer == null ? new Target.Writer(served) : new Target.Redirect(served, nearer);
       }
       case Lookup.NotServed not -> {
         Target.Follower replica =

@@ -42,7 +42,7 @@ public final class ProducerIdRequests {
           } else {
             LOG.atWarn()
                 .addKeyValue("cause", failure.getMessage())
-                .log("no producer id now; the producer asks again");
+                .log("no producer id is available; the producer will retry");
             fail(call, Errors.COORDINATOR_LOAD_IN_PROGRESS);
           }
         });

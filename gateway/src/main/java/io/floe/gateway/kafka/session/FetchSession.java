@@ -20,17 +20,17 @@ final class FetchSession {
   private final int id;
   private final boolean hasTopicIds;
   private final long createdMillis;
-  private final LinkedHashMap<FetchPart.Key, Told> partitions = new LinkedHashMap<>();
+  private final LinkedHashMap<FetchPart.Key, Reported> partitions = new LinkedHashMap<>();
 
   /// Epoch of the next request.
   private int epoch;
 
-  private static final class Told {
+  private static final class Reported {
     private FetchPart part;
     private long highWatermark = FetchResponse.INVALID_HIGH_WATERMARK;
     private long logStartOffset = FetchResponse.INVALID_LOG_START_OFFSET;
 
-    Told(FetchPart part) {
+    Reported(FetchPart part) {
       this.part = part;
     }
   }
@@ -40,7 +40,7 @@ final class FetchSession {
     this.hasTopicIds = hasTopicIds;
     this.createdMillis = createdMillis;
     this.epoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
-    parts.forEach(part -> partitions.put(part.key(), new Told(part)));
+    parts.forEach(part -> partitions.put(part.key(), new Reported(part)));
   }
 
   int id() {
@@ -81,11 +81,11 @@ final class FetchSession {
   /// @return the epoch of the next request
   synchronized int advance(Collection<FetchPart> changed, Collection<FetchPart.Key> forgotten) {
     for (FetchPart part : changed) {
-      Told told = partitions.get(part.key());
-      if (told == null) {
-        partitions.put(part.key(), new Told(part));
+      Reported reported = partitions.get(part.key());
+      if (reported == null) {
+        partitions.put(part.key(), new Reported(part));
       } else {
-        told.part = part;
+        reported.part = part;
       }
     }
     forgotten.forEach(partitions::remove);
@@ -95,29 +95,29 @@ final class FetchSession {
 
   synchronized List<FetchPart> parts() {
     List<FetchPart> parts = new ArrayList<>(partitions.size());
-    partitions.values().forEach(told -> parts.add(told.part));
+    partitions.values().forEach(reported -> parts.add(reported.part));
     return parts;
   }
 
   /// Whether the client has to be told; then it counts as told.
-  synchronized boolean tell(FetchPart part, PartitionData answer, boolean hasRecords) {
-    Told told = partitions.get(part.key());
-    if (told == null) {
+  synchronized boolean report(FetchPart part, PartitionData answer, boolean hasRecords) {
+    Reported reported = partitions.get(part.key());
+    if (reported == null) {
       return true; // Forgotten by a later request that overtook this one.
     }
     boolean isNews =
         hasRecords
-            || answer.highWatermark() != told.highWatermark
-            || answer.logStartOffset() != told.logStartOffset
+            || answer.highWatermark() != reported.highWatermark
+            || answer.logStartOffset() != reported.logStartOffset
             || FetchResponse.isPreferredReplica(answer)
             || answer.errorCode() != Errors.NONE.code();
-    told.highWatermark =
+    reported.highWatermark =
         answer.errorCode() == Errors.NONE.code()
             ? answer.highWatermark()
             : FetchResponse.INVALID_HIGH_WATERMARK;
-    told.logStartOffset = answer.logStartOffset();
+    reported.logStartOffset = answer.logStartOffset();
     if (hasRecords) {
-      partitions.putLast(part.key(), told);
+      partitions.putLast(part.key(), reported);
     }
     return isNews;
   }

@@ -240,7 +240,7 @@ public final class FetchSessions {
     public boolean isWanted(FetchPart part, PartitionData answer, boolean hasRecords) {
       FetchSession begun = session();
       if (begun != null) {
-        begun.tell(part, answer, hasRecords);
+        begun.report(part, answer, hasRecords);
       }
       return true;
     }
@@ -256,7 +256,7 @@ public final class FetchSessions {
       implements SessionFetch {
     @Override
     public boolean isWanted(FetchPart part, PartitionData answer, boolean hasRecords) {
-      return session.tell(part, answer, hasRecords);
+      return session.report(part, answer, hasRecords);
     }
 
     @Override

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Tells one connection what changes of the topics, in pieces of bounded size.
 ///
 /// Thread-safety: none; its connection guards it.
-final class TopicTeller {
+final class TopicUpdates {
   /// Bounds one reply to some hundred kilobytes.
   private static final int PARTITIONS_MAX = 50_000;
 
@@ -23,10 +23,10 @@ final class TopicTeller {
   private final MetadataView log;
   private final ArrayDeque<Reply.Topic> changed = new ArrayDeque<>();
   private final ArrayDeque<TopicId> gone = new ArrayDeque<>();
-  private @Nullable MetadataState told;
-  private List<Reply.Node> toldNodes = List.of();
+  private @Nullable MetadataState sent;
+  private List<Reply.Node> sentNodes = List.of();
 
-  TopicTeller(MetadataView log) {
+  TopicUpdates(MetadataView log) {
     this.log = log;
   }
 
@@ -34,14 +34,14 @@ final class TopicTeller {
   Reply.@Nullable Topics next() {
     List<Reply.Node> nodes = nodes();
     MetadataState newest = log.metadata();
-    boolean isFirst = told == null;
+    boolean isFirst = sent == null;
     if (changed.isEmpty() && gone.isEmpty()) {
-      TopicChanges changes = TopicChanges.between(told, newest);
+      TopicChanges changes = TopicChanges.between(sent, newest);
       changed.addAll(changes.changed());
       gone.addAll(changes.gone());
-      told = newest;
+      sent = newest;
     }
-    if (!isFirst && changed.isEmpty() && gone.isEmpty() && nodes.equals(toldNodes)) {
+    if (!isFirst && changed.isEmpty() && gone.isEmpty() && nodes.equals(sentNodes)) {
       return null;
     }
     return piece(nodes);
@@ -50,7 +50,7 @@ final class TopicTeller {
   /// The next piece, which may be empty.
   Reply.Topics nextOrNothing() {
     Reply.Topics next = next();
-    return next == null ? piece(toldNodes) : next;
+    return next == null ? piece(sentNodes) : next;
   }
 
   private Reply.Topics piece(List<Reply.Node> nodes) {
@@ -65,9 +65,9 @@ final class TopicTeller {
     while (deleted.size() < TOPICS_MAX && !gone.isEmpty()) {
       deleted.add(gone.remove());
     }
-    toldNodes = nodes;
+    sentNodes = nodes;
     return new Reply.Topics(
-        told == null ? 0 : told.version(),
+        sent == null ? 0 : sent.version(),
         !changed.isEmpty() || !gone.isEmpty(),
         nodes,
         topics,
@@ -77,9 +77,9 @@ final class TopicTeller {
   private List<Reply.Node> nodes() {
     List<Reply.Node> nodes = new ArrayList<>();
     for (NodeRecord node : log.metadata().nodes()) {
-      String told = log.nativeAddress(node.id());
-      if (told != null) {
-        HostPort address = HostPort.parse(told);
+      String sent = log.nativeAddress(node.id());
+      if (sent != null) {
+        HostPort address = HostPort.parse(sent);
         nodes.add(new Reply.Node(node.id(), address.host(), address.port()));
       }
     }

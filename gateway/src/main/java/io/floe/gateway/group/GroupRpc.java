@@ -37,7 +37,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 /// ```
 ///
 /// Thread-safety: any thread.
-final class GroupQuestions {
+final class GroupRpc {
   private static final byte ANSWERED = 0;
   private static final byte REFUSED = 1;
 
@@ -49,7 +49,7 @@ final class GroupQuestions {
       byte id,
       ApiKeys api,
       short version,
-      Reader<Q> question,
+      Reader<Q> request,
       Reader<Message> answer,
       BiFunction<ConsumerGroups, Q, CompletableFuture<? extends Message>> coordinator) {
 
@@ -73,8 +73,8 @@ final class GroupQuestions {
     }
 
     CompletableFuture<ByteBuffer> answer(ConsumerGroups groups, ByteBuffer body) {
-      Q asked = question.read(new ByteBufferAccessor(body), version);
-      return ask(groups, asked).thenApply(told -> behind(ANSWERED, told));
+      Q asked = request.read(new ByteBufferAccessor(body), version);
+      return ask(groups, asked).thenApply(refusal -> behind(ANSWERED, refusal));
     }
 
     private ByteBuffer behind(byte first, Message message) {
@@ -122,15 +122,15 @@ final class GroupQuestions {
 
   private final ConsumerGroups groups;
 
-  GroupQuestions(ConsumerGroups groups) {
+  GroupRpc(ConsumerGroups groups) {
     this.groups = groups;
   }
 
   /// Answers another node. Never blocks.
-  void answer(NodeId from, ByteBuffer question, PeerRpc.Reply reply) {
+  void answer(NodeId from, ByteBuffer request, PeerRpc.Reply reply) {
     CompletableFuture<ByteBuffer> answer;
     try {
-      answer = answerOf(question);
+      answer = answerOf(request);
     } catch (RuntimeException | Error e) {
       answer = CompletableFuture.failedFuture(e);
     }
@@ -140,11 +140,11 @@ final class GroupQuestions {
             .thenAccept(reply::send);
   }
 
-  private CompletableFuture<ByteBuffer> answerOf(ByteBuffer question) {
-    byte id = question.get();
+  private CompletableFuture<ByteBuffer> answerOf(ByteBuffer request) {
+    byte id = request.get();
     for (Kind<?> kind : ALL) {
       if (kind.id() == id) {
-        return kind.answer(groups, question.slice());
+        return kind.answer(groups, request.slice());
       }
     }
     throw new IllegalArgumentException("question " + id + " is not known here");
