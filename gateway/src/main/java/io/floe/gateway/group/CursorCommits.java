@@ -38,7 +38,7 @@ final class CursorCommits {
     this.coordinator = coordinator;
   }
 
-  /// Whether a commit that is no order ([CursorMoves#isOrder]) is one of a writer.
+  /// Whether a commit that is no order ([CursorMoves#isMove]) is one of a writer.
   static boolean isOne(OffsetCommitRequestData request) {
     return request.groupId().equals(GroupCursorStore.GROUP)
         && request.generationIdOrMemberEpoch() < 0;

@@ -484,9 +484,9 @@ final class OffsetsLogTest {
       append(offsets, "group-" + i % 10 + "=" + i);
     }
     until(() -> committed.size() == 2_001);
-    long start = partition.logStartOffset();
-    assertThat(start).isGreaterThan(1_500);
-    assertThat(start).isEqualTo(Checkpoint.startOf(partition, Runnable::run).join());
+    // The trim follows the checkpoint's commit.
+    until(() -> partition.logStartOffset() == Checkpoint.startOf(partition, Runnable::run).join());
+    assertThat(partition.logStartOffset()).isGreaterThan(1_500);
     Replayed replayed = new Replayed();
     load(offsets(2_000), replayed);
     assertThat(replayed.records).contains("old=5");
