@@ -135,7 +135,7 @@ final class NativeServerTest {
     CompletableFuture<Boolean> peer = silentPeer();
     try (Raw raw = new Raw(serve("")).greeted()) {
       raw.send(1, new Request.Fetch(partition(), 0, -1, 1 << 10));
-      raw.send(2, new Request.Locate(partition(), Request.Place.TIMESTAMP, 1_000_003));
+      raw.send(2, new Request.Locate(partition(), Request.Position.TIMESTAMP, 1_000_003));
       raw.send(3, new Request.Fetch(log.partition(TOPIC, 1).id(), 0, -1, 1 << 10));
       assertThat(raw.receive().correlation()).isEqualTo(3);
       peer.complete(true);

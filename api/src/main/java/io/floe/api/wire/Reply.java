@@ -65,7 +65,7 @@ public sealed interface Reply {
   /// The batch may be in the log or not.
   record AppendUnknown(String message) implements Reply {}
 
-  /// A place that was looked for.
+  /// The offset of a requested position.
   ///
   /// @param epoch what a [Request.Fetch] from there tells
   record Located(long offset, int epoch) implements Reply {}
@@ -80,14 +80,14 @@ public sealed interface Reply {
 
   /// Nothing can be read there.
   ///
-  /// @param logStartOffset for [Trouble#OUT_OF_RANGE], as the next two, else 0
-  /// @param logEndOffset for [Trouble#DAMAGED] the first offset behind the damage, for
-  ///   [Trouble#EPOCH_ENDED] the end of the epoch
+  /// @param logStartOffset for [ReadError#OUT_OF_RANGE], as the next two, else 0
+  /// @param logEndOffset for [ReadError#DAMAGED] the first offset behind the damage, for
+  ///   [ReadError#EPOCH_ENDED] the end of the epoch
   record NotRead(
-      Trouble trouble, long logStartOffset, long highWatermark, long logEndOffset, String message)
+      ReadError error, long logStartOffset, long highWatermark, long logEndOffset, String message)
       implements Reply {
-    public static NotRead of(Trouble trouble, String message) {
-      return new NotRead(trouble, 0, 0, 0, message);
+    public static NotRead of(ReadError error, String message) {
+      return new NotRead(error, 0, 0, 0, message);
     }
   }
 
@@ -109,7 +109,7 @@ public sealed interface Reply {
   record Failed(boolean isFatal, String message) implements Reply {}
 
   /// Why nothing can be read.
-  enum Trouble {
+  enum ReadError {
     /// Another node serves the partition, or none: ask for the topics again.
     NOT_SERVED,
     /// The topic or the partition does not exist.

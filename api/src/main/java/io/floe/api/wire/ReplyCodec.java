@@ -33,7 +33,7 @@ public final class ReplyCodec {
   private static final int NODE_BYTES_MIN = 4 + 2 + 4;
   private static final int TOPIC_ID_BYTES = 16;
 
-  private static final Reply.Trouble[] TROUBLES = Reply.Trouble.values();
+  private static final Reply.ReadError[] READ_ERRORS = Reply.ReadError.values();
   private static final Reply.Refusal[] REFUSALS = Reply.Refusal.values();
 
   private ReplyCodec() {}
@@ -83,7 +83,7 @@ public final class ReplyCodec {
       return Frame.of(
           NOT_READ,
           correlation,
-          body.choice(TROUBLES, not.trouble())
+          body.choice(READ_ERRORS, not.error())
               .int64(not.logStartOffset())
               .int64(not.highWatermark())
               .int64(not.logEndOffset())
@@ -188,7 +188,7 @@ public final class ReplyCodec {
           case AT_END -> new Reply.AtEnd(in.int64());
           case NOT_READ ->
               new Reply.NotRead(
-                  in.choice(TROUBLES, "trouble"), in.int64(), in.int64(), in.int64(), in.text());
+                  in.choice(READ_ERRORS, "error"), in.int64(), in.int64(), in.int64(), in.text());
           case WOKEN -> new Reply.Woken();
           case PONG -> new Reply.Pong();
           case COMMIT_DONE -> new Reply.CommitDone(GroupFields.result(in));

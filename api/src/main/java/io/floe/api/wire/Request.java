@@ -27,16 +27,16 @@ public sealed interface Request {
   /// @param batch one whole record batch, format v2
   record Produce(PartitionId partition, ByteBuffer batch) implements Request {}
 
-  /// Where in a partition a place is. Answered by [Reply.Located] or [Reply.NotRead].
+  /// Resolves a position to an offset. Answered by [Reply.Located] or [Reply.NotRead].
   ///
-  /// @param timestamp milliseconds since the epoch, for [Place#TIMESTAMP]
-  record Locate(PartitionId partition, Place place, long timestamp) implements Request {}
+  /// @param timestamp milliseconds since the epoch, for [Position#TIMESTAMP]
+  record Locate(PartitionId partition, Position position, long timestamp) implements Request {}
 
   /// Batches from the one that holds `offset`. Answered by [Reply.Batches], [Reply.AtEnd] or
   /// [Reply.NotRead].
   ///
   /// @param epoch of the record before `offset`, or -1 when unknown: if the log has lost that
-  ///   record, the answer is [Reply.Trouble#EPOCH_ENDED]
+  ///   record, the answer is [Reply.ReadError#EPOCH_ENDED]
   /// @param bytesMax the credit: how much may come back; one batch may be larger
   record Fetch(PartitionId partition, long offset, int epoch, int bytesMax) implements Request {}
 
@@ -59,7 +59,7 @@ public sealed interface Request {
   record Heartbeat(GroupHeartbeat heartbeat) implements Request {}
 
   /// What [Locate] looks for.
-  enum Place {
+  enum Position {
     EARLIEST,
     LATEST,
     TIMESTAMP

@@ -20,7 +20,7 @@ public final class RequestCodec {
   private static final int COMMITTED = 0x11;
   private static final int HEARTBEAT = 0x12;
 
-  private static final Request.Place[] PLACES = Request.Place.values();
+  private static final Request.Position[] POSITIONS = Request.Position.values();
 
   private RequestCodec() {}
 
@@ -48,7 +48,7 @@ public final class RequestCodec {
           LOCATE,
           correlation,
           body.partition(locate.partition())
-              .choice(PLACES, locate.place())
+              .choice(POSITIONS, locate.position())
               .int64(locate.timestamp()));
     } else if (request instanceof Request.Fetch fetch) {
       return Frame.of(
@@ -94,7 +94,8 @@ public final class RequestCodec {
           case TOPICS -> new Request.Topics(in.flag());
           case PRODUCER_ID -> new Request.ProducerId();
           case PRODUCE -> new Request.Produce(in.partition(), in.rest());
-          case LOCATE -> new Request.Locate(in.partition(), in.choice(PLACES, "place"), in.int64());
+          case LOCATE ->
+              new Request.Locate(in.partition(), in.choice(POSITIONS, "position"), in.int64());
           case FETCH ->
               new Request.Fetch(
                   in.partition(),

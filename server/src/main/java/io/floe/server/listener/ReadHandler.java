@@ -123,7 +123,7 @@ final class ReadHandler {
       read.discard();
       out.put(
           ReplyCodec.encode(
-              correlation, new Reply.NotRead(Reply.Trouble.EPOCH_ENDED, 0, 0, kept, "")));
+              correlation, new Reply.NotRead(Reply.ReadError.EPOCH_ENDED, 0, 0, kept, "")));
       return;
     }
     Reply reply =
@@ -135,15 +135,15 @@ final class ReadHandler {
           case LogRead.AtEnd atEnd -> new Reply.AtEnd(atEnd.highWatermark());
           case LogRead.OutOfRange outside ->
               new Reply.NotRead(
-                  Reply.Trouble.OUT_OF_RANGE,
+                  Reply.ReadError.OUT_OF_RANGE,
                   outside.logStartOffset(),
                   partition.highWatermark(),
                   outside.logEndOffset(),
                   "");
           case LogRead.Damaged damaged ->
               new Reply.NotRead(
-                  Reply.Trouble.DAMAGED, 0, 0, damaged.nextOffset(), damaged.message());
-          case LogRead.Failed failed -> Reply.NotRead.of(Reply.Trouble.FAILED, failed.message());
+                  Reply.ReadError.DAMAGED, 0, 0, damaged.nextOffset(), damaged.message());
+          case LogRead.Failed failed -> Reply.NotRead.of(Reply.ReadError.FAILED, failed.message());
         };
     if (reply != null) {
       out.put(ReplyCodec.encode(correlation, reply));
@@ -178,7 +178,7 @@ final class ReadHandler {
     if (partition == null) {
       return CompletableFuture.completedFuture(notServed(log, locate.partition()));
     }
-    return switch (locate.place()) {
+    return switch (locate.position()) {
       case EARLIEST ->
           CompletableFuture.completedFuture(new Reply.Located(partition.logStartOffset(), -1));
       case LATEST -> CompletableFuture.completedFuture(latest(partition));
@@ -193,7 +193,7 @@ final class ReadHandler {
             .exceptionally(
                 failure ->
                     Reply.NotRead.of(
-                        Reply.Trouble.FAILED,
+                        Reply.ReadError.FAILED,
                         "cannot look up the offset: "
                             + LogReadException.from(failure).getMessage()));
       }
@@ -207,8 +207,8 @@ final class ReadHandler {
 
   static Reply.NotRead notServed(Log log, PartitionId partition) {
     return log.metadata().partition(partition) == null
-        ? Reply.NotRead.of(Reply.Trouble.UNKNOWN_PARTITION, "there is no such partition")
+        ? Reply.NotRead.of(Reply.ReadError.UNKNOWN_PARTITION, "there is no such partition")
         : Reply.NotRead.of(
-            Reply.Trouble.NOT_SERVED, "node " + log.nodeId() + " does not serve the partition");
+            Reply.ReadError.NOT_SERVED, "node " + log.nodeId() + " does not serve the partition");
   }
 }

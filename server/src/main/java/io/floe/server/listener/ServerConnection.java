@@ -276,7 +276,7 @@ final class ServerConnection {
 
   private void locate(int correlation, Request.Locate locate) {
     PartitionLog partition = log.partition(caller, locate.partition());
-    if (partition == null || locate.place() != Request.Place.LATEST) {
+    if (partition == null || locate.position() != Request.Position.LATEST) {
       jobs.add(() -> reads.locate(correlation, locate));
       return;
     }
@@ -291,7 +291,7 @@ final class ServerConnection {
                 reply(
                     correlation,
                     Reply.NotRead.of(
-                        Reply.Trouble.NOT_SERVED, "another node may write the partition by now"));
+                        Reply.ReadError.NOT_SERVED, "another node may write the partition by now"));
               }
             });
   }

@@ -153,8 +153,8 @@ final class RemoteCalls {
     return writer == null
         ? CompletableFuture.completedFuture(
             exists.test(id)
-                ? Reply.NotRead.of(Reply.Trouble.NOT_SERVED, NO_WRITER)
-                : Reply.NotRead.of(Reply.Trouble.UNKNOWN_PARTITION, "there is no such partition"))
+                ? Reply.NotRead.of(Reply.ReadError.NOT_SERVED, NO_WRITER)
+                : Reply.NotRead.of(Reply.ReadError.UNKNOWN_PARTITION, "there is no such partition"))
         : connections.ask(writer, request);
   }
 
@@ -165,11 +165,11 @@ final class RemoteCalls {
       throw new IllegalStateException(
           "a committed start must be resolved before reading: " + committed);
     } else if (start instanceof StartAt.Earliest) {
-      return ask(id, new Request.Locate(id, Request.Place.EARLIEST, 0));
+      return ask(id, new Request.Locate(id, Request.Position.EARLIEST, 0));
     } else if (start instanceof StartAt.Latest) {
-      return ask(id, new Request.Locate(id, Request.Place.LATEST, 0));
+      return ask(id, new Request.Locate(id, Request.Position.LATEST, 0));
     } else if (start instanceof StartAt.Timestamp time) {
-      return ask(id, new Request.Locate(id, Request.Place.TIMESTAMP, time.millis()));
+      return ask(id, new Request.Locate(id, Request.Position.TIMESTAMP, time.millis()));
     }
     throw Exhaustive.unhandled(StartAt.class, start);
   }
@@ -197,7 +197,7 @@ final class RemoteCalls {
 
   private PartitionReader.Outcome notRead(AssignedPartition assigned, long offset, Reply reply) {
     if (reply instanceof Reply.NotRead failed) {
-      return switch (failed.trouble()) {
+      return switch (failed.error()) {
         case NOT_SERVED -> {
           misrouted.run();
           yield new PartitionReader.TryAgain(failed.message());
