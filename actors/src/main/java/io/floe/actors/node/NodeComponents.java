@@ -63,6 +63,7 @@ final class NodeComponents {
       implements Request {}
 
   private final ActorContext<NodeGuardian.Command> context;
+  private final WriterId self;
   private final DataPlane plane;
   private final Footers footers;
   private final Partitions partitions;
@@ -85,6 +86,7 @@ final class NodeComponents {
       AtomicReference<@Nullable LivenessView> livenessView,
       Set<NodeId> reachable) {
     this.context = context;
+    self = writer;
     ActorRef<NodeGuardian.Command> guardian = context.getSelf();
     Consumer<Throwable> onFailed = cause -> guardian.tell(new NodeGuardian.Fatal(cause));
     Executor mayBlock = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
@@ -175,6 +177,10 @@ final class NodeComponents {
 
   LogService log() {
     return log;
+  }
+
+  WriterId self() {
+    return self;
   }
 
   Partitions partitions() {

@@ -12,16 +12,15 @@ import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ScrubSettings;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.CommandResult;
+import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
-import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.metadata.core.Refusal;
+import io.floe.consensus.node.NodeRules;
+import io.floe.consensus.node.NodeStartup;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
-import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
@@ -31,8 +30,6 @@ import io.floe.storage.RecoveredSegment;
 import io.floe.storage.SegmentStore;
 import io.floe.transport.TransportException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -54,15 +51,11 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
-/// The root of a node: brings it up step by step, then passes every metadata entry on to the
-/// partitions before its proposer hears of it.
+/// The root actor of a node. It runs the [NodeStartup], then passes each metadata entry to the
+/// [NodeComponents] before it answers the entry's proposer.
 ///
-/// ```
-///   recover metadata ─▶ found cluster (first start) ─▶ register this life ─▶ seal what the last life left open ─▶ serve
-/// ```
-///
-/// It does not outlive a part that failed for good: a metadata log that could not write, a store
-/// that could not sync, a partition's actor that threw, or itself.
+/// The node stops when any part fails permanently: a metadata log that cannot write, a store that
+/// cannot sync, or an actor that throws.
 final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> {
   private static final Duration ENTRY_TIMEOUT = Duration.ofSeconds(60);
 
@@ -72,7 +65,6 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
           PlaneStarted,
           Answered,
           Fatal,
-          Stop,
           ClusterWatcher.Changed,
           ClusterWatcher.Check,
           NodeComponents.Request,
@@ -80,20 +72,16 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
 
   private record Noticed(Notice notice) implements Command {}
 
-  /// The way to other nodes is open, or cannot be opened.
-  private record PlaneStarted(@Nullable DataPlane plane, @Nullable Throwable failure)
+  /// The data plane has opened, or has failed to.
+  private record PlaneStarted(
+      ProcessIncarnation incarnation, @Nullable DataPlane plane, @Nullable Throwable failure)
       implements Command {}
 
   private record Answered(@Nullable Outcome outcome, @Nullable Throwable failure)
       implements Command {}
 
-  /// Something failed for good.
+  /// A part of the node has failed permanently.
   record Fatal(Throwable cause) implements Command {}
-
-  /// Stop the actor system.
-  enum Stop implements Command {
-    STOP
-  }
 
   /// How the data plane is opened.
   @FunctionalInterface
@@ -136,15 +124,12 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   private final ClusterWatcher cluster;
   private final NodeShutdown shutdown;
   private final ActorRef<MetadataProtocol> metadataLog;
-  private final Deque<List<SealAndOpenItem>> sealsLeft = new ArrayDeque<>();
+  private final NodeStartup startup = new NodeStartup(NodeRules.SAFE, new StartupEffects());
 
-  private @Nullable WriterId self;
-  private MetadataCommand.@Nullable RegisterNode registration;
-  private @Nullable StartupRecovery startupRecovery;
   private @Nullable NodeComponents components;
   private final AtomicReference<@Nullable LivenessView> livenessView = new AtomicReference<>();
   private final AtomicBoolean isMetadataAnswering = new AtomicBoolean(true);
-  private MetadataState metadata = MetadataState.EMPTY;
+  private boolean hasFailed;
 
   private NodeGuardian(ActorContext<Command> context, Parts parts) {
     super(context);
@@ -171,31 +156,25 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   @Override
   public Behavior<Command> onMessage(Command command) {
     try {
-      return handle(command);
+      handle(command);
     } catch (RuntimeException | BrokenInvariant e) {
-      // The root's own failure would end the actor system without a word to whoever started it.
-      return onFatal(e);
+      // An uncaught failure would end the actor system without telling its owner the cause.
+      onFatal(e);
     }
+    return hasFailed ? Behaviors.stopped() : this;
   }
 
-  private Behavior<Command> handle(Command command) {
-    return switch (command) {
-      case Noticed noticed ->
-          switch (noticed.notice()) {
-            case Notice.Recovered recovered -> onRecovered(recovered);
-            case Notice.Applied applied -> onApplied(applied.entries());
-            case Notice.Replaced replaced -> onReplaced(replaced);
-            case Notice.Failed failed -> onFatal(new NodeStartException(failed.message()));
-          };
+  private void handle(Command command) {
+    switch (command) {
+      case Noticed noticed -> onNotice(noticed.notice());
       case PlaneStarted started -> onPlaneStarted(started);
       case Answered answered -> onAnswered(answered);
       case ClusterWatcher.Changed changed -> onClusterChanged(changed);
       case ClusterWatcher.Check check -> onClusterCheck(check);
-      case NodeComponents.Request request -> onRequest(request);
-      case Fatal fatal -> onFatal(fatal.cause());
+      case NodeComponents.Request request -> Objects.requireNonNull(components).handle(request);
       case NodeShutdown.Step step -> onShutdownStep(step);
-      case Stop stop -> Behaviors.stopped();
-    };
+      case Fatal fatal -> onFatal(fatal.cause());
+    }
   }
 
   @Override
@@ -205,245 +184,38 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     } else if (signal instanceof Terminated terminated) {
       Throwable cause = terminated instanceof ChildFailed failed ? failed.getCause() : null;
       if (terminated.getRef().path().equals(metadataLog.path())) {
-        return onFatal(new IllegalStateException("the metadata log failed: " + cause, cause));
+        onFatal(new IllegalStateException("the metadata log failed: " + cause, cause));
+      } else if (cause != null) {
+        onFatal(cause); // Without a cause it is the router of a partition that has left.
       }
-      if (cause != null) {
-        return onFatal(cause);
-      }
-      // A deleted partition has ended.
     }
-    return this;
+    return hasFailed ? Behaviors.stopped() : this;
   }
 
-  private Behavior<Command> onRecovered(Notice.Recovered recovered) {
-    metadata = recovered.state();
+  private void onNotice(Notice notice) {
+    switch (notice) {
+      case Notice.Recovered recovered -> onRecovered(recovered.state());
+      case Notice.Applied applied -> onApplied(applied.entries());
+      case Notice.Replaced replaced -> startup.replaced(replaced.state());
+      case Notice.Failed failed -> onFatal(new NodeStartException(failed.message()));
+    }
+  }
+
+  private void onRecovered(MetadataState state) {
     cluster.startFounding(
         parts.metadata().apply(cluster.address()).seeds().stream().map(HostPort::parse).toList(),
         System.nanoTime());
-    String clusterId = Objects.requireNonNull(parts.identity().clusterId());
-    if (!metadata.isFounded()) {
-      propose(new MetadataCommand.FoundCluster(clusterId));
-    } else if (metadata.clusterId().equals(clusterId)) {
-      register();
-    } else {
-      return onFatal(
-          new NodeStartException(
-              "the metadata belongs to cluster "
-                  + metadata.clusterId()
-                  + " but the data directory to cluster "
-                  + clusterId));
-    }
-    return this;
+    SegmentStore store = parts.store();
+    startup.recovered(
+        state,
+        Objects.requireNonNull(parts.identity().clusterId()),
+        new NodeStartup.Store(
+            new ReplicaId(parts.identity().nodeId(), store.incarnation()),
+            store.recovered().stream().map(NodeGuardian::recovered).toList(),
+            store.segments()));
   }
 
-  private Behavior<Command> onClusterChanged(ClusterWatcher.Changed changed) {
-    cluster.onChanged(changed, metadataLog);
-    if (components != null) {
-      components.reachable(cluster.reachableNodes());
-    }
-    return this;
-  }
-
-  private Behavior<Command> onClusterCheck(ClusterWatcher.Check check) {
-    switch (check) {
-      case FOUNDING -> cluster.checkFounding(isMetadataAnswering.get(), System.nanoTime());
-      case ISLAND ->
-          cluster.checkIsland(
-              metadata, Objects.requireNonNull(components)::isConnected, System.nanoTime());
-    }
-    return this;
-  }
-
-  private Behavior<Command> onRequest(NodeComponents.Request request) {
-    Objects.requireNonNull(components).handle(request);
-    return this;
-  }
-
-  private void register() {
-    NodeRecord before = metadata.node(parts.identity().nodeId());
-    ProcessIncarnation process =
-        new ProcessIncarnation(before == null ? 1 : before.process().value() + 1);
-    WriterId life = new WriterId(parts.identity().nodeId(), process);
-    self = life;
-    String clusterId = Objects.requireNonNull(parts.identity().clusterId());
-    ActorRef<Command> node = getContext().getSelf();
-    getContext()
-        .pipeToSelf(
-            CompletableFuture.supplyAsync(
-                () -> {
-                  try {
-                    DataPlane plane =
-                        parts
-                            .planes()
-                            .start(clusterId, process, cause -> node.tell(new Fatal(cause)));
-                    // Not when this actor hears of it: it may have ended by then.
-                    parts.plane().opened(plane);
-                    return plane;
-                  } catch (TransportException e) {
-                    throw new CompletionException(e);
-                  }
-                },
-                getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking())),
-            PlaneStarted::new);
-  }
-
-  private Behavior<Command> onPlaneStarted(PlaneStarted started) {
-    DataPlane plane = started.plane();
-    if (plane == null) {
-      Throwable cause =
-          Objects.requireNonNullElseGet(
-              started.failure(), () -> new IllegalStateException("no data plane"));
-      while (cause instanceof CompletionException && cause.getCause() != null) {
-        cause = cause.getCause();
-      }
-      return onFatal(new NodeStartException(String.valueOf(cause.getMessage()), cause));
-    }
-    proposeRegistration(
-        new NodeRecord(
-            parts.identity().nodeId(),
-            parts.store().incarnation(),
-            Objects.requireNonNull(self).incarnation(),
-            parts.kafka().host(),
-            parts.kafka().port(),
-            parts.rack(),
-            plane.address().host(),
-            plane.address().port(),
-            false));
-    return this;
-  }
-
-  /// Registers this life over what is known of the node now.
-  ///
-  /// @return false when just that was proposed before
-  private boolean proposeRegistration(NodeRecord own) {
-    MetadataCommand.RegisterNode next =
-        MetadataCommand.RegisterNode.over(metadata.node(own.id()), own);
-    if (next.equals(registration)) {
-      return false;
-    }
-    registration = next;
-    propose(next);
-    return true;
-  }
-
-  private void propose(MetadataCommand command) {
-    getContext()
-        .ask(
-            Outcome.class,
-            metadataLog,
-            ENTRY_TIMEOUT,
-            (ActorRef<Outcome> replyTo) -> new MetadataProtocol.Submit(command, replyTo),
-            (outcome, failure) -> new Answered(outcome, failure));
-  }
-
-  private Behavior<Command> onApplied(List<AppliedEntry> entries) {
-    metadata = entries.getLast().state();
-    if (components != null) {
-      components.applied(entries);
-    }
-    for (AppliedEntry entry : entries) {
-      if (entry.replyTo() != null) {
-        entry.replyTo().tell(entry.outcome());
-      }
-    }
-    NodeRecord own = metadata.node(parts.identity().nodeId());
-    if (components != null
-        && own != null
-        && !(own.writer().equals(self) && own.replica().equals(replica()))) {
-      // Another node has this id, most likely: nobody would know this one.
-      return onFatal(
-          new NodeRejoinException("another life of this node was registered after this one"));
-    }
-    return this;
-  }
-
-  /// What happened in between is not known: start over from what is.
-  private Behavior<Command> onReplaced(Notice.Replaced replaced) {
-    if (components == null) {
-      metadata = replaced.state();
-      return this;
-    }
-    return onFatal(
-        new NodeRejoinException(
-            "this node was so far behind that it got a snapshot of the metadata"));
-  }
-
-  /// An entry of the start itself is applied: take the next step.
-  private Behavior<Command> onAnswered(Answered answered) {
-    Outcome outcome = answered.outcome();
-    if (outcome == null) {
-      return onFatal(
-          new NodeStartException("the metadata log did not answer: " + answered.failure()));
-    }
-    if (outcome.reply() instanceof CommandResult.Refused refused
-        // Another founder was quicker.
-        && !(self == null && metadata.isFounded())) {
-      if (registration != null
-          && startupRecovery == null
-          && proposeRegistration(registration.node())) {
-        return this; // The registration of a former store came in between.
-      }
-      if (self == null
-          || startupRecovery == null
-          || refused.refusal().reason() != Refusal.Reason.UNKNOWN_TOPIC) {
-        return onFatal(new NodeStartException(refused.refusal().message()));
-      }
-    }
-    if (self == null) {
-      register();
-    } else if (startupRecovery == null) {
-      return planStartupRecovery(self);
-    } else if (isTopicGone(outcome)) {
-      sealsLeft.clear(); // It was deleted in between: its files are to go.
-      return planStartupRecovery(self);
-    } else {
-      sealNext(self);
-    }
-    return this;
-  }
-
-  private static boolean isTopicGone(Outcome outcome) {
-    return outcome.reply() instanceof CommandResult.Refused
-        || outcome.events().stream()
-            .anyMatch(
-                event ->
-                    event instanceof MetadataEvent.SegmentsSealedAndOpened sealed
-                        && sealed.refused().stream()
-                            .anyMatch(
-                                item -> item.refusal().reason() == Refusal.Reason.UNKNOWN_TOPIC));
-  }
-
-  private Behavior<Command> planStartupRecovery(WriterId writer) {
-    StartupRecovery plan =
-        StartupRecovery.plan(
-            metadata,
-            writer,
-            replica(),
-            parts.store().recovered().stream().map(NodeGuardian::judged).toList(),
-            parts.store().segments());
-    startupRecovery = plan;
-    plan.troubles().forEach(trouble -> getContext().getLog().error(trouble));
-    if (!plan.unheardOf().isEmpty()) {
-      return onFatal(
-          new NodeStartException(
-              "the store holds segments "
-                  + plan.unheardOf()
-                  + " but the metadata ends before segment "
-                  + metadata.nextSegmentId()
-                  + ": the metadata was wiped or set back; put it back, or start with an empty data"
-                  + " directory"));
-    }
-    List<SealAndOpenItem> items = plan.toSeal();
-    for (int from = 0; from < items.size(); from += MetadataLimits.SEALS_PER_ENTRY) {
-      sealsLeft.add(
-          items.subList(from, Math.min(items.size(), from + MetadataLimits.SEALS_PER_ENTRY)));
-    }
-    sealNext(writer);
-    return this;
-  }
-
-  /// The store's verdict in the words of the core.
-  private static StartupRecovery.Recovered judged(RecoveredSegment segment) {
+  private static StartupRecovery.Recovered recovered(RecoveredSegment segment) {
     return new StartupRecovery.Recovered(
         segment.spec().id(),
         segment.endOffset(),
@@ -456,66 +228,88 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     return new StartupRecovery.Offsets(range.from(), range.to());
   }
 
-  private void sealNext(WriterId writer) {
-    List<SealAndOpenItem> items = sealsLeft.poll();
-    if (items != null) {
-      propose(new MetadataCommand.SealAndOpen(items));
+  private void onApplied(List<AppliedEntry> entries) {
+    if (components != null) {
+      components.applied(entries);
+    }
+    for (AppliedEntry entry : entries) {
+      if (entry.replyTo() != null) {
+        entry.replyTo().tell(entry.outcome());
+      }
+    }
+    startup.applied(entries.getLast().state());
+  }
+
+  private void onPlaneStarted(PlaneStarted started) {
+    DataPlane plane = started.plane();
+    if (plane == null) {
+      Throwable cause = Objects.requireNonNull(started.failure());
+      while (cause instanceof CompletionException && cause.getCause() != null) {
+        cause = cause.getCause();
+      }
+      onFatal(new NodeStartException(String.valueOf(cause.getMessage()), cause));
+      return;
+    }
+    startup.opened(
+        new NodeRecord(
+            parts.identity().nodeId(),
+            parts.store().incarnation(),
+            started.incarnation(),
+            parts.kafka().host(),
+            parts.kafka().port(),
+            parts.rack(),
+            plane.address().host(),
+            plane.address().port(),
+            false));
+  }
+
+  private void onAnswered(Answered answered) {
+    Outcome outcome = answered.outcome();
+    if (outcome == null) {
+      onFatal(new NodeStartException("the metadata log did not answer: " + answered.failure()));
+    } else if (outcome.reply() instanceof CommandResult.Refused refused) {
+      startup.answered(new Decision.Refused(refused.refusal()));
     } else {
-      serve(writer);
+      startup.answered(new Decision.Accepted(outcome.events()));
     }
   }
 
-  private void serve(WriterId writer) {
-    StartupRecovery plan = Objects.requireNonNull(startupRecovery);
-    components =
-        new NodeComponents(
-            getContext(),
-            parts,
-            writer,
-            plan,
-            metadata,
-            metadataLog,
-            isMetadataAnswering::get,
-            livenessView,
-            cluster.reachableNodes());
-    cluster.startServing(System.nanoTime());
-    getContext()
-        .getLog()
-        .atInfo()
-        .addKeyValue("node", parts.identity().nodeId())
-        .addKeyValue("process", writer.incarnation())
-        .addKeyValue("topics", metadata.topicCount())
-        .addKeyValue("partitions", components.partitions().count())
-        .addKeyValue("sealed", plan.toSeal().size())
-        .log("node serves");
-    parts.ready().complete(components.log());
+  private void onClusterChanged(ClusterWatcher.Changed changed) {
+    cluster.onChanged(changed, metadataLog);
+    if (components != null) {
+      components.reachable(cluster.reachableNodes());
+    }
   }
 
-  private ReplicaId replica() {
-    return new ReplicaId(parts.identity().nodeId(), parts.store().incarnation());
+  private void onClusterCheck(ClusterWatcher.Check check) {
+    switch (check) {
+      case FOUNDING -> cluster.checkFounding(isMetadataAnswering.get(), System.nanoTime());
+      case ISLAND ->
+          cluster.checkIsland(
+              startup.metadata(),
+              Objects.requireNonNull(components)::isConnected,
+              System.nanoTime());
+    }
   }
 
-  private Behavior<Command> onShutdownStep(NodeShutdown.Step step) {
+  private void onShutdownStep(NodeShutdown.Step step) {
     shutdown.handle(
         step,
         components == null
             ? null
             : new NodeShutdown.Serving(
-                components.partitions(), Objects.requireNonNull(self), handOverTargets()));
-    return this;
+                components.partitions(), components.self(), handOverTargets()));
   }
 
   private LivenessView handOverTargets() {
     // No partition can move without the metadata quorum, so no other node counts then.
     Set<NodeId> reachable = isMetadataAnswering.get() ? cluster.reachableNodes() : Set.of();
-    LivenessView view = livenessView.get();
     // A process that Pekko reaches may not be the registered one, such as a wiped node that waits.
-    return view == null
-        ? LivenessView.of(metadata, reachable)
-        : view.with(metadata).among(reachable);
+    return Objects.requireNonNull(livenessView.get()).with(startup.metadata()).among(reachable);
   }
 
-  private Behavior<Command> onFatal(Throwable cause) {
+  private void onFatal(Throwable cause) {
+    hasFailed = true;
     getContext()
         .getLog()
         .atError()
@@ -524,6 +318,84 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
         .log("the node stops");
     parts.ready().completeExceptionally(cause);
     parts.failed().complete(cause);
-    return Behaviors.stopped();
+  }
+
+  private final class StartupEffects implements NodeStartup.Effects {
+    @Override
+    public void propose(MetadataCommand command) {
+      getContext()
+          .ask(
+              Outcome.class,
+              metadataLog,
+              ENTRY_TIMEOUT,
+              (ActorRef<Outcome> replyTo) -> new MetadataProtocol.Submit(command, replyTo),
+              (outcome, failure) -> new Answered(outcome, failure));
+    }
+
+    @Override
+    public void openDataPlane(ProcessIncarnation incarnation) {
+      String clusterId = Objects.requireNonNull(parts.identity().clusterId());
+      ActorRef<Command> self = getContext().getSelf();
+      getContext()
+          .pipeToSelf(
+              CompletableFuture.supplyAsync(
+                  () -> {
+                    try {
+                      DataPlane plane =
+                          parts
+                              .planes()
+                              .start(clusterId, incarnation, cause -> self.tell(new Fatal(cause)));
+                      // Recorded here, because this actor may stop before it gets the result.
+                      parts.plane().opened(plane);
+                      return plane;
+                    } catch (TransportException e) {
+                      throw new CompletionException(e);
+                    }
+                  },
+                  getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking())),
+              (plane, failure) -> new PlaneStarted(incarnation, plane, failure));
+    }
+
+    @Override
+    public void report(String problem) {
+      getContext().getLog().error(problem);
+    }
+
+    @Override
+    public void serve(WriterId self, StartupRecovery plan) {
+      NodeComponents started =
+          new NodeComponents(
+              getContext(),
+              parts,
+              self,
+              plan,
+              startup.metadata(),
+              metadataLog,
+              isMetadataAnswering::get,
+              livenessView,
+              cluster.reachableNodes());
+      components = started;
+      cluster.startServing(System.nanoTime());
+      getContext()
+          .getLog()
+          .atInfo()
+          .addKeyValue("node", self.node())
+          .addKeyValue("process", self.incarnation())
+          .addKeyValue("topics", startup.metadata().topicCount())
+          .addKeyValue("partitions", started.partitions().count())
+          .addKeyValue("sealed", plan.toSeal().size())
+          .log("node serves");
+      parts.ready().complete(started.log());
+    }
+
+    @Override
+    public void fail(String reason) {
+      onFatal(new NodeStartException(reason));
+    }
+
+    @Override
+    public void rejoin(String reason) {
+      onFatal(new NodeRejoinException(reason));
+    }
   }
 }

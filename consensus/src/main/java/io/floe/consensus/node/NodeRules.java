@@ -1,6 +1,7 @@
 package io.floe.consensus.node;
 
 import io.floe.consensus.placement.LivenessView;
+import io.floe.model.ProcessIncarnation;
 import io.floe.model.metadata.ReplicaId;
 
 /// Rules of the node cores that a simulation overrides to plant a bug and show that its checkers
@@ -11,6 +12,11 @@ public class NodeRules {
   public static final NodeRules SAFE = new NodeRules();
 
   protected NodeRules() {}
+
+  /// Each start is a new incarnation, so that it never resumes a segment of an earlier one (I2).
+  protected ProcessIncarnation nextIncarnation(ProcessIncarnation registered) {
+    return new ProcessIncarnation(registered.value() + 1);
+  }
 
   /// Whether a peer counts as connected after a session with it opened or closed.
   ///

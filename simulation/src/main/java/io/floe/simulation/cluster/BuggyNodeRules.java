@@ -2,6 +2,7 @@ package io.floe.simulation.cluster;
 
 import io.floe.consensus.node.NodeRules;
 import io.floe.consensus.placement.LivenessView;
+import io.floe.model.ProcessIncarnation;
 import io.floe.model.metadata.ReplicaId;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,11 @@ final class BuggyNodeRules extends NodeRules {
 
   BuggyNodeRules(@Nullable ClusterBug bug) {
     this.bug = bug;
+  }
+
+  @Override
+  protected ProcessIncarnation nextIncarnation(ProcessIncarnation registered) {
+    return bug == ClusterBug.INCARNATION_REUSED ? registered : super.nextIncarnation(registered);
   }
 
   @Override

@@ -35,6 +35,9 @@ public enum ClusterBug {
   /// A registration replaces whatever store the node has.
   FORMER_STORE_REGISTERED_LATE,
 
+  /// A starting node registers with the incarnation of its previous process.
+  INCARNATION_REUSED,
+
   /// The liveness tracker ignores a session that replaces a lost one.
   LOST_SESSION_NEVER_RESTORED,
 

@@ -6,6 +6,7 @@ import io.floe.consensus.node.SealEvent;
 import io.floe.consensus.replication.core.AppendRefusal;
 import io.floe.consensus.replication.core.FollowerEvent;
 import io.floe.consensus.replication.core.ProducerState;
+import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.WriterSettings;
@@ -15,7 +16,6 @@ import io.floe.consensus.replication.core.replica.ReplicaDisposition;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
 import io.floe.consensus.replication.core.replica.ReplicaState;
-import io.floe.consensus.replication.core.replica.SegmentKnowledge;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
 import io.floe.consensus.replication.message.SegmentDescription;
@@ -27,7 +27,6 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataState;
-import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
@@ -45,13 +44,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A node: its disk outlives it, its process holds a shell for each core. It routes messages to
 /// cores and drives them by what it applies of the metadata log. Who seals, who repairs and where
 /// segments go is up to the real planners ([SealShell], [NodeRepairs]).
 final class ClusterNode implements ClusterStore.Listener {
-  static final int REPLICATION_FACTOR = 3;
   private static final long TICK_NANOS = 8 * World.MILLISECOND;
   private static final int PLAN_EVERY_TICKS = 4;
   private static final long LAG_NANOS_MAX = 4 * World.MILLISECOND;
@@ -76,10 +75,10 @@ final class ClusterNode implements ClusterStore.Listener {
 
   final World<ClusterFault> world;
   final ClusterHistory history;
+  final @Nullable String rack;
   final @Nullable ClusterBug bug;
   WriterBug writerBug = WriterBug.NONE;
   private final int id;
-  private final @Nullable String rack;
   private final List<ClusterNode> nodes;
   private final ClusterNetwork network;
   private final MetadataLog log;
@@ -101,7 +100,14 @@ final class ClusterNode implements ClusterStore.Listener {
   private int appliedAtCrash;
   private long ticks;
   private SimulatedDetectors livenessView;
-  private SealShell seals;
+  private StartupShell startup;
+
+  /// Null until the node serves.
+  private @Nullable SealShell seals;
+
+  /// Replicas whose footers startup recovery is writing.
+  private final TreeSet<SegmentId> finishing = new TreeSet<>();
+
   private boolean isMetadataAnswering = true;
   private final Map<SegmentId, ReplicaShell> replicas = new TreeMap<>();
   private final Map<PartitionId, WriterShell> writers = new TreeMap<>();
@@ -167,7 +173,7 @@ final class ClusterNode implements ClusterStore.Listener {
     store = new ClusterStore(world, history, id, bug);
     store.listen(this);
     livenessView = new SimulatedDetectors(this, nodes, network);
-    seals = new SealShell(this);
+    startup = new StartupShell(this, log);
     repairs = new NodeRepairs(this);
   }
 
@@ -198,7 +204,19 @@ final class ClusterNode implements ClusterStore.Listener {
   }
 
   SealShell seals() {
-    return seals;
+    return Objects.requireNonNull(seals);
+  }
+
+  boolean isServing() {
+    return seals != null;
+  }
+
+  boolean isFinishing(SegmentId segment) {
+    return finishing.contains(segment);
+  }
+
+  int replicationFactor(PartitionId partition) {
+    return Objects.requireNonNull(metadata().topic(partition.topic())).replicationFactor();
   }
 
   NodeRepairs repairs() {
@@ -235,7 +253,10 @@ final class ClusterNode implements ClusterStore.Listener {
   }
 
   boolean isQuiet() {
-    return seals.core.isIdle() && repairs.isEmpty() && applied == log.newestIndex();
+    return seals != null
+        && seals.core.isIdle()
+        && repairs.isEmpty()
+        && applied == log.newestIndex();
   }
 
   @Override
@@ -249,14 +270,11 @@ final class ClusterNode implements ClusterStore.Listener {
     state.append(isUp ? " up, applied " : " down, applied ").append(applied);
     writers.values().forEach(writer -> state.append("\n  ").append(writer));
     replicas.values().forEach(copy -> state.append("\n  ").append(copy.core));
-    seals.core.sealers().forEach(sealer -> state.append("\n  ").append(sealer));
+    if (seals != null) {
+      seals.core.sealers().forEach(sealer -> state.append("\n  ").append(sealer));
+    }
     repairs.all().forEach(repair -> state.append("\n  ").append(repair.core));
     return state.toString();
-  }
-
-  NodeRecord registration() {
-    return new NodeRecord(
-        nodeId(), store.incarnation(), new ProcessIncarnation(process), "node", 9092, rack);
   }
 
   // ---- running
@@ -307,46 +325,60 @@ final class ClusterNode implements ClusterStore.Listener {
     }
     life++;
     isUp = true;
-    process = store.nextProcess();
-    world.tell(
-        () -> this + ": process " + process + " on store " + store.incarnation() + " starts");
+    world.tell(() -> this + ": starts on store " + store.incarnation());
     applied = Math.max(0, appliedAtCrash - (world.isCalm() ? 0 : world.below(8)));
     if (applied < appliedAtCrash) {
       world.count(ClusterFault.OLDER_METADATA_AT_START);
     }
-    seals = new SealShell(this);
-    run(this::recover);
-    register();
+    startup = new StartupShell(this, log);
+    run(startup::start);
     world.after(1, inThisLife(this::tick));
-    metadataCommitted();
+  }
+
+  /// Starts the components of the node.
+  ///
+  /// @param recovered what the store holds of each replica without a footer
+  void serve(WriterId self, Map<SegmentId, ReplicaStart> recovered, StartupRecovery plan) {
+    process = self.incarnation().value();
+    world.tell(() -> this + ": process " + process + " serves");
+    seals = new SealShell(this);
+    plan.toFinish().forEach(finish -> finish(finish.segment(), finish.endOffset()));
+    recovered.forEach(
+        (segment, start) -> {
+          ReplicaFile file = store.file(segment);
+          if (file != null && !finishing.contains(segment)) {
+            replicas.put(segment, new ReplicaShell(this, file.segment, false, start));
+          }
+        });
+    for (TopicRecord topic : metadata().topics()) {
+      for (PartitionRecord partition : topic.partitions()) {
+        applySegment(new PartitionId(topic.id(), partition.index()), partition.last());
+      }
+    }
     for (ClusterNode other : nodes) {
-      if (other != this && other.isUp) {
+      if (other != this && other.isServing()) {
         connect(other);
       }
     }
   }
 
-  private void recover() {
-    for (ReplicaFile file : List.copyOf(store.files.values())) {
-      if (!file.isSealed()) {
-        ReplicaStart start = store.recover(file);
-        if (!start.damaged().isEmpty()) {
-          history.foundDamaged(file.segment);
-        }
-        history.trace.recovered(id, file, start);
-        replicas.put(file.segment.id(), new ReplicaShell(this, file.segment, false, start));
-      }
+  private void finish(SegmentId segment, long endOffset) {
+    ReplicaFile file = Objects.requireNonNull(store.file(segment));
+    if (endOffset == file.segment.baseOffset()) {
+      store.delete(segment);
+      return;
     }
-    history.trace.started(replica(), process, metadata());
-    reconcile();
-    for (ReplicaFile file : store.files.values()) {
-      SegmentDescription segment = file.segment;
-      if (SegmentKnowledge.of(metadata(), segment.partition(), segment.id())
-              instanceof SegmentKnowledge.Unheard
-          && segment.replicas().contains(replica())) {
-        history.outcome(ClusterOutcome.UNHEARD_COPY_KEPT);
-      }
-    }
+    finishing.add(segment);
+    store.finish(
+        file,
+        endOffset,
+        file.digestOf(file.countTo(endOffset)),
+        isWhole -> {
+          finishing.remove(segment);
+          if (isWhole) {
+            history.trace.finished(id, segment, endOffset);
+          }
+        });
   }
 
   void crash(boolean losesPower) {
@@ -386,6 +418,8 @@ final class ClusterNode implements ClusterStore.Listener {
     appliedAtCrash = applied;
     replicas.clear();
     writers.clear();
+    finishing.clear();
+    seals = null;
     repairs.forget();
     livenessView = new SimulatedDetectors(this, nodes, network);
     begun.clear();
@@ -424,18 +458,6 @@ final class ClusterNode implements ClusterStore.Listener {
     pausedUntilNanos = 0;
   }
 
-  private void register() {
-    submit(
-        MetadataCommand.RegisterNode.over(metadata().node(nodeId()), registration()),
-        decision -> {
-          if (decision instanceof Decision.Accepted) {
-            readMetadata(() -> {}); // A node knows what was applied before it serves.
-          } else {
-            world.after(20 * World.MILLISECOND, inThisLife(this::register));
-          }
-        });
-  }
-
   // ---- network
 
   void connect(ClusterNode other) {
@@ -452,7 +474,7 @@ final class ClusterNode implements ClusterStore.Listener {
   }
 
   void session(int peer, boolean isOpen) {
-    if (isOpen && !nodes.get(peer - 1).isUp) {
+    if (isOpen && !(isServing() && nodes.get(peer - 1).isServing())) {
       return;
     }
     if (isOpen) {
@@ -478,7 +500,7 @@ final class ClusterNode implements ClusterStore.Listener {
   }
 
   void receive(int from, ReplicationMessage message, Payload payload) {
-    if (isUp) {
+    if (isServing()) {
       inThisLife(() -> dispatch(from, message, payload)).run();
     }
   }
@@ -547,7 +569,7 @@ final class ClusterNode implements ClusterStore.Listener {
           ReplicationMessage.FenceRefused _,
           ReplicationMessage.Recovered _,
           ReplicationMessage.RecoverFailed _ ->
-          seals.step(new SealEvent.FromPeer(peer, (ReplicationMessage.OfSegment) message));
+          seals().step(new SealEvent.FromPeer(peer, (ReplicationMessage.OfSegment) message));
       case ReplicationMessage.Fetch m -> serve(from, m);
       case ReplicationMessage.Fetched m -> fetched(m, payload.batches());
       case ReplicationMessage.FetchRefused m -> {
@@ -878,17 +900,25 @@ final class ClusterNode implements ClusterStore.Listener {
   // ---- metadata
 
   void submit(MetadataCommand command, Consumer<@Nullable Decision> onOutcome) {
+    submit(log.once(command), onOutcome);
+  }
+
+  private void submit(Supplier<Decision> entry, Consumer<@Nullable Decision> onOutcome) {
     long begunIn = life;
     log.submit(
-        command,
+        entry,
         decision ->
             inLife(begunIn, () -> onOutcome.accept(isUninformed() ? null : decision)).run());
   }
 
-  /// Proposes a command. As on a real node, its entry is applied here before the answer arrives.
   void propose(MetadataCommand command, Consumer<@Nullable Decision> onOutcome) {
+    propose(log.once(command), onOutcome);
+  }
+
+  /// Proposes an entry. As on a real node, the entry is applied here before the answer arrives.
+  void propose(Supplier<Decision> entry, Consumer<@Nullable Decision> onOutcome) {
     submit(
-        command,
+        entry,
         decision -> {
           if (decision != null) {
             applyTo(log.newestIndex());
@@ -940,8 +970,11 @@ final class ClusterNode implements ClusterStore.Listener {
     while (applied < index) {
       MetadataState before = metadata();
       applied++;
-      seals.step(new SealEvent.Applied(metadata(), List.of(log.eventAt(applied))));
+      if (seals != null) {
+        seals.step(new SealEvent.Applied(metadata(), List.of(log.eventAt(applied))));
+      }
       apply(before, metadata());
+      startup.applied(metadata());
     }
   }
 
@@ -959,6 +992,9 @@ final class ClusterNode implements ClusterStore.Listener {
 
   private void apply(PartitionId pid, @Nullable PartitionRecord old, PartitionRecord now) {
     history.trace.applied(id, pid, now.last().id());
+    if (!isServing()) {
+      return;
+    }
     WriterShell writer = writers.get(pid);
     if (writer != null && writer.isLive()) {
       writer.chainChanged(now);
@@ -984,23 +1020,6 @@ final class ClusterNode implements ClusterStore.Listener {
     RepairShell repair = repairs.get(segment);
     if (repair != null) {
       repair.step(new RepairEvent.Gone());
-    }
-  }
-
-  /// All of the present state, after a start.
-  private void reconcile() {
-    for (TopicRecord topic : metadata().topics()) {
-      for (PartitionRecord partition : topic.partitions()) {
-        PartitionId pid = new PartitionId(topic.id(), partition.index());
-        partition.chain().forEach(segment -> applySegment(pid, segment));
-      }
-    }
-    for (ReplicaFile file : List.copyOf(store.files.values())) {
-      SegmentId segment = file.segment.id();
-      if (SegmentKnowledge.of(metadata(), file.segment.partition(), segment)
-          instanceof SegmentKnowledge.Gone) {
-        gone(segment);
-      }
     }
   }
 
@@ -1307,7 +1326,7 @@ final class ClusterNode implements ClusterStore.Listener {
 
   void read(PartitionId pid, long offset, Consumer<ReadAnswer> onAnswer) {
     PartitionRecord partition = metadata().partition(pid);
-    if (partition == null) {
+    if (partition == null || !isServing()) {
       onAnswer.accept(new ReadAnswer.NotHere());
       return;
     }
@@ -1414,25 +1433,15 @@ final class ClusterNode implements ClusterStore.Listener {
     long now = world.nowNanos();
     isMetadataAnswering = !log.isAway();
     List.copyOf(writers.values()).forEach(writer -> writer.tick(now));
-    if (ticks % PLAN_EVERY_TICKS == 0) {
-      plan();
-    }
-    if (isRegistered()) {
+    boolean isPlanDue = ticks % PLAN_EVERY_TICKS == 0;
+    if (seals != null) {
+      if (isPlanDue) {
+        livenessView.check(seals::step);
+        repairs.plan();
+      }
       seals.step(new SealEvent.Tick(world.below(Integer.MAX_VALUE), livenessView.heard()));
     }
-  }
-
-  private boolean isRegistered() {
-    NodeRecord self = metadata().node(nodeId());
-    return self != null && self.replica().equals(replica()) && self.writer().equals(writerId());
-  }
-
-  private void plan() {
-    livenessView.check(seals::step);
-    if (isRegistered()) {
-      repairs.plan();
-    }
-    if (bug == ClusterBug.ORPHANS_CLEANED_BY_OLDER_METADATA) {
+    if (isPlanDue && bug == ClusterBug.ORPHANS_CLEANED_BY_OLDER_METADATA) {
       cleanOrphans();
     }
   }

@@ -33,6 +33,18 @@ public enum ClusterOutcome {
   /// A copy that a fence had created stayed fenced when its OPEN was applied.
   STAYED_FENCED_WHEN_OPENED,
 
+  /// Startup recovery sealed a segment whose only replica is on the starting node.
+  SEALED_AT_STARTUP,
+
+  /// Startup recovery wrote the footer of a replica.
+  FINISHED_AT_STARTUP,
+
+  /// Startup recovery found a listed replica short or damaged.
+  FOUND_INCOMPLETE_AT_STARTUP,
+
+  /// Startup recovery deleted a replica that the metadata no longer lists.
+  DELETED_AT_STARTUP,
+
   // Of runs in which an operator seals by force.
 
   /// A record was read while fewer copies of its unsealed segment were up than a seal needs.

@@ -49,6 +49,7 @@ public final class ClusterSimulation {
   private final Map<PartitionId, ClusterConsumer> consumers = new TreeMap<>();
   private final ClusterNetwork network;
   private final MetadataLog log;
+  private final int replicationFactor;
 
   /// How rare faults are in this run: some clusters get work done, others hardly.
   private final int mildness;
@@ -84,6 +85,9 @@ public final class ClusterSimulation {
     /// Writers are moved to other replica sets while an ack quorum hears nothing of it: the case in
     /// which nobody that an old writer asks knows that it was replaced.
     UNINFORMED_WRITERS,
+    /// Each segment has one replica, so its node seals it during startup recovery.
+    SINGLE_REPLICA,
+
     /// Nodes are emptied one after the other, and take copies again before they are, or after.
     DRAINS,
     /// Producers send their next batches to a new writer while earlier ones wait at the old one.
@@ -105,6 +109,7 @@ public final class ClusterSimulation {
   private ClusterSimulation(
       Plan plan, @Nullable Consumer<String> story, @Nullable Consumer<String> traceLines) {
     this.plan = plan;
+    replicationFactor = plan.special() == Special.SINGLE_REPLICA ? 1 : 3;
     world = new World<>(plan.seed(), ClusterFault.class, story);
     history = new ClusterHistory(world, new SegmentTraceWriter(traceLines));
     int count = 3 + world.below(3);
@@ -145,7 +150,8 @@ public final class ClusterSimulation {
 
   private Report run() {
     found();
-    while (world.steps() < plan.steps()) {
+    long lastStep = world.steps() + plan.steps();
+    while (world.steps() < lastStep) {
       step();
       disturb();
     }
@@ -165,16 +171,13 @@ public final class ClusterSimulation {
   }
 
   private void found() {
-    must(new MetadataCommand.FoundCluster("simulation"));
     nodes.forEach(ClusterNode::start);
-    nodes.forEach(node -> must(new MetadataCommand.RegisterNode(node.registration())));
+    while (!nodes.stream().allMatch(ClusterNode::isServing)) {
+      step();
+    }
     must(
         new MetadataCommand.CreateTopic(
-            TOPIC,
-            "simulated",
-            PARTITIONS,
-            ClusterNode.REPLICATION_FACTOR,
-            new TreeMap<String, String>()));
+            TOPIC, "simulated", PARTITIONS, replicationFactor, new TreeMap<String, String>()));
     long id = 1;
     for (int index = 0; index < PARTITIONS; index++) {
       PartitionId partition = new PartitionId(TOPIC, index);
@@ -288,7 +291,7 @@ public final class ClusterSimulation {
     world.after(
         FORCED_AFTER_NANOS,
         () -> {
-          List<ClusterNode> up = nodes.stream().filter(ClusterNode::isUp).toList();
+          List<ClusterNode> up = nodes.stream().filter(ClusterNode::isServing).toList();
           if (!up.isEmpty()) {
             ClusterNode node = up.get(world.below(up.size()));
             node.inThisLife(() -> node.seals().force(id)).run();
@@ -445,7 +448,7 @@ public final class ClusterSimulation {
   }
 
   private void wipe(ClusterNode victim) {
-    if (mayLose(victim) && !isAnotherStoreListed(victim)) {
+    if (replicationFactor > 1 && mayLose(victim) && !isAnotherStoreListed(victim)) {
       victim.wipe();
     }
   }
@@ -560,7 +563,7 @@ public final class ClusterSimulation {
         last.replicas().stream()
             .filter(replica -> nodes.get(replica.node().value() - 1).replica().equals(replica))
             .count();
-    if (present < ClusterNode.REPLICATION_FACTOR) {
+    if (present < replicationFactor) {
       return "too few copies of " + last;
     }
     for (SegmentRecord segment : partition.chain()) {
@@ -579,7 +582,7 @@ public final class ClusterSimulation {
                   ? 1
                   : 0;
         }
-        if (whole < ClusterNode.REPLICATION_FACTOR || whole < sealed.replicas().size()) {
+        if (whole < replicationFactor || whole < sealed.replicas().size()) {
           return whole + " whole copies of " + segment + ": " + files;
         }
       }

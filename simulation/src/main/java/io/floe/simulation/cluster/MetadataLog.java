@@ -16,6 +16,7 @@ import io.floe.simulation.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The metadata group as its users see it: one order of entries, decided by the real state machine,
@@ -89,10 +90,21 @@ final class MetadataLog {
     }
   }
 
-  /// Proposes a command.
+  /// An entry that is decided at most once, however often it is submitted.
+  Supplier<Decision> once(MetadataCommand command) {
+    List<Decision> decided = new ArrayList<>(1);
+    return () -> {
+      if (decided.isEmpty()) {
+        decided.add(run(command));
+      }
+      return decided.getFirst();
+    };
+  }
+
+  /// Proposes an entry from [#once].
   ///
   /// @param onOutcome hears the decision, or null when nobody knows
-  void submit(MetadataCommand command, Consumer<@Nullable Decision> onOutcome) {
+  void submit(Supplier<Decision> entry, Consumer<@Nullable Decision> onOutcome) {
     world.soon(
         DELAY_NANOS_MAX,
         () -> {
@@ -101,14 +113,18 @@ final class MetadataLog {
             world.after(TIMEOUT_NANOS, () -> onOutcome.accept(null));
           } else if (world.strikes(25)) {
             world.count(ClusterFault.METADATA_REPLY_LOST);
-            run(command);
+            var _ = entry.get();
             world.after(TIMEOUT_NANOS, () -> onOutcome.accept(null));
           } else if (world.strikes(25)) {
             world.count(ClusterFault.METADATA_COMMAND_LATE);
-            world.soon(LATE_NANOS_MAX, () -> run(command));
+            world.soon(
+                LATE_NANOS_MAX,
+                () -> {
+                  var _ = entry.get();
+                });
             world.after(TIMEOUT_NANOS, () -> onOutcome.accept(null));
           } else {
-            Decision decision = run(command);
+            Decision decision = entry.get();
             world.soon(DELAY_NANOS_MAX, () -> onOutcome.accept(decision));
           }
         });

@@ -124,8 +124,7 @@ final class NodeRepairs {
         complete(pid, segment, sealed);
       }
     } else if ((file != null || node.replicaShell(segment.id()) != null)
-        && ReplicaDisposition.isSuperfluous(
-            sealed, node.replica(), ClusterNode.REPLICATION_FACTOR)) {
+        && ReplicaDisposition.isSuperfluous(sealed, node.replica(), node.replicationFactor(pid))) {
       dropUnlisted(pid, segment.id());
     }
   }
@@ -133,7 +132,8 @@ final class NodeRepairs {
   /// Whether the store is about to write the footer of a copy. It may have left the list meanwhile.
   private boolean isFinishing(SegmentId segment) {
     ReplicaShell copy = node.replicaShell(segment);
-    return copy != null && copy.core.state() == ReplicaState.FINISHING;
+    return node.isFinishing(segment)
+        || (copy != null && copy.core.state() == ReplicaState.FINISHING);
   }
 
   private void complete(PartitionId pid, SegmentRecord segment, SegmentState.Sealed sealed) {

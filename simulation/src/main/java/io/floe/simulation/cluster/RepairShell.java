@@ -51,7 +51,7 @@ final class RepairShell implements RepairEffects {
             start,
             sealed,
             replaced,
-            ClusterNode.REPLICATION_FACTOR,
+            node.replicationFactor(segment.partition()),
             (id, from, to, reason) ->
                 world.tell(
                     () -> node + ": repair of " + id + " " + from + " → " + to + ", " + reason));

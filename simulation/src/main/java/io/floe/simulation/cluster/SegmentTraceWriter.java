@@ -66,12 +66,6 @@ final class SegmentTraceWriter {
     private Site(ReplicaId replica) {
       this.replica = replica;
     }
-
-    private void registered(ReplicaId now, long number) {
-      replica = now;
-      processes.put(now + " " + number, process);
-      stores.put(now.toString(), store);
-    }
   }
 
   /// A copy, as the trace has it.
@@ -413,7 +407,7 @@ final class SegmentTraceWriter {
   }
 
   /// A process begins, with metadata that may be older than what the one before it had applied.
-  void started(ReplicaId replica, long process, MetadataState metadata) {
+  void started(ReplicaId replica, MetadataState metadata) {
     if (sink == null) {
       return;
     }
@@ -435,7 +429,16 @@ final class SegmentTraceWriter {
       }
     }
     site.recovered.clear();
-    site.registered(replica, process);
+    site.replica = replica;
+    site.stores.put(replica.toString(), site.store);
+  }
+
+  /// The process that started last on the store has chosen its incarnation.
+  void registers(ReplicaId replica, long incarnation) {
+    if (sink != null) {
+      Site site = site(replica.node().value());
+      site.processes.put(replica + " " + incarnation, site.process);
+    }
   }
 
   private void crashed(int node, Site site, String applied) {

@@ -74,7 +74,7 @@ final class SimulatedDetectors {
   }
 
   private boolean hears(ClusterNode other) {
-    return other.isUp()
+    return other.isServing()
         && !other.isPaused()
         && !network.isCut(other.nodeId().value(), node.nodeId().value());
   }

@@ -39,14 +39,15 @@ import org.jspecify.annotations.Nullable;
 /// Options: `--steps N` (default 3000) before the calm, `--crash-at N` (of a partition only),
 /// `--bug NAME` (see [PlantedBug], [RaftBug], [ClusterBug]), `--trace FILE` (of `--raft --seed N`:
 /// what the members did, of `--cluster --seed N`: what was done with the first partition, for
-/// `./floe dev spec trace FILE`), `--trims`, `--forced-seals`, `--written`, `--uninformed-writers`,
-/// `--moving-producers`, `--drains` (of `--cluster`, see [ClusterSimulation.Special]), `--quiet`.
+/// `./floe dev spec trace FILE`), `--trims`, `--forced-seals`, `--written`, `--single-replica`,
+/// `--uninformed-writers`, `--moving-producers`, `--drains` (of `--cluster`, see
+/// [ClusterSimulation.Special]), `--quiet`.
 public final class SimulationCommand {
   private static final String USAGE =
       "usage: [--raft | --cluster] --seed N | --seeds A..B [--steps N] [--crash-at N] [--bug NAME]"
           + " [--trace FILE] [--quiet]"
           + " [--trims | --forced-seals | --written | --uninformed-writers | --drains"
-          + " | --moving-producers]";
+          + " | --single-replica | --moving-producers]";
 
   /// So many seeds must have gone through everything.
   private static final int SEEDS_OF_A_SET = 100;
@@ -131,6 +132,10 @@ public final class SimulationCommand {
         beSpecial(ClusterSimulation.Special.MOVING_PRODUCERS);
         continue;
       }
+      if (option.equals("--single-replica")) {
+        beSpecial(ClusterSimulation.Special.SINGLE_REPLICA);
+        continue;
+      }
       if (option.equals("--written")) {
         beSpecial(ClusterSimulation.Special.WRITTEN);
         continue;
@@ -172,6 +177,7 @@ public final class SimulationCommand {
     boolean isSpecified =
         special != ClusterSimulation.Special.FORCED_SEALS
             && special != ClusterSimulation.Special.DRAINS
+            && special != ClusterSimulation.Special.SINGLE_REPLICA
             && special != ClusterSimulation.Special.WRITTEN;
     if (!isSpecified && traceFile != null) {
       throw new IllegalArgumentException("--trace: the specification knows nothing of " + special);
@@ -252,6 +258,7 @@ public final class SimulationCommand {
       case NONE -> "--cluster ";
       case TRIMS -> "--cluster --trims ";
       case FORCED_SEALS -> "--cluster --forced-seals ";
+      case SINGLE_REPLICA -> "--cluster --single-replica ";
       case WRITTEN -> "--cluster --written ";
       case UNINFORMED_WRITERS -> "--cluster --uninformed-writers ";
       case DRAINS -> "--cluster --drains ";

@@ -111,7 +111,14 @@ class ClusterSimulationTest {
   /// an old writer answers nothing while nobody around it knows that it was replaced; and nodes
   /// that are emptied lose nothing, and no producer's batch overtakes its first.
   @ParameterizedTest
-  @EnumSource(names = {"FORCED_SEALS", "UNINFORMED_WRITERS", "DRAINS", "MOVING_PRODUCERS"})
+  @EnumSource(
+      names = {
+        "FORCED_SEALS",
+        "UNINFORMED_WRITERS",
+        "DRAINS",
+        "MOVING_PRODUCERS",
+        "SINGLE_REPLICA"
+      })
   void keepsEveryPromiseInSpecialRuns(ClusterSimulation.Special special) {
     for (long seed = 1; seed <= SPECIAL_SEEDS; seed++) {
       ClusterSimulation.Plan plan = new ClusterSimulation.Plan(seed, STEPS, null, special);

@@ -173,4 +173,19 @@ class CornerCasesSimulationTest {
   void aFenceThatComesBeforeOpenIsAppliedCreatesTheCopyFenced() {
     endsWith(ClusterOutcome.STAYED_FENCED_WHEN_OPENED, ClusterFault.FENCED_BEFORE_OPEN);
   }
+
+  @Test
+  void startupRecoveryFinishesRepairsAndDeletesReplicas() {
+    endsWith(ClusterOutcome.FINISHED_AT_STARTUP);
+    endsWith(ClusterOutcome.FOUND_INCOMPLETE_AT_STARTUP);
+    endsWith(ClusterOutcome.DELETED_AT_STARTUP);
+  }
+
+  @Test
+  void startupRecoverySealsASegmentWithOneReplica() {
+    endsWith(
+        Special.SINGLE_REPLICA,
+        EnumSet.of(ClusterOutcome.SEALED_AT_STARTUP),
+        ClusterFault.POWER_LOST);
+  }
 }

@@ -40,10 +40,12 @@ class PlantedClusterBugsSimulationTest {
     };
   }
 
-  /// An older attempt's write also takes a copy from the fence of a newer one, which never gets its
-  /// answer. That is not what this bug is planted for.
+  /// Side effects of a planted bug that it is not planted for. An older attempt's write also takes
+  /// a replica from a newer fence, which then gets no answer. A resumed writer takes its whole file
+  /// for committed, so it may acknowledge a duplicate before its first append.
   private static boolean isBesides(ClusterBug bug, String broken) {
-    return bug == ClusterBug.RECOVERY_WRITE_OF_AN_OLDER_ATTEMPT && broken.startsWith("liveness");
+    return (bug == ClusterBug.RECOVERY_WRITE_OF_AN_OLDER_ATTEMPT && broken.startsWith("liveness"))
+        || (bug == ClusterBug.SEGMENT_RESUMED_AFTER_RESTART && broken.startsWith("I3"));
   }
 
   /// Seeds at which a checker, or a shell, of the simulator was at fault and blamed something that
@@ -85,6 +87,8 @@ class PlantedClusterBugsSimulationTest {
       case UNSYNCED_NOT_IN_DOUBT, TRUNCATED_BEFORE_THE_SEAL -> List.of("I4", "I19");
       case NEXT_OPENED_BEFORE_THE_SEAL -> List.of("I2", "I18");
       case ORPHANS_CLEANED_BY_OLDER_METADATA -> List.of("I4", "I5", "I19");
+      // The second writer of a segment starts at its base offset again.
+      case INCARNATION_REUSED -> List.of("I1", "I2", "I4", "I5");
       case OFFSET_REASSIGNED_AFTER_FAILURE -> List.of("I1");
       case PRODUCER_STATE_MISSING -> List.of("I18");
       // What one copy holds under a wrong digest no other one takes: a seal may never end.

@@ -149,7 +149,7 @@ class SegmentTraceSimulationTest {
         arguments(ClusterBug.READS_EXPOSED_TO_THE_DURABLE_END, "READ"),
         arguments(ClusterBug.RECOVERY_QUORUM_ONE_LESS, "DECIDE"),
         arguments(ClusterBug.OFFSET_REASSIGNED_AFTER_FAILURE, "APPEND"),
-        arguments(ClusterBug.ORPHANS_CLEANED_BY_OLDER_METADATA, "FENCE"));
+        arguments(ClusterBug.ORPHANS_CLEANED_BY_OLDER_METADATA, "FENCE|CRASH"));
   }
 
   /// The mistakes that can be seen in what is done. The simulator's own checkers end these runs;
@@ -162,6 +162,8 @@ class SegmentTraceSimulationTest {
         bug == ClusterBug.ORPHANS_CLEANED_BY_OLDER_METADATA
             ? STEPS_WITH_ORPHANS_CLEANED
             : STEPS_WITH_A_BUG;
+    // The checkers see a wrong end only when it is committed.
+    String lastAction = refusedAction.equals("DECIDE") ? "DECIDE|SEAL_AND_OPEN" : refusedAction;
     List<Run> runs =
         LongStream.rangeClosed(1, 400)
             .mapToObj(seed -> Run.of(seed, bug, steps))
@@ -170,14 +172,14 @@ class SegmentTraceSimulationTest {
                     ran.broken() != null
                         && ran.lines().size() <= LINES_MAX
                         && !ran.lines().isEmpty()
-                        && Run.action(ran.lines().getLast()).equals(refusedAction))
+                        && Run.action(ran.lines().getLast()).matches(lastAction))
             .limit(1 + RUNS_ELSEWHERE_MAX)
             .toList();
     for (Run run : runs) {
       if (check(run.lines()) instanceof RaftTraceCheck.Rejected rejected) {
         assertThat(Run.action(rejected.line()))
             .as("seed %s: %s", run.seed(), run.broken())
-            .isEqualTo(refusedAction);
+            .matches(refusedAction);
         return;
       }
     }

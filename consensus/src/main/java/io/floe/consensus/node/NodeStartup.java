@@ -1,0 +1,253 @@
+package io.floe.consensus.node;
+
+import io.floe.consensus.metadata.core.Decision;
+import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.MetadataCommand.RegisterNode;
+import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
+import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.metadata.core.Refusal;
+import io.floe.consensus.replication.core.StartupRecovery;
+import io.floe.model.ProcessIncarnation;
+import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataLimits;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.WriterId;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Takes a node from its recovered metadata to the point where it serves, and from then on checks
+/// that it is still the registered incarnation.
+///
+/// ```
+///   RECOVERING ─▶ FOUNDING ─▶ OPENING ─▶ REGISTERING ─▶ SEALING ─▶ SERVING
+///        └── already founded ───▲
+/// ```
+///
+/// Any phase can end in STOPPED. The [StartupRecovery] is planned only after the registration is
+/// applied, because the metadata is then newer than anything the previous incarnation knew.
+///
+/// Thread-safety: none. Source: `docs/internals/replication-actors.md`.
+public final class NodeStartup {
+
+  /// What the store holds when the node starts.
+  ///
+  /// @param recovered the segments without a footer
+  /// @param held all segments
+  public record Store(
+      ReplicaId replica, List<StartupRecovery.Recovered> recovered, List<SegmentId> held) {}
+
+  /// The outputs of the startup. No effect may call the startup.
+  public interface Effects {
+    /// Proposes a command; answered by [NodeStartup#answered] after its entry is applied.
+    void propose(MetadataCommand command);
+
+    /// Opens the data plane for this incarnation; answered by [NodeStartup#opened].
+    void openDataPlane(ProcessIncarnation incarnation);
+
+    /// Logs an error that an operator must see.
+    void report(String problem);
+
+    /// Starts the node's components, which finish and delete replicas as the plan says.
+    void serve(WriterId self, StartupRecovery plan);
+
+    /// Stops a node that cannot start.
+    void fail(String reason);
+
+    /// Stops a node that serves, so that it starts again as a new incarnation.
+    void rejoin(String reason);
+  }
+
+  /// Each phase holds what the later ones need.
+  private sealed interface Phase {}
+
+  private record Recovering() implements Phase {}
+
+  private record Founding(Store store) implements Phase {}
+
+  private record Opening(Store store) implements Phase {}
+
+  private record Registering(Store store, RegisterNode proposed) implements Phase {}
+
+  /// `proposed` of the plan's seals have been proposed.
+  private record Sealing(Store store, NodeRecord self, StartupRecovery plan, int proposed)
+      implements Phase {}
+
+  private record Serving(NodeRecord self) implements Phase {}
+
+  private record Stopped() implements Phase {}
+
+  private final NodeRules rules;
+  private final Effects effects;
+  private Phase phase = new Recovering();
+  private MetadataState metadata = MetadataState.EMPTY;
+
+  public NodeStartup(NodeRules rules, Effects effects) {
+    this.rules = rules;
+    this.effects = effects;
+  }
+
+  /// The metadata as this node has applied it.
+  public MetadataState metadata() {
+    return metadata;
+  }
+
+  /// The metadata has caught up with the quorum.
+  ///
+  /// @param clusterId the cluster that the data directory belongs to
+  public void recovered(MetadataState state, String clusterId, Store store) {
+    metadata = state;
+    if (!state.isFounded()) {
+      phase = new Founding(store);
+      effects.propose(new MetadataCommand.FoundCluster(clusterId));
+    } else if (state.clusterId().equals(clusterId)) {
+      open(store);
+    } else {
+      fail(
+          "the metadata belongs to cluster "
+              + state.clusterId()
+              + " but the data directory to cluster "
+              + clusterId);
+    }
+  }
+
+  /// The data plane is open.
+  ///
+  /// @param self this incarnation and its addresses
+  public void opened(NodeRecord self) {
+    if (phase instanceof Opening opening) {
+      register(opening.store(), self);
+    }
+  }
+
+  /// Entries were applied.
+  public void applied(MetadataState state) {
+    metadata = state;
+    if (phase instanceof Serving(NodeRecord self)) {
+      NodeRecord registered = state.node(self.id());
+      if (registered != null
+          && !(registered.writer().equals(self.writer())
+              && registered.replica().equals(self.replica()))) {
+        // Most likely a second process has this node's id.
+        rejoin("another incarnation of this node has registered");
+      }
+    }
+  }
+
+  /// A snapshot replaced the metadata. The components of a serving node follow single entries and
+  /// cannot skip any.
+  public void replaced(MetadataState state) {
+    metadata = state;
+    if (phase instanceof Serving) {
+      rejoin("this node fell so far behind that it received a metadata snapshot");
+    }
+  }
+
+  /// The answer to the last proposal.
+  public void answered(Decision decision) {
+    Refusal refusal = decision instanceof Decision.Refused refused ? refused.refusal() : null;
+    switch (phase) {
+      case Founding founding -> {
+        // A refusal is harmless if another node founded the cluster first.
+        if (refusal == null || metadata.isFounded()) {
+          open(founding.store());
+        } else {
+          fail(refusal.message());
+        }
+      }
+      case Registering(Store store, RegisterNode proposed) -> {
+        if (refusal == null) {
+          plan(store, proposed.node());
+        } else if (registration(proposed.node()).equals(proposed)) {
+          fail(refusal.message());
+        } else {
+          register(store, proposed.node()); // A previous store's registration came in between.
+        }
+      }
+      case Sealing sealing -> {
+        if (isTopicDeleted(decision)) {
+          plan(sealing.store(), sealing.self()); // The topic's files must now be deleted.
+        } else if (refusal == null) {
+          sealNext(sealing);
+        } else {
+          fail(refusal.message());
+        }
+      }
+      case Recovering _, Opening _, Serving _, Stopped _ -> {}
+    }
+  }
+
+  private void open(Store store) {
+    NodeRecord previous = metadata.node(store.replica().node());
+    phase = new Opening(store);
+    effects.openDataPlane(
+        previous == null ? new ProcessIncarnation(1) : rules.nextIncarnation(previous.process()));
+  }
+
+  private RegisterNode registration(NodeRecord self) {
+    return RegisterNode.over(metadata.node(self.id()), self);
+  }
+
+  private void register(Store store, NodeRecord self) {
+    RegisterNode command = registration(self);
+    phase = new Registering(store, command);
+    effects.propose(command);
+  }
+
+  private void plan(Store store, NodeRecord self) {
+    StartupRecovery plan =
+        StartupRecovery.plan(
+            metadata, self.writer(), store.replica(), store.recovered(), store.held());
+    plan.troubles().forEach(effects::report);
+    if (plan.unheardOf().isEmpty()) {
+      sealNext(new Sealing(store, self, plan, 0));
+    } else {
+      fail(
+          "the store holds segments "
+              + plan.unheardOf()
+              + " but the metadata ends before segment "
+              + metadata.nextSegmentId()
+              + ": the metadata was wiped or set back; put it back, or start with an empty data"
+              + " directory");
+    }
+  }
+
+  private void sealNext(Sealing sealing) {
+    List<SealAndOpenItem> items = sealing.plan().toSeal();
+    int from = sealing.proposed();
+    if (from == items.size()) {
+      phase = new Serving(sealing.self());
+      effects.serve(sealing.self().writer(), sealing.plan());
+    } else {
+      int to = Math.min(items.size(), from + MetadataLimits.SEALS_PER_ENTRY);
+      phase = new Sealing(sealing.store(), sealing.self(), sealing.plan(), to);
+      effects.propose(new MetadataCommand.SealAndOpen(items.subList(from, to)));
+    }
+  }
+
+  private static boolean isTopicDeleted(Decision decision) {
+    List<Refusal> refusals = new ArrayList<>();
+    switch (decision) {
+      case Decision.Refused refused -> refusals.add(refused.refusal());
+      case Decision.Accepted accepted -> {
+        for (MetadataEvent event : accepted.events()) {
+          if (event instanceof MetadataEvent.SegmentsSealedAndOpened sealed) {
+            sealed.refused().forEach(item -> refusals.add(item.refusal()));
+          }
+        }
+      }
+    }
+    return refusals.stream().anyMatch(refusal -> refusal.reason() == Refusal.Reason.UNKNOWN_TOPIC);
+  }
+
+  private void fail(String reason) {
+    phase = new Stopped();
+    effects.fail(reason);
+  }
+
+  private void rejoin(String reason) {
+    phase = new Stopped();
+    effects.rejoin(reason);
+  }
+}
