@@ -450,7 +450,10 @@ public final class SealerCore {
         return;
       }
       boolean isOfSegment = segment.replicas().stream().anyMatch(replica -> replica.equals(store));
-      if (!isOfSegment && !complete.contains(store) && recovery(store) == null) {
+      if (!isOfSegment
+          && !complete.contains(store)
+          && !hopeless.contains(store)
+          && recovery(store) == null) {
         recoveries.add(new Recovery(store));
         expected++;
       }

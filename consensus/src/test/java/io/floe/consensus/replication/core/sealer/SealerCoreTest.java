@@ -397,6 +397,19 @@ class SealerCoreTest {
     assertThat(step(sealer, recovered(8, 1, 20))).containsExactly("place, complete [2, 8]");
   }
 
+  /// A store outside the replica set can hold a damaged replica from an earlier attempt.
+  @Test
+  void skipsANewStoreThatCannotBeCompleted() {
+    SealerCore sealer = fencing();
+    step(sealer, new Alive(List.of(store(2), store(3), store(8), store(9))));
+    step(sealer, report(2, 1, 20));
+    step(sealer, report(3, 1, 15));
+    assertThat(step(sealer, failed(3, RecoverFailed.Reason.NEEDS_COPY)))
+        .containsExactly("recover 8 to 20 from 2");
+    assertThat(step(sealer, failed(8, RecoverFailed.Reason.NEEDS_COPY)))
+        .containsExactly("recover 9 to 20 from 2");
+  }
+
   @Test
   void anotherStoreTakesTheCopyThatAFullOneCannot() {
     SealerCore sealer = fencing();
