@@ -1,7 +1,7 @@
 package io.floe.gateway;
 
+import io.floe.actors.admin.ReplicationOperations;
 import io.floe.api.admin.ClusterReply;
-import io.floe.api.admin.Upkeep;
 import io.floe.api.admin.VerificationReport;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /// Records the admin operations that reach the replication actors.
-public final class RecordedReplication implements Upkeep {
+public final class RecordedReplication implements ReplicationOperations {
   public final List<String> told = new CopyOnWriteArrayList<>();
   public final List<VerificationReport> reports = new CopyOnWriteArrayList<>();
   public volatile ClusterReply forceReply = new ClusterReply(true, "");

@@ -21,7 +21,6 @@ import io.floe.api.admin.TopicChange;
 import io.floe.api.admin.TopicSegments;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.admin.TrimResult;
-import io.floe.api.admin.Upkeep;
 import io.floe.api.admin.VerificationReport;
 import io.floe.api.log.PartitionLog;
 import io.floe.consensus.metadata.core.CommandResult;
@@ -61,11 +60,11 @@ public final class NodeAdmin implements Admin {
 
   private final NodeView node;
   private final MetadataQuorum quorum;
-  private final Upkeep replication;
+  private final ReplicationOperations replication;
   private final MetadataChanges changes;
   private final RecordDeletions deletions;
 
-  public NodeAdmin(NodeView node, MetadataQuorum quorum, Upkeep replication) {
+  public NodeAdmin(NodeView node, MetadataQuorum quorum, ReplicationOperations replication) {
     this.node = node;
     this.quorum = quorum;
     this.replication = replication;
@@ -83,7 +82,7 @@ public final class NodeAdmin implements Admin {
       Scheduler scheduler,
       Supplier<@Nullable LivenessView> placement,
       Supplier<ClusterStatus> status,
-      Upkeep replication) {
+      ReplicationOperations replication) {
     this(
         new NodeView(metadata, isLive, partitions, placement, status, () -> measure(store)),
         new ActorQuorum(metadataLog, scheduler),

@@ -1,13 +1,13 @@
 package io.floe.actors.node;
 
 import io.floe.actors.admin.NodeAdmin;
+import io.floe.actors.admin.ReplicationOperations;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.partition.PartitionDirectory;
 import io.floe.actors.partition.ReplicaPartitions;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
-import io.floe.api.admin.Upkeep;
 import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
@@ -70,7 +70,7 @@ final class NodeLog implements LogService, Log {
       Supplier<@Nullable LivenessView> livenessView,
       Supplier<ClusterStatus> status,
       PeerRpc peers,
-      Upkeep upkeep,
+      ReplicationOperations upkeep,
       Function<NodeId, @Nullable HostPort> nativeAddresses) {
     this.peers = peers;
     this.nodeId = nodeId;

@@ -1,8 +1,8 @@
 package io.floe.actors.replication;
 
+import io.floe.actors.admin.ReplicationOperations;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
-import io.floe.api.admin.Upkeep;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.node.SealEvent;
 import io.floe.consensus.placement.LivenessView;
@@ -257,8 +257,8 @@ public final class Replication {
   }
 
   /// What operators may ask of this node.
-  public Upkeep upkeep(Scheduler scheduler) {
-    return new NodeUpkeep(scrubs, seals, writers, metadataLog, livenessView, scheduler);
+  public ReplicationOperations upkeep(Scheduler scheduler) {
+    return new ReplicationRequests(scrubs, seals, writers, metadataLog, livenessView, scheduler);
   }
 
   /// Whom Pekko reaches has changed.

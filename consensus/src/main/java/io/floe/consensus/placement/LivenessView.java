@@ -149,7 +149,7 @@ public record LivenessView(
   }
 
   /// Registered nodes that are live, those that drain at the end.
-  List<NodeRecord> liveNodes() {
+  public List<NodeRecord> liveNodes() {
     List<NodeRecord> nodes = nodes(false);
     nodes.addAll(nodes(true));
     return nodes;

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// asks for three replicas and `min.insync.replicas=2` on one node would get acknowledgements from
 /// one disk.
 ///
-/// Front ends apply this policy before they propose a command; the state machine does not, because
-/// every version must decide a committed command in the same way. The cluster can also shrink
-/// afterwards, so [Doctor] reports the topics whose ack quorum is too small.
+/// Admin operations apply this policy before they propose a command; the state machine does not,
+/// because every version must decide a committed command in the same way. The cluster can also
+/// shrink afterwards, so the doctor reports the topics whose ack quorum is too small.
 public final class MinInsyncPolicy {
   private static final String NAME = TopicConfigs.MIN_INSYNC_REPLICAS.name();
 

@@ -184,7 +184,7 @@ public final class SuccessorPlanner {
   }
 
   /// Whether a successor could be placed at all; places nothing.
-  boolean isPossible(TopicRecord topic) {
+  public boolean isPossible(TopicRecord topic) {
     return livenessView.liveNodes().size() >= topic.ackQuorum(metadata.takerCount());
   }
 

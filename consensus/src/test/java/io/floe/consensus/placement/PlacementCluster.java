@@ -29,27 +29,27 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster's metadata in a test of planners, with who is believed live.
-final class PlacementCluster {
+public final class PlacementCluster {
   MetadataState state = MetadataState.EMPTY;
-  final TreeSet<NodeId> live = new TreeSet<>();
+  public final TreeSet<NodeId> live = new TreeSet<>();
   final TreeSet<NodeId> gone = new TreeSet<>();
 
   /// By node, the open segments whose copies there are late.
-  final TreeMap<NodeId, SortedSet<SegmentId>> late = new TreeMap<>();
+  public final TreeMap<NodeId, SortedSet<SegmentId>> late = new TreeMap<>();
 
   /// Nodes without room, and why.
-  final TreeMap<NodeId, String> full = new TreeMap<>();
+  public final TreeMap<NodeId, String> full = new TreeMap<>();
 
   /// Live nodes that say nothing of themselves.
-  final TreeSet<NodeId> silent = new TreeSet<>();
+  public final TreeSet<NodeId> silent = new TreeSet<>();
 
   /// Nodes 0 to `nodes - 1`, all live, without racks.
-  static PlacementCluster of(int nodes) {
+  public static PlacementCluster of(int nodes) {
     String[] racks = new String[nodes];
     return ofRacks(racks);
   }
 
-  static PlacementCluster ofRacks(@Nullable String... racks) {
+  public static PlacementCluster ofRacks(@Nullable String... racks) {
     PlacementCluster cluster = new PlacementCluster();
     cluster.apply(new MetadataCommand.FoundCluster("c"));
     for (int id = 0; id < racks.length; id++) {
@@ -58,7 +58,7 @@ final class PlacementCluster {
     return cluster;
   }
 
-  void register(int id, long store, long process, @Nullable String rack) {
+  public void register(int id, long store, long process, @Nullable String rack) {
     apply(
         MetadataCommand.RegisterNode.over(
             state.node(new NodeId(id)),
@@ -75,7 +75,7 @@ final class PlacementCluster {
     live.add(new NodeId(id));
   }
 
-  void apply(MetadataCommand command) {
+  public void apply(MetadataCommand command) {
     Decision decision = MetadataMachine.decide(state, command);
     if (!(decision instanceof Decision.Accepted accepted)) {
       throw new AssertionError(command + " → " + decision);
@@ -99,11 +99,11 @@ final class PlacementCluster {
     return null;
   }
 
-  void topic(int number, int partitions, int factor, String... configs) {
+  public void topic(int number, int partitions, int factor, String... configs) {
     topic(number, "t" + number, partitions, factor, configs);
   }
 
-  void topic(int number, String name, int partitions, int factor, String... configs) {
+  public void topic(int number, String name, int partitions, int factor, String... configs) {
     TreeMap<String, String> settings = new TreeMap<>();
     for (int i = 0; i < configs.length; i += 2) {
       settings.put(configs[i], configs[i + 1]);
@@ -125,24 +125,24 @@ final class PlacementCluster {
     apply(new MetadataCommand.AlterTopicConfigs(topicId(topic), -1, List.of(), number));
   }
 
-  static TopicId topicId(int number) {
+  public static TopicId topicId(int number) {
     return new TopicId(new UUID(1, number));
   }
 
-  static PartitionId partition(int topic, int index) {
+  public static PartitionId partition(int topic, int index) {
     return new PartitionId(topicId(topic), index);
   }
 
-  static NodeId node(int id) {
+  public static NodeId node(int id) {
     return new NodeId(id);
   }
 
-  LivenessView livenessView() {
+  public LivenessView livenessView() {
     return new LivenessView(state, live, gone);
   }
 
   /// Every node names all that is late: of a segment only its writer's word counts.
-  ClusterStatus status() {
+  public ClusterStatus status() {
     ClusterStatus status = ClusterStatus.UNKNOWN;
     for (NodeId node : live) {
       if (!silent.contains(node)) {
@@ -168,12 +168,12 @@ final class PlacementCluster {
     return record;
   }
 
-  SegmentRecord last(PartitionId id) {
+  public SegmentRecord last(PartitionId id) {
     return record(id).last();
   }
 
   /// Stops a node; its segments stay as they are.
-  void stop(int id) {
+  public void stop(int id) {
     live.remove(new NodeId(id));
   }
 
@@ -185,7 +185,7 @@ final class PlacementCluster {
   }
 
   /// Seals the last segment at an end and opens what was planned.
-  void seal(PartitionId id, NextPlacement next, long end, List<ReplicaId> finals) {
+  public void seal(PartitionId id, NextPlacement next, long end, List<ReplicaId> finals) {
     assertThat(next).isInstanceOf(NextSegment.class);
     SegmentRecord last = last(id);
     long attempt = last.state() instanceof SegmentState.Sealing sealing ? sealing.attempt() : 0;
@@ -195,7 +195,7 @@ final class PlacementCluster {
   }
 
   /// A roll as its writer makes it, with all live replicas caught up.
-  NextPlacement roll(PartitionId id, long more) {
+  public NextPlacement roll(PartitionId id, long more) {
     SegmentRecord last = last(id);
     List<ReplicaId> good = last.replicas().stream().filter(livenessView()::isGood).toList();
     NextPlacement next = new SuccessorPlanner(livenessView()).onRoll(id, good);
@@ -205,11 +205,11 @@ final class PlacementCluster {
     return next;
   }
 
-  List<Integer> nodesOf(PartitionId id) {
+  public List<Integer> nodesOf(PartitionId id) {
     return last(id).replicas().stream().map(replica -> replica.node().value()).toList();
   }
 
-  int writerOf(PartitionId id) {
+  public int writerOf(PartitionId id) {
     return last(id).writer().node().value();
   }
 }

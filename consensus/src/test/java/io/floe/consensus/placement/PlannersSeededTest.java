@@ -3,6 +3,9 @@ package io.floe.consensus.placement;
 import static io.floe.consensus.placement.PlacementCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.consensus.health.Diagnosis;
+import io.floe.consensus.health.Doctor;
+import io.floe.consensus.health.Finding;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeals;
 import io.floe.consensus.metadata.core.MetadataCommand.SetDraining;
 import io.floe.consensus.metadata.core.MetadataCommand.UnregisterNode;

@@ -1,5 +1,9 @@
-package io.floe.consensus.placement;
+package io.floe.consensus.health;
 
+import io.floe.consensus.placement.BalancePlan;
+import io.floe.consensus.placement.ClusterStatus;
+import io.floe.consensus.placement.LivenessView;
+import io.floe.consensus.placement.SuccessorPlanner;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataState;

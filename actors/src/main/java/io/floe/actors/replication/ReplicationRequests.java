@@ -1,9 +1,9 @@
 package io.floe.actors.replication;
 
+import io.floe.actors.admin.ReplicationOperations;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.api.admin.ClusterReply;
-import io.floe.api.admin.Upkeep;
 import io.floe.api.admin.VerificationReport;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand.GiveUpSegments;
@@ -25,7 +25,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 
 /// Passes what operators ask on to the actors.
-final class NodeUpkeep implements Upkeep {
+final class ReplicationRequests implements ReplicationOperations {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final ActorRef<Scrubbing.Command> scrubs;
@@ -35,7 +35,7 @@ final class NodeUpkeep implements Upkeep {
   private final AtomicReference<@Nullable LivenessView> livenessView;
   private final Scheduler scheduler;
 
-  NodeUpkeep(
+  ReplicationRequests(
       ActorRef<Scrubbing.Command> scrubs,
       ActorRef<SealActor.Command> seals,
       Replication.Writers writers,

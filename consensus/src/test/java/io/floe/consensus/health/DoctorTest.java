@@ -1,4 +1,4 @@
-package io.floe.consensus.placement;
+package io.floe.consensus.health;
 
 import static io.floe.consensus.placement.PlacementCluster.node;
 import static io.floe.consensus.placement.PlacementCluster.partition;
@@ -10,6 +10,9 @@ import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.MetadataCommand.ForceSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
 import io.floe.consensus.metadata.core.MetadataCommand.SetDraining;
+import io.floe.consensus.placement.NextSegment;
+import io.floe.consensus.placement.PlacementCluster;
+import io.floe.consensus.placement.SuccessorPlanner;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataLimits;

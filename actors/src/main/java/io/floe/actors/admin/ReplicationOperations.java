@@ -1,5 +1,7 @@
-package io.floe.api.admin;
+package io.floe.actors.admin;
 
+import io.floe.api.admin.ClusterReply;
+import io.floe.api.admin.VerificationReport;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// What an operator may ask of one node beside metadata changes.
 ///
 /// Thread-safety: any thread; nothing blocks. A stage fails only when the outcome is unknown.
-public interface Upkeep {
+public interface ReplicationOperations {
 
   /// Begins to verify this node's sealed copies; what is damaged is repaired from other nodes, as
   /// after any scrub.

@@ -1,4 +1,4 @@
-package io.floe.consensus.placement;
+package io.floe.consensus.health;
 
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
