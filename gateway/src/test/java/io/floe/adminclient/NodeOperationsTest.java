@@ -121,8 +121,7 @@ final class NodeOperationsTest {
                 new NodeId(3),
                 PlannedMove.Reason.COPIES));
     assertThat(replication.told)
-        .containsExactly(
-            "move 1 segment 5 writer 3 copy null to null", "move 1 segment 5 writer 3 copy 2 to 3");
+        .containsExactly("move 1 segment 5 leader to 3", "move 1 segment 5 replica 2 to 3");
   }
 
   @Test

@@ -21,35 +21,25 @@ public final class RecordedReplication implements ReplicationOperations {
   public volatile ClusterReply forceReply = new ClusterReply(true, "");
 
   @Override
-  public CompletionStage<VerificationReport> verifyCopies(String token, @Nullable TopicId topic) {
+  public CompletionStage<VerificationReport> verifyReplicas(String token, @Nullable TopicId topic) {
     told.add("verify " + token + (topic == null ? " all" : " one"));
     return CompletableFuture.completedStage(
         new VerificationReport(token, false, 0, 0, 0, 0, List.of(), 0));
   }
 
   @Override
-  public CompletionStage<List<VerificationReport>> copyReports() {
+  public CompletionStage<List<VerificationReport>> verifications() {
     return CompletableFuture.completedStage(List.copyOf(reports));
   }
 
   @Override
-  public void move(
-      PartitionId partition,
-      SegmentId segment,
-      NodeId writer,
-      @Nullable NodeId copyFrom,
-      @Nullable NodeId copyTo) {
-    told.add(
-        "move "
-            + partition.index()
-            + " segment "
-            + segment
-            + " writer "
-            + writer
-            + " copy "
-            + copyFrom
-            + " to "
-            + copyTo);
+  public void moveLeader(PartitionId partition, SegmentId open, NodeId to) {
+    told.add("move " + partition.index() + " segment " + open + " leader to " + to);
+  }
+
+  @Override
+  public void moveReplica(PartitionId partition, SegmentId open, NodeId from, NodeId to) {
+    told.add("move " + partition.index() + " segment " + open + " replica " + from + " to " + to);
   }
 
   @Override

@@ -193,8 +193,7 @@ public final class NodeAdmin implements Admin {
   @Override
   public CompletionStage<AdminResult> moveLeader(
       Caller caller, PartitionId partition, SegmentId open, NodeId to, boolean validateOnly) {
-    return atWriter(
-        partition, validateOnly, () -> replication.move(partition, open, to, null, null));
+    return atWriter(partition, validateOnly, () -> replication.moveLeader(partition, open, to));
   }
 
   @Override
@@ -205,7 +204,8 @@ public final class NodeAdmin implements Admin {
       NodeId from,
       NodeId to,
       boolean validateOnly) {
-    return atWriter(partition, validateOnly, () -> replication.move(partition, open, to, from, to));
+    return atWriter(
+        partition, validateOnly, () -> replication.moveReplica(partition, open, from, to));
   }
 
   private CompletionStage<AdminResult> atWriter(
@@ -226,12 +226,12 @@ public final class NodeAdmin implements Admin {
   @Override
   public CompletionStage<VerificationReport> verifyReplicas(
       Caller caller, String token, @Nullable TopicId topic) {
-    return replication.verifyCopies(token, topic);
+    return replication.verifyReplicas(token, topic);
   }
 
   @Override
   public CompletionStage<List<VerificationReport>> verifications(Caller caller) {
-    return replication.copyReports();
+    return replication.verifications();
   }
 
   @Override

@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 
-/// Passes what operators ask on to the actors.
+/// Passes admin operations to the replication actors.
 final class ReplicationRequests implements ReplicationOperations {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -51,30 +51,26 @@ final class ReplicationRequests implements ReplicationOperations {
   }
 
   @Override
-  public CompletionStage<VerificationReport> verifyCopies(String token, @Nullable TopicId topic) {
+  public CompletionStage<VerificationReport> verifyReplicas(String token, @Nullable TopicId topic) {
     return AskPattern.ask(
         scrubs, replyTo -> new Scrubbing.Verify(token, topic, replyTo), TIMEOUT, scheduler);
   }
 
   @Override
-  public CompletionStage<List<VerificationReport>> copyReports() {
+  public CompletionStage<List<VerificationReport>> verifications() {
     return AskPattern.<Scrubbing.Command, Scrubbing.ReportsAnswer>ask(
             scrubs, Scrubbing.Reports::new, TIMEOUT, scheduler)
         .thenApply(Scrubbing.ReportsAnswer::reports);
   }
 
   @Override
-  public void move(
-      PartitionId partition,
-      SegmentId segment,
-      NodeId writer,
-      @Nullable NodeId copyFrom,
-      @Nullable NodeId copyTo) {
-    if (copyFrom != null && copyTo != null) {
-      writers.exchange(partition, segment, "rebalance", copyFrom, copyTo);
-    } else {
-      writers.roll(partition, segment, "rebalance", writer);
-    }
+  public void moveLeader(PartitionId partition, SegmentId open, NodeId to) {
+    writers.roll(partition, open, "rebalance", to);
+  }
+
+  @Override
+  public void moveReplica(PartitionId partition, SegmentId open, NodeId from, NodeId to) {
+    writers.exchange(partition, open, "rebalance", from, to);
   }
 
   @Override

@@ -67,7 +67,7 @@ class ReplicationStartTest {
       VerificationReport report =
           replication
               .upkeep(kit.scheduler())
-              .verifyCopies("early", null)
+              .verifyReplicas("early", null)
               .toCompletableFuture()
               .get(30, TimeUnit.SECONDS);
 
