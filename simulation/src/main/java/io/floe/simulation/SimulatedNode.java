@@ -3,6 +3,7 @@ package io.floe.simulation;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.AppendRefusal;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
@@ -10,6 +11,13 @@ import io.floe.consensus.replication.core.WriterEffects;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.consensus.replication.core.WriterState;
+import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
+import io.floe.consensus.replication.core.lifecycle.RollCoordinator;
+import io.floe.consensus.replication.core.lifecycle.RollEffects;
+import io.floe.consensus.replication.core.lifecycle.RollLimits;
+import io.floe.consensus.replication.core.lifecycle.RollPolicy;
+import io.floe.consensus.replication.core.lifecycle.WriterHost;
+import io.floe.consensus.replication.core.lifecycle.WriterRules;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
@@ -19,10 +27,12 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.simulation.SimulatedDisk.SegmentFile;
 import io.floe.simulation.SimulatedDisk.StoredBatch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -41,6 +51,10 @@ final class SimulatedNode implements SimulatedDisk.Listener {
   /// Small, so that every bound is reached.
   private static final WriterSettings SETTINGS = new WriterSettings(8, 2_000, 4, 1_000);
 
+  /// Rolls are drawn here, so no limit applies.
+  private static final PartitionSettings UNLIMITED =
+      new PartitionSettings(Integer.MAX_VALUE, Duration.ofDays(1));
+
   private final World<Fault> world;
   private final PartitionId partition;
   private final SimulatedMetadata metadata;
@@ -58,6 +72,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
   private long process;
   private boolean isUp;
   private @Nullable WriterCore writer;
+  private @Nullable RollCoordinator rolls;
   private WriterEffects.@Nullable HaltReason halted;
   private @Nullable SegmentId lastOpened;
   private long highWatermark;
@@ -107,6 +122,17 @@ final class SimulatedNode implements SimulatedDisk.Listener {
 
   private WriterCore writer() {
     return Objects.requireNonNull(writer);
+  }
+
+  private RollCoordinator rolls() {
+    return Objects.requireNonNull(rolls);
+  }
+
+  private void run(WriterCore core) {
+    Roll shell = new Roll(core);
+    RollPolicy policy = new RollPolicy(UNLIMITED, RollLimits.DEFAULT, WriterRules.SAFE);
+    writer = core;
+    rolls = new RollCoordinator(partition, core, policy, WriterRules.SAFE, shell, shell);
   }
 
   long life() {
@@ -203,9 +229,12 @@ final class SimulatedNode implements SimulatedDisk.Listener {
     }
     long endOffset = disk.recover(last.id(), last.baseOffset());
     if (bug == PlantedBug.SEGMENT_RESUMED_AFTER_RESTART && disk.file(last.id()) != null) {
-      writer =
+      run(
           new WriterCore(
-              withBase(last, endOffset), disk.tableAt(last.id(), endOffset), SETTINGS, this::trace);
+              withBase(last, endOffset),
+              disk.tableAt(last.id(), endOffset),
+              SETTINGS,
+              this::trace));
       return;
     }
     submit(
@@ -216,15 +245,14 @@ final class SimulatedNode implements SimulatedDisk.Listener {
     SegmentRecord last = last();
     if (last.id().equals(segment) && last.state() instanceof SegmentState.Sealing sealing) {
       submit(
-          new MetadataCommand.SealAndOpen(List.of(item(last, sealing.attempt(), endOffset, false))),
+          new MetadataCommand.SealAndOpen(List.of(item(last, sealing.attempt(), endOffset))),
           _ -> takeOver());
     } else {
       takeOver();
     }
   }
 
-  private SealAndOpenItem item(
-      SegmentRecord segment, long attempt, long endOffset, boolean keepEpoch) {
+  private SealAndOpenItem item(SegmentRecord segment, long attempt, long endOffset) {
     return new SealAndOpenItem(
         partition,
         segment.id(),
@@ -233,7 +261,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
         0,
         false,
         segment.replicas(),
-        keepEpoch,
+        false,
         self().writer(),
         List.of(self().replica()),
         1);
@@ -293,7 +321,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
     world.tell(() -> "node: opens " + segment);
     history.tableLoaded(table, segment.baseOffset(), metadata.state(), disk);
     disk.open(segment.id(), segment.baseOffset(), table);
-    writer = newWriter;
+    run(newWriter);
     halted = null;
     lastOpened = segment.id();
     boolean goesBack = bug == PlantedBug.HIGH_WATERMARK_GOES_BACK && segment.baseOffset() > 0;
@@ -355,7 +383,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
   void roll() {
     if (isOpen()) {
       world.count(Fault.ROLL);
-      step(new WriterEvent.RollRequested("drawn"));
+      rolls().rollRequested("drawn", null, null);
     }
   }
 
@@ -389,9 +417,9 @@ final class SimulatedNode implements SimulatedDisk.Listener {
       SegmentRecord segment = writer().segment();
       disk.goOnAfterFailure();
       long end = Objects.requireNonNull(disk.file(segment.id())).durableEnd();
-      writer =
+      run(
           new WriterCore(
-              withBase(segment, end), disk.tableAt(segment.id(), end), SETTINGS, this::trace);
+              withBase(segment, end), disk.tableAt(segment.id(), end), SETTINGS, this::trace));
       return;
     }
     if (writer != null) {
@@ -407,9 +435,6 @@ final class SimulatedNode implements SimulatedDisk.Listener {
       halted = null;
       settle();
     }
-    if (writer != null && writer.state() == WriterState.SEALED && !handedOver.isEmpty()) {
-      giveHandedOver();
-    }
   }
 
   /// Waits until nothing is on its way to the disk, then seals what is there.
@@ -424,73 +449,138 @@ final class SimulatedNode implements SimulatedDisk.Listener {
     }
   }
 
-  private void propose(long endOffset) {
-    WriterCore proposer = writer();
-    SegmentRecord segment = proposer.segment();
-    history.proposed(segment.id());
-    submit(
-        new MetadataCommand.SealAndOpen(List.of(item(segment, 0, endOffset, true))),
-        decision -> {
-          if (writer != proposer || proposer.state() != WriterState.PROPOSED) {
-            return;
-          }
-          if (decision == null) {
-            rollUnknown(segment, endOffset);
-          } else {
-            readRollOutcome(endOffset);
-          }
-        });
-    if (bug == PlantedBug.WRITES_BEFORE_THE_ROLL_COMMITS) {
-      long nextId = metadata.state().nextSegmentId();
-      SegmentRecord guess = changed(segment, new SegmentId(nextId), segment.epoch(), endOffset);
-      world.after(1, inThisLife(() -> nextOpened(guess)));
+  /// Connects the [RollCoordinator] of one writer to this node.
+  private final class Roll implements WriterHost, RollEffects {
+    private final WriterCore proposer;
+
+    Roll(WriterCore proposer) {
+      this.proposer = proposer;
+    }
+
+    @Override
+    public LivenessView livenessView() {
+      return LivenessView.of(metadata.state(), List.of(ID));
+    }
+
+    @Override
+    public boolean isMetadataAnswering() {
+      return true;
+    }
+
+    @Override
+    public SegmentRecord lastSegment() {
+      return last();
+    }
+
+    @Override
+    public long sizeBytes() {
+      return 0;
+    }
+
+    @Override
+    public long digest() {
+      return 0;
+    }
+
+    @Override
+    public boolean isFenced() {
+      return false;
+    }
+
+    @Override
+    public boolean isSyncedLater() {
+      return false;
+    }
+
+    @Override
+    public void step(WriterEvent event) {
+      if (event instanceof WriterEvent.RollRefused) {
+        world.count(Fault.ROLL_REFUSED);
+      }
+      SimulatedNode.this.step(event);
+    }
+
+    @Override
+    public void propose(MetadataCommand.SealAndOpen command) {
+      SegmentRecord segment = proposer.segment();
+      history.proposed(segment.id());
+      submit(command, this::answered);
+      if (bug == PlantedBug.WRITES_BEFORE_THE_ROLL_COMMITS) {
+        SegmentId nextId = new SegmentId(metadata.state().nextSegmentId());
+        SegmentRecord guess = changed(segment, nextId, segment.epoch(), proposer.endOffset());
+        world.after(
+            1,
+            inThisLife(
+                () -> {
+                  if (isProposed(proposer)) {
+                    step(new WriterEvent.NextOpened(nextId));
+                    sealed(guess);
+                  }
+                }));
+      }
+    }
+
+    private void answered(@Nullable Decision decision) {
+      if (!isProposed(proposer)) {
+        return;
+      }
+      switch (decision) {
+        case null -> timedOut();
+        case Decision.Accepted accepted -> rolls().proposalAnswered(accepted.events(), null);
+        case Decision.Refused refused -> rolls().proposalAnswered(List.of(), refused.refusal());
+      }
+    }
+
+    private void timedOut() {
+      world.count(Fault.ROLL_OUTCOME_UNKNOWN);
+      if (bug == PlantedBug.APPEND_AFTER_PROPOSED_ROLL) {
+        SegmentRecord resumed = withBase(proposer.segment(), proposer.endOffset());
+        ProducerState producers = ProducerState.decode(proposer.encodeProducers());
+        run(new WriterCore(resumed, producers, SETTINGS, SimulatedNode.this::trace));
+      } else {
+        rolls().proposalAnswered(List.of(), null);
+      }
+    }
+
+    @Override
+    public void sealed(SegmentRecord next) {
+      if (proposer.segment().baseOffset() < proposer.endOffset()) {
+        disk.seal(proposer.segment().id(), proposer.endOffset());
+      }
+      begin(proposer.successor(next), proposer.encodeProducers());
+      giveHandedOver();
+    }
+
+    // One replica that syncs every append has no timers, followers or other writers.
+
+    @Override
+    public void startAgeTimer(long delayNanos) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void syncSegment() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void announceNextWriter(@Nullable NodeId next) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void deprioritize(ReplicaId replica, boolean isExcluded) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void resigning(List<ReplicaId> idle) {
+      throw new UnsupportedOperationException();
     }
   }
 
-  private void rollUnknown(SegmentRecord segment, long endOffset) {
-    world.count(Fault.ROLL_OUTCOME_UNKNOWN);
-    if (bug == PlantedBug.APPEND_AFTER_PROPOSED_ROLL) {
-      writer =
-          new WriterCore(
-              withBase(segment, endOffset),
-              ProducerState.decode(writer().encodeProducers()),
-              SETTINGS,
-              this::trace);
-      return;
-    }
-    step(new WriterEvent.RollUnknown());
-  }
-
-  private void readRollOutcome(long endOffset) {
-    if (writer == null || writer.state() != WriterState.PROPOSED) {
-      return;
-    }
-    SegmentRecord segment = writer().segment();
-    SegmentRecord last = last();
-    if (last.id().equals(segment.id()) && last.state() instanceof SegmentState.Open) {
-      step(new WriterEvent.RollPending());
-    } else if (!last.id().equals(segment.id())
-        && last.baseOffset() == endOffset
-        && last.writer().equals(self().writer())
-        && last.epoch() == segment.epoch()) {
-      nextOpened(last);
-    } else {
-      world.count(Fault.ROLL_REFUSED);
-      step(new WriterEvent.RollRefused());
-    }
-  }
-
-  private void nextOpened(SegmentRecord next) {
-    WriterCore ended = writer();
-    if (ended.state() != WriterState.PROPOSED) {
-      return;
-    }
-    ended.step(new WriterEvent.NextOpened(next.id()), effects);
-    if (ended.segment().baseOffset() < ended.endOffset()) {
-      disk.seal(ended.segment().id(), ended.endOffset());
-    }
-    begin(ended.successor(next), ended.encodeProducers());
-    giveHandedOver();
+  private boolean isProposed(WriterCore proposer) {
+    return proposer.equals(writer) && proposer.state() == WriterState.PROPOSED;
   }
 
   private void giveHandedOver() {
@@ -605,7 +695,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
 
     @Override
     public void proposeSealAndOpen(long endOffset) {
-      propose(endOffset);
+      rolls().readyToPropose();
     }
 
     @Override
@@ -613,7 +703,12 @@ final class SimulatedNode implements SimulatedDisk.Listener {
       WriterCore proposer = writer();
       world.soon(
           5 * World.MILLISECOND,
-          inThisLife(() -> SimulatedNode.this.readRollOutcome(proposer.endOffset())));
+          inThisLife(
+              () -> {
+                if (isProposed(proposer)) {
+                  rolls().checkOutcome();
+                }
+              }));
     }
 
     @Override

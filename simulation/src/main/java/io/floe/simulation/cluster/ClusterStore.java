@@ -1,5 +1,6 @@
 package io.floe.simulation.cluster;
 
+import io.floe.consensus.replication.core.lifecycle.AppendQueue;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
 import io.floe.consensus.replication.message.OffsetRange;
 import io.floe.consensus.replication.message.SegmentDescription;
@@ -28,6 +29,12 @@ final class ClusterStore {
 
   private static final int UNSYNCED_RECORDS_MAX = 1_000;
 
+  /// How long the disk takes to prepare space, stays full, and hangs.
+  static final long PREPARE_NANOS = 4 * World.MILLISECOND;
+
+  private static final long FULL_NANOS = 120 * World.MILLISECOND;
+  private static final long HANG_NANOS = 400 * World.MILLISECOND;
+
   private final World<ClusterFault> world;
   private final ClusterHistory history;
   private final int node;
@@ -43,6 +50,12 @@ final class ClusterStore {
   private boolean isSyncing;
   private boolean hasFailed;
   private long slowUntilNanos;
+  private long preparingUntilNanos;
+  private long fullUntilNanos;
+
+  /// The end of the last hang, or -1.
+  private long hungUntilNanos = -1;
+
   private Listener listener = new Listener() {};
 
   /// Null when every record is synced before it is acked.
@@ -76,7 +89,7 @@ final class ClusterStore {
     mayLoseAcked = mayLose;
   }
 
-  private boolean isSyncedLater(ReplicaFile file) {
+  boolean isSyncedLater(ReplicaFile file) {
     return mayLoseAcked != null && file.segment.partition().index() == 0;
   }
 
@@ -104,6 +117,52 @@ final class ClusterStore {
 
   void slowDown(long nanos) {
     slowUntilNanos = world.nowNanos() + nanos;
+  }
+
+  /// Answers a writer's reservation. This is also where the faults of a writer's disk are drawn.
+  AppendQueue.Space reserve(ReplicaFile file) {
+    long now = world.nowNanos();
+    if (hasFailed || file.fenceWanted > 0 || file.isSealed()) {
+      return AppendQueue.Space.FAILED;
+    }
+    if (world.strikes(25)) {
+      switch (world.below(16)) {
+        case 0 -> {
+          world.count(ClusterFault.DISK_HUNG);
+          hungUntilNanos = now + HANG_NANOS;
+        }
+        case 1, 2 -> fullUntilNanos = now + FULL_NANOS;
+        case 3, 4 -> fullUntilNanos = Math.max(fullUntilNanos, now + 1);
+        default -> preparingUntilNanos = now + PREPARE_NANOS / 2;
+      }
+    }
+    if (now < fullUntilNanos) {
+      world.count(ClusterFault.DISK_FULL);
+      return AppendQueue.Space.NO_SPACE;
+    }
+    if (now < preparingUntilNanos) {
+      world.count(ClusterFault.APPEND_WAITED_FOR_SPACE);
+      return AppendQueue.Space.PREPARING;
+    }
+    return AppendQueue.Space.READY;
+  }
+
+  boolean hasHungWithin(long nanos) {
+    return hungUntilNanos >= 0 && world.nowNanos() - hungUntilNanos < nanos;
+  }
+
+  /// Runs something once all that was written to a file so far survives a loss of power.
+  void settle(ReplicaFile file, Runnable then) {
+    long begun = life;
+    int written = file.synced;
+    world.soon(
+        SYNC_NANOS_MAX,
+        () -> {
+          if (begun == life && !hasFailed) {
+            file.safe = Math.max(file.safe, Math.min(written, file.synced));
+            then.run();
+          }
+        });
   }
 
   @Nullable ReplicaFile file(SegmentId id) {
@@ -211,7 +270,9 @@ final class ClusterStore {
             endSync();
           }
         };
-    if (world.nowNanos() < slowUntilNanos) {
+    if (world.nowNanos() < hungUntilNanos) {
+      world.after(hungUntilNanos - world.nowNanos(), end);
+    } else if (world.nowNanos() < slowUntilNanos) {
       world.soon(30 * SYNC_NANOS_MAX, end);
     } else {
       world.soon(SYNC_NANOS_MAX, end);

@@ -220,7 +220,10 @@ final class ReplicaShell implements ReplicaEffects {
 
   @Override
   public void stopWriter(long attempt) {
-    node.stopWriter(segment.id());
+    // A real writer has no replica actor, and learns of a seal from the metadata.
+    if (attempt != ReplicationMessage.Fenced.SEALED) {
+      node.stopWriter(segment.id());
+    }
   }
 
   @Override

@@ -1,10 +1,9 @@
 package io.floe.simulation.cluster;
 
+import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.placement.NextPlacement;
-import io.floe.consensus.placement.NextSegment;
-import io.floe.consensus.placement.SealTriggers;
-import io.floe.consensus.placement.SuccessorPlanner;
+import io.floe.consensus.metadata.core.Refusal;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.AppendRefusal;
 import io.floe.consensus.replication.core.FollowerEffects;
 import io.floe.consensus.replication.core.FollowerEvent;
@@ -14,6 +13,17 @@ import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEffects;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.WriterState;
+import io.floe.consensus.replication.core.lifecycle.AppendQueue;
+import io.floe.consensus.replication.core.lifecycle.DiskStallDetector;
+import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
+import io.floe.consensus.replication.core.lifecycle.RollCoordinator;
+import io.floe.consensus.replication.core.lifecycle.RollEffects;
+import io.floe.consensus.replication.core.lifecycle.RollLimits;
+import io.floe.consensus.replication.core.lifecycle.RollPolicy;
+import io.floe.consensus.replication.core.lifecycle.WriterAuthority;
+import io.floe.consensus.replication.core.lifecycle.WriterEventQueue;
+import io.floe.consensus.replication.core.lifecycle.WriterHost;
+import io.floe.consensus.replication.core.lifecycle.WriterRules;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.Append;
@@ -25,9 +35,9 @@ import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.SegmentState;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterNetwork.Payload;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,13 +49,27 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The simulator's shell of one [WriterCore] and its [FollowerSender]s.
+/// The simulator's counterpart of the segment writer actor. It runs the same cores: [WriterCore],
+/// [RollCoordinator], [AppendQueue], [DiskStallDetector], [WriterAuthority] and a [FollowerSender]
+/// for each follower.
 final class WriterShell implements WriterEffects {
   static final FollowerSettings FOLLOWERS =
       new FollowerSettings(600, 1_500, 4_000, 25 * World.MILLISECOND, 2 * World.MILLISECOND);
 
-  private static final int SEGMENT_BATCHES_MAX = 14;
-  private static final long READ_ROLL_NANOS = 10 * World.MILLISECOND;
+  static final RollLimits LIMITS =
+      new RollLimits(10 * World.MILLISECOND, 30 * World.MILLISECOND, 0);
+
+  /// Longer than two syncs of a slow disk.
+  static final long DISK_STALL_NANOS = 200 * World.MILLISECOND;
+
+  private static final long TICK_NANOS_MAX = 10 * World.MILLISECOND;
+
+  /// About twelve batches. The second partition also rolls by its record count and rotates writers.
+  private static final PartitionSettings BY_SIZE =
+      new PartitionSettings(3_000, Duration.ofMillis(200));
+
+  private static final PartitionSettings ROTATED =
+      new PartitionSettings(3_000, Duration.ofMillis(200), 20, true, false);
 
   private final ClusterNode node;
   private final World<ClusterFault> world;
@@ -53,31 +77,41 @@ final class WriterShell implements WriterEffects {
   final SegmentRecord record;
   final SegmentDescription segment;
   WriterCore core;
+  private WriterEventQueue events;
+  private RollCoordinator rolls;
+  private AppendQueue<Arrival> appends;
+  private final PartitionSettings settings;
+  private final WriterRules rules;
+  private final DiskStallDetector diskStall;
+  private final WriterAuthority authority;
+  private final WriterChecks checks;
   private final Map<Integer, Sender> senders = new TreeMap<>();
-  private final Map<Long, ClusterNode.Request> requests = new TreeMap<>();
+  private final Map<Long, Arrival> requests = new TreeMap<>();
 
   /// Tokens of requests that were written while the metadata did not answer.
   private final Set<Long> writtenWhileAway = new TreeSet<>();
 
   private final Map<Long, Consumer<Long>> leaderships = new TreeMap<>();
   final List<ClusterNode.Request> handedOver = new ArrayList<>();
+  private final ReplicaFile file;
   private final int ownReplica;
   private long nextToken = 1;
 
-  /// Who is to write the next segment; null for whoever is best.
-  private @Nullable NodeId nextWriter;
-
-  private boolean isRollPending;
+  private long arrivals;
+  private long ageTimer;
+  private long outcomeTimer;
+  private String rollReason = "";
 
   /// Whether a roll was due while the metadata did not answer.
   private boolean isRollLate;
 
-  private boolean isRollUnknown;
-  private boolean wasMetadataAway;
   private @Nullable Runnable onEnded;
 
   /// Replicas that said "not fenced", by question that a writer must not take.
   private final Map<Long, Set<Integer>> askedWhileProposed = new TreeMap<>();
+
+  /// A request with its number in the order of arrival.
+  private record Arrival(long number, ClusterNode.Request request) {}
 
   /// One follower.
   private final class Sender implements FollowerEffects {
@@ -111,8 +145,7 @@ final class WriterShell implements WriterEffects {
             5 * World.MILLISECOND, node.inThisLife(() -> step(new FollowerEvent.Writable())));
         return;
       }
-      ReplicaFile file = node.store().file(segment.id());
-      if (file == null) {
+      if (node.store().file(segment.id()) == null) {
         // A node that lags behind the metadata hears of the deletion with this on the way.
         step(new FollowerEvent.NotSent());
         return;
@@ -187,6 +220,7 @@ final class WriterShell implements WriterEffects {
     }
 
     private void tell(WriterEvent event) {
+      rolls.followerReported(event);
       node.later(() -> WriterShell.this.step(event));
     }
   }
@@ -195,27 +229,31 @@ final class WriterShell implements WriterEffects {
     this.node = node;
     this.partition = partition;
     this.record = record;
-    this.core = core;
     world = node.world;
     segment = SegmentDescription.of(partition, record);
+    file = Objects.requireNonNull(node.store().file(segment.id()));
     ownReplica = record.replicas().indexOf(node.replica());
     for (int i = 0; i < record.replicas().size(); i++) {
       if (i != ownReplica) {
         senders.put(i, new Sender(i));
       }
     }
-    checkMetadata();
+    settings = partition.index() == 0 ? BY_SIZE : ROTATED;
+    rules = new BuggyWriterRules(node.writerBug);
+    diskStall = new DiskStallDetector(DISK_STALL_NANOS, TICK_NANOS_MAX, rules, world.nowNanos());
+    authority = new WriterAuthority(node.writerId(), rules);
+    authority.writerStarted(record);
+    checks = new WriterChecks(node);
+    resume(core);
   }
 
-  private void checkMetadata() {
-    if (wasMetadataAway != node.isMetadataAway()) {
-      wasMetadataAway = !wasMetadataAway;
-      step(new WriterEvent.MetadataAnswers(!wasMetadataAway));
-    }
-  }
-
-  private ReplicaFile file() {
-    return Objects.requireNonNull(node.store().file(segment.id()));
+  /// Starts to run a core. Only a planted bug does this a second time.
+  void resume(WriterCore started) {
+    core = started;
+    events = new WriterEventQueue(core, this);
+    RollPolicy policy = new RollPolicy(settings, LIMITS, rules);
+    rolls = new RollCoordinator(partition, core, policy, rules, new Host(), new Rolls());
+    appends = new AppendQueue<>(rolls, rules, new Admission());
   }
 
   @Override
@@ -230,57 +268,54 @@ final class WriterShell implements WriterEffects {
   }
 
   void step(WriterEvent event) {
-    boolean wasDraining = core.state() == WriterState.DRAINING;
-    core.step(event, this);
-    if (wasDraining && core.state() == WriterState.OPEN) {
-      world.count(ClusterFault.ROLL_CALLED_OFF);
+    boolean wasProposed = core.state() == WriterState.PROPOSED;
+    events.step(event);
+    if (wasProposed
+        && event instanceof WriterEvent.Fenced
+        && lastSegment().id().equals(record.id())) {
+      countRace();
     }
-    if (isRollUnknown && core.state() == WriterState.SEALED) {
-      isRollUnknown = false;
-      node.history.outcome(ClusterOutcome.UNKNOWN_ROLL_FOUND_COMMITTED);
-    }
+    afterEvent();
+  }
+
+  private SegmentRecord lastSegment() {
+    return Objects.requireNonNull(node.metadata().partition(partition)).last();
+  }
+
+  private void afterEvent() {
+    appends.flush(world.nowNanos());
     if (onEnded != null && !isLive()) {
       node.later(onEnded);
       onEnded = null;
     }
   }
 
+  /// Wraps a callback as an event of this writer, which the end of the writer or process drops.
+  private Runnable event(Runnable action) {
+    return node.inThisLife(
+        () -> {
+          if (isLive()) {
+            action.run();
+            afterEvent();
+          }
+        });
+  }
+
   // ---- from the node
 
   void chainChanged(PartitionRecord now) {
-    int index = now.indexOf(segment.id());
-    boolean isProposed = core.state() == WriterState.PROPOSED;
-    if (index < 0) {
-      if (isProposed && now.last().baseOffset() == core.endOffset()) {
-        step(new WriterEvent.NextOpened(now.last().id()));
-      } else {
-        step(new WriterEvent.Fenced());
-      }
-      return;
-    }
-    switch (now.chain().get(index).state()) {
-      case SegmentState.Open open -> {}
-      case SegmentState.Sealing sealing -> {
-        if (isProposed) {
-          world.count(ClusterFault.ROLL_RACED_A_SEAL);
-          rollRefused();
-        } else {
-          step(new WriterEvent.Fenced());
-        }
-      }
-      case SegmentState.Sealed sealed -> {
-        if (isProposed && sealed.endOffset() == core.endOffset()) {
-          step(new WriterEvent.NextOpened(now.chain().get(index + 1).id()));
-        } else {
-          step(new WriterEvent.Fenced());
-        }
-      }
+    if (authority.lastSegmentChanged(now.last())) {
+      checks.stoppedBy(record, now.last());
+      step(new WriterEvent.Fenced());
     }
   }
 
-  /// Goes on with another core, which only a planted bug does.
-  void resume(WriterCore resumed) {
-    core = resumed;
+  /// The writer had proposed a roll, and was told that its segment is being sealed.
+  private void countRace() {
+    world.count(ClusterFault.ROLL_RACED_A_SEAL);
+    if (core.state() == WriterState.RESIGNED) {
+      node.history.outcome(ClusterOutcome.ROLL_GAVE_WAY_TO_A_SEAL);
+    }
   }
 
   /// Starts the next segment's writer once this one has ended, if that is still wanted then.
@@ -297,23 +332,11 @@ final class WriterShell implements WriterEffects {
     if (node.bug == ClusterBug.DUPLICATE_ACKED_BEFORE_COMMIT && ackEarly(request)) {
       return;
     }
-    long token = nextToken++;
-    requests.put(token, request);
-    boolean isFull = world.strikes(150);
-    if (isFull) {
-      world.count(ClusterFault.DISK_FULL);
-    }
-    step(
-        isFull
-            ? new WriterEvent.AppendWithoutSpace(token, request.batch())
-            : new WriterEvent.Append(token, request.batch(), request.connection()));
-    if (core.state() == WriterState.OPEN && file().batches.size() >= SEGMENT_BATCHES_MAX) {
-      roll("size", null);
-    }
+    appends.append(new Arrival(++arrivals, request), world.nowNanos());
+    afterEvent();
   }
 
   private boolean ackEarly(ClusterNode.Request request) {
-    ReplicaFile file = file();
     for (StoredBatch stored : file.batches) {
       if (stored.content() == request.content() && stored.endOffset() > core.highWatermark()) {
         ack(request, stored.baseOffset());
@@ -323,38 +346,30 @@ final class WriterShell implements WriterEffects {
     return false;
   }
 
-  /// Ends the segment, if there is a place for the next one.
+  /// Asks for a roll.
   ///
-  /// @param to who is to write that, or null for whoever is best
+  /// @param to the next segment's writer, or null to let the planner choose
   void roll(String reason, @Nullable NodeId to) {
-    if (core.state() != WriterState.OPEN) {
-      return;
-    }
-    nextWriter = to;
-    if (placement(record.replicas()) != null) {
-      isRollLate |= node.isMetadataAway();
-      world.count(ClusterFault.ROLL);
-      step(new WriterEvent.RollRequested(reason));
-    }
-  }
-
-  private @Nullable NextSegment placement(List<ReplicaId> holders) {
-    List<NodeId> laggards = core.laggards().stream().map(ReplicaId::node).toList();
-    List<NodeId> idle = core.idle().stream().map(ReplicaId::node).toList();
-    SuccessorPlanner planner =
-        new SuccessorPlanner(node.livenessView().now().sparing(laggards).withExcluded(idle));
-    NodeId wanted = nextWriter;
-    NextPlacement next =
-        wanted == null ? planner.onRoll(partition, holders) : planner.onHandOver(partition, wanted);
-    return next instanceof NextSegment placed ? placed : null;
+    isRollLate |= core.state() == WriterState.OPEN && node.isMetadataAway();
+    rolls.rollRequested(reason, to, null);
+    afterEvent();
   }
 
   void tick(long nowNanos) {
-    if (isLive()) {
-      checkMetadata();
-      step(new WriterEvent.Tick(nowNanos));
-      senders.values().forEach(sender -> sender.step(new FollowerEvent.Tick(nowNanos)));
+    if (!isLive()) {
+      return;
     }
+    if (diskStall.check(nowNanos, file.syncedEnd(), file.endOffset(), rolls.isSuperseded())) {
+      checks.diskStalled(core);
+      world.count(ClusterFault.DISK_STALL_DETECTED);
+      step(new WriterEvent.StoreFailed());
+      world.after(1, node.inThisLife(() -> node.crash(false)));
+      return;
+    }
+    senders.values().forEach(sender -> sender.step(new FollowerEvent.Tick(nowNanos)));
+    rolls.tick(nowNanos);
+    afterEvent();
+    checks.ticked(core, file.sizeBytes() >= settings.segmentBytes());
   }
 
   void session(int peer, boolean isOpen) {
@@ -433,18 +448,205 @@ final class WriterShell implements WriterEffects {
     step(new WriterEvent.DurableEnd(segment.id(), ownReplica, endOffset));
   }
 
-  // ---- from the core
+  // ---- from the cores
+
+  private final class Admission implements AppendQueue.Effects<Arrival> {
+    private boolean wasDiskFull;
+
+    @Override
+    public boolean isOverload(Arrival arrival) {
+      return false;
+    }
+
+    @Override
+    public AppendQueue.Space reserve(Arrival arrival) {
+      AppendQueue.Space space = node.store().reserve(file);
+      wasDiskFull = space == AppendQueue.Space.NO_SPACE;
+      if (space == AppendQueue.Space.PREPARING) {
+        world.after(ClusterStore.PREPARE_NANOS, event(() -> appends.spaceAvailable()));
+      } else {
+        checks.reserved(wasDiskFull);
+      }
+      return space;
+    }
+
+    @Override
+    public void appendReserved(Arrival arrival) {
+      appendUnreserved(arrival, false);
+    }
+
+    @Override
+    public void appendUnreserved(Arrival arrival, boolean isOutOfSpace) {
+      if (wasDiskFull) {
+        wasDiskFull = false;
+        checks.diskRefused(core);
+      }
+      long token = nextToken++;
+      requests.put(token, arrival);
+      ClusterNode.Request request = arrival.request();
+      events.step(
+          isOutOfSpace
+              ? new WriterEvent.AppendWithoutSpace(token, request.batch())
+              : new WriterEvent.Append(token, request.batch(), request.connection()));
+    }
+  }
+
+  private final class Host implements WriterHost {
+    @Override
+    public LivenessView livenessView() {
+      return node.livenessView().now();
+    }
+
+    @Override
+    public boolean isMetadataAnswering() {
+      return !node.isMetadataAway();
+    }
+
+    @Override
+    public SegmentRecord lastSegment() {
+      return WriterShell.this.lastSegment();
+    }
+
+    @Override
+    public long sizeBytes() {
+      return file.sizeBytes();
+    }
+
+    @Override
+    public long digest() {
+      return file.digestOf(file.batches.size());
+    }
+
+    @Override
+    public boolean isFenced() {
+      return file.fenceWanted > 0;
+    }
+
+    @Override
+    public boolean isSyncedLater() {
+      return node.store().isSyncedLater(file);
+    }
+  }
+
+  private final class Rolls implements RollEffects {
+    @Override
+    public void step(WriterEvent event) {
+      WriterState before = core.state();
+      events.step(event);
+      switch (event) {
+        case WriterEvent.RollRequested roll when core.state() != before -> {
+          world.count(ClusterFault.ROLL);
+          rollReason = roll.reason();
+        }
+        case WriterEvent.MetadataAnswers _
+            when before == WriterState.DRAINING && core.state() == WriterState.OPEN -> {
+          world.count(ClusterFault.ROLL_CALLED_OFF);
+          rollReason = "";
+        }
+        case WriterEvent.RollRefused _ -> world.count(ClusterFault.ROLL_REFUSED);
+        default -> {}
+      }
+    }
+
+    @Override
+    public void startAgeTimer(long delayNanos) {
+      long timer = ++ageTimer;
+      world.after(
+          delayNanos,
+          event(
+              () -> {
+                if (timer == ageTimer) {
+                  rolls.ageTimerExpired(world.nowNanos());
+                }
+              }));
+    }
+
+    @Override
+    public void syncSegment() {
+      node.store().settle(file, event(() -> rolls.segmentSynced()));
+    }
+
+    @Override
+    public void announceNextWriter(@Nullable NodeId next) {
+      authority.handingOver(next);
+    }
+
+    @Override
+    public void propose(MetadataCommand.SealAndOpen command) {
+      node.submit(command, this::answered);
+    }
+
+    /// A node applies an entry before its proposer gets the answer.
+    private void answered(@Nullable Decision decision) {
+      switch (decision) {
+        case null -> event(this::timedOut).run();
+        case Decision.Refused refused -> event(() -> refusedBy(refused.refusal())).run();
+        case Decision.Accepted accepted ->
+            node.readMetadata(
+                event(() -> rolls.proposalAnswered(accepted.events(), null)),
+                event(this::timedOut));
+      }
+    }
+
+    private void refusedBy(Refusal refusal) {
+      rolls.proposalAnswered(List.of(), refusal);
+      if (refusal.reason() == Refusal.Reason.CONFLICT) {
+        countRace();
+      }
+    }
+
+    private void timedOut() {
+      world.count(ClusterFault.ROLL_OUTCOME_UNKNOWN);
+      if (node.bug == ClusterBug.APPEND_AFTER_A_PROPOSED_ROLL) {
+        resume(node.resumed(record, core.endOffset(), core.encodeProducers()));
+      } else {
+        rolls.proposalAnswered(List.of(), null);
+      }
+    }
+
+    @Override
+    public void sealed(SegmentRecord next) {
+      boolean hasMoved = !next.writer().equals(record.writer());
+      if (hasMoved) {
+        world.count(ClusterFault.ROLL_MOVED);
+      }
+      switch (rollReason) {
+        case "SIZE" -> world.count(ClusterFault.ROLLED_BY_SIZE);
+        case "RECORDS" -> world.count(ClusterFault.ROLLED_BY_RECORDS);
+        case "AGE" -> world.count(ClusterFault.ROLLED_BY_AGE);
+        default -> {}
+      }
+      if (hasMoved && rollReason.equals(RollPolicy.Reason.DISK_FULL.name())) {
+        world.count(ClusterFault.LEFT_A_FULL_DISK);
+      }
+    }
+
+    @Override
+    public void deprioritize(ReplicaId replica, boolean isExcluded) {
+      node.livenessView().spare(List.of(replica), isExcluded ? List.of(replica) : List.of());
+    }
+
+    @Override
+    public void resigning(List<ReplicaId> idle) {
+      world.count(ClusterFault.WRITER_RESIGNED);
+    }
+  }
+
+  private ClusterNode.Request take(long token) {
+    return Objects.requireNonNull(requests.remove(token)).request();
+  }
 
   @Override
   public void write(long token, long baseOffset, int epoch) {
-    ClusterNode.Request request = Objects.requireNonNull(requests.get(token));
+    Arrival arrival = Objects.requireNonNull(requests.get(token));
+    checks.written(arrival.number());
+    ClusterNode.Request request = arrival.request();
     if (node.isMetadataAway()) {
       writtenWhileAway.add(token);
     }
     StoredBatch batch = new StoredBatch(request.content(), request.batch(), baseOffset, epoch);
     node.history.assigned(segment, node.writerId(), batch);
     node.checkHeardOf(segment);
-    ReplicaFile file = file();
     node.store().append(file, batch);
     long end = batch.endOffset();
     node.history.trace.accepted(node.nodeId().value(), segment.id(), end);
@@ -476,7 +678,7 @@ final class WriterShell implements WriterEffects {
     if (writtenWhileAway.remove(token) && node.isMetadataAway()) {
       world.count(ClusterFault.ACKED_WHILE_METADATA_AWAY);
     }
-    ClusterNode.Request request = Objects.requireNonNull(requests.remove(token));
+    ClusterNode.Request request = take(token);
     if (baseOffset == WriterEffects.FORGOTTEN_OFFSET) {
       world.count(ClusterFault.ANSWERED_WITHOUT_OFFSET);
       ack(request, node.history.placeOf(segment, request.content()));
@@ -499,28 +701,25 @@ final class WriterShell implements WriterEffects {
       case UNKNOWN_PRODUCER -> world.count(ClusterFault.FIRST_BATCH_OVERTAKEN);
       case PRODUCER_FENCED, NOT_WRITER, UNKNOWN_PARTITION, NO_SPACE, STORE_FAILED -> {}
     }
-    Objects.requireNonNull(requests.remove(token))
-        .onAnswer()
-        .accept(new ClusterNode.Answer.Refused(reason));
+    take(token).onAnswer().accept(new ClusterNode.Answer.Refused(reason));
   }
 
   @Override
   public void unknown(long token) {
     world.count(ClusterFault.APPEND_UNKNOWN);
-    ClusterNode.Request request = Objects.requireNonNull(requests.remove(token));
+    ClusterNode.Request request = take(token);
     node.history.unknown(segment, request.content());
     request.onAnswer().accept(new ClusterNode.Answer.Unknown());
   }
 
   @Override
   public void offerAgain(long token) {
-    ClusterNode.Request request = Objects.requireNonNull(requests.remove(token));
-    node.later(() -> node.append(partition, request));
+    appends.requeue(Objects.requireNonNull(requests.remove(token)));
   }
 
   @Override
   public void handOver(long token) {
-    handedOver.add(Objects.requireNonNull(requests.remove(token)));
+    handedOver.add(take(token));
   }
 
   @Override
@@ -548,26 +747,7 @@ final class WriterShell implements WriterEffects {
   @Override
   public void quorumStalled(long sinceNanos) {
     world.count(ClusterFault.QUORUM_STALLED);
-    List<ReplicaId> idle = core.idle();
-    if (!idle.isEmpty()
-        && !isOvertaken()
-        && !node.isMetadataAway()
-        && SealTriggers.isQuorumElsewhere(node.livenessView().now(), partition, idle)) {
-      node.livenessView().spare(idle, idle);
-      node.later(() -> resign(idle));
-    }
-  }
-
-  private boolean isOvertaken() {
-    PartitionRecord now = node.metadata().partition(partition);
-    return now == null || !now.last().equals(record);
-  }
-
-  private void resign(List<ReplicaId> idle) {
-    if (isLive()) {
-      world.count(ClusterFault.WRITER_RESIGNED);
-      step(new WriterEvent.Resign("copies on " + idle + " take nothing"));
-    }
+    rolls.quorumStalled();
   }
 
   @Override
@@ -582,58 +762,10 @@ final class WriterShell implements WriterEffects {
     if (core.finalReplicas().size() < segment.replicas().size()) {
       world.count(ClusterFault.ROLL_LEAVES_ONE_OUT);
     }
-    node.later(() -> propose(endOffset));
+    rolls.readyToPropose();
     if (node.bug == ClusterBug.NEXT_OPENED_BEFORE_THE_SEAL) {
       world.after(1, node.inThisLife(this::openNextTooEarly));
     }
-  }
-
-  private void propose(long endOffset) {
-    if (isRollPending) {
-      world.after(READ_ROLL_NANOS, node.inThisLife(this::readRollOutcome));
-      return;
-    }
-    NextSegment next = placement(core.finalReplicas());
-    node.livenessView().spare(core.laggards(), core.idle());
-    if (next == null) {
-      next = new NextSegment(record.writer(), true, record.replicas(), record.ackQuorum());
-    }
-    if (!next.writer().equals(node.writerId())) {
-      world.count(ClusterFault.ROLL_MOVED);
-    }
-    isRollPending = true;
-    node.submit(
-        new MetadataCommand.SealAndOpen(
-            List.of(
-                next.item(
-                    partition,
-                    segment.id(),
-                    0,
-                    endOffset,
-                    file().digestOf(file().batches.size()),
-                    false,
-                    core.finalReplicas()))),
-        decision -> {
-          isRollPending = false;
-          if (core.state() != WriterState.PROPOSED) {
-            return;
-          }
-          if (decision == null) {
-            rollUnknown(endOffset);
-          } else {
-            readRollOutcome();
-          }
-        });
-  }
-
-  private void rollUnknown(long endOffset) {
-    world.count(ClusterFault.ROLL_OUTCOME_UNKNOWN);
-    isRollUnknown = true;
-    if (node.bug == ClusterBug.APPEND_AFTER_A_PROPOSED_ROLL) {
-      core = node.resumed(record, endOffset, core.encodeProducers());
-      return;
-    }
-    step(new WriterEvent.RollUnknown());
   }
 
   private void openNextTooEarly() {
@@ -648,36 +780,18 @@ final class WriterShell implements WriterEffects {
 
   @Override
   public void readRollOutcome() {
-    // After a while: whoever waits for the metadata need not ask all the time.
-    world.after(READ_ROLL_NANOS, node.inThisLife(this::readRoll));
-  }
-
-  private void readRoll() {
-    if (core.state() == WriterState.PROPOSED) {
-      node.readMetadata(this::rollRead, this::readRollOutcome);
-    }
-  }
-
-  private void rollRead() {
-    if (core.state() != WriterState.PROPOSED) {
-      return; // What was applied told already.
-    }
-    PartitionRecord now = Objects.requireNonNull(node.metadata().partition(partition));
-    if (now.last().id().equals(segment.id())) {
-      if (now.last().state() instanceof SegmentState.Open) {
-        step(new WriterEvent.RollPending());
-      } else {
-        rollRefused();
-      }
-    }
-  }
-
-  void rollRefused() {
-    world.count(ClusterFault.ROLL_REFUSED);
-    step(new WriterEvent.RollRefused());
-    if (core.state() == WriterState.RESIGNED) {
-      node.history.outcome(ClusterOutcome.ROLL_GAVE_WAY_TO_A_SEAL);
-    }
+    long timer = ++outcomeTimer;
+    world.after(
+        LIMITS.retryNanos(),
+        event(
+            () -> {
+              if (timer == outcomeTimer) {
+                rolls.checkOutcome();
+                if (core.state() == WriterState.SEALED) {
+                  node.history.outcome(ClusterOutcome.UNKNOWN_ROLL_FOUND_COMMITTED);
+                }
+              }
+            }));
   }
 
   @Override

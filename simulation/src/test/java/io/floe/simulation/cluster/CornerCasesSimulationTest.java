@@ -171,7 +171,10 @@ class CornerCasesSimulationTest {
 
   @Test
   void aFenceThatComesBeforeOpenIsAppliedCreatesTheCopyFenced() {
-    endsWith(ClusterOutcome.STAYED_FENCED_WHEN_OPENED, ClusterFault.FENCED_BEFORE_OPEN);
+    endsWith(
+        Special.UNINFORMED_WRITERS,
+        EnumSet.of(ClusterOutcome.STAYED_FENCED_WHEN_OPENED),
+        ClusterFault.FENCED_BEFORE_OPEN);
   }
 
   @Test
