@@ -108,7 +108,7 @@ final class Gone extends AbstractMatchingBehavior<PartitionCommand> {
         yield this;
       }
       case PartitionCommand.Delete silence -> Behaviors.stopped();
-      case PartitionCommand.TableLoaded ignored -> this;
+      case PartitionCommand.ProducersLoaded ignored -> this;
       case PartitionCommand.ChainChanged ignored -> this;
       case PartitionCommand.SettingsChanged ignored -> this;
       case PartitionCommand.WriterDrained ignored -> this;

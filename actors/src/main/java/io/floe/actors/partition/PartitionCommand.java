@@ -73,7 +73,8 @@ sealed interface PartitionCommand {
   /// The producer table at the open segment's base was read, or cannot be.
   ///
   /// @param segment that was the open one when the look-up began
-  record TableLoaded(SegmentId segment, @Nullable ProducerState table, @Nullable Throwable failure)
+  record ProducersLoaded(
+      SegmentId segment, @Nullable ProducerState producers, @Nullable Throwable failure)
       implements PartitionCommand {}
 
   /// The metadata log changed this partition.

@@ -82,7 +82,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
   public Behavior<PartitionCommand> onMessage(PartitionCommand command) {
     return switch (command) {
       case PartitionCommand.Append append -> onAppend(append);
-      case PartitionCommand.TableLoaded loaded -> onTableLoaded(loaded);
+      case PartitionCommand.ProducersLoaded loaded -> onProducersLoaded(loaded);
       case PartitionCommand.ChainChanged changed -> onChainChanged(changed);
       case PartitionCommand.SettingsChanged changed -> onSettingsChanged(changed);
       case PartitionCommand.Closing closing -> onClosing(closing);
@@ -137,27 +137,28 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
     getContext()
         .pipeToSelf(
             shared.tables().atBaseOfLast(record),
-            (table, failure) ->
-                new PartitionCommand.TableLoaded(record.last().id(), table, failure));
+            (producers, failure) ->
+                new PartitionCommand.ProducersLoaded(record.last().id(), producers, failure));
   }
 
-  private Behavior<PartitionCommand> onTableLoaded(PartitionCommand.TableLoaded loaded) {
+  private Behavior<PartitionCommand> onProducersLoaded(PartitionCommand.ProducersLoaded loaded) {
     isLoading = false;
-    ProducerState table = loaded.table();
+    ProducerState producers = loaded.producers();
     SegmentRecord segment = served.record().last();
     boolean wasTrimmed = !served.record().chain().get(0).id().equals(loadedFor);
-    if (!segment.id().equals(loaded.segment()) || (table == null && wasTrimmed)) {
+    if (!segment.id().equals(loaded.segment()) || (producers == null && wasTrimmed)) {
       // Another segment was opened meanwhile, its base is another one; or what was to be read went.
       load();
       return this;
     }
-    if (table == null) {
+    if (producers == null) {
       String message =
           "the producer state of partition " + served.id() + " cannot be read: " + loaded.failure();
       getContext().getLog().error(message);
       refuseHeld(AppendResult.Reason.STORE_FAILED, message);
     } else if (mayStart(segment)) {
-      startWriter(new WriterCore(segment, table, shared.writerSettings(), WriterTrace.NONE), false);
+      startWriter(
+          new WriterCore(segment, producers, shared.writerSettings(), WriterTrace.NONE), false);
       PartitionCommand.Roll wanted = rollWhenLoaded;
       if (wanted != null) {
         rollWhenLoaded = null;

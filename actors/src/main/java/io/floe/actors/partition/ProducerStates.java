@@ -181,7 +181,7 @@ final class ProducerStates {
                         StoreException.Category.IO,
                         "none of "
                             + holders
-                            + " gave the producer table at the end of segment "
+                            + " gave the producer state at the end of segment "
                             + segment.id()));
               }
               return CompletableFuture.supplyAsync(() -> roundsLeft - 1, later)
@@ -217,7 +217,7 @@ final class ProducerStates {
       ProducerState table = ProducerState.decode(bytes);
       return table.endOffset() == offset ? table : null;
     } catch (IllegalArgumentException e) {
-      LOG.atWarn().addKeyValue("cause", e.getMessage()).log("producer table of another node");
+      LOG.atWarn().addKeyValue("cause", e.getMessage()).log("producer state of another node");
       return null;
     }
   }
@@ -278,7 +278,7 @@ final class ProducerStates {
     } catch (CompletionException | IllegalArgumentException e) {
       throw new StoreException(
           StoreException.Category.DAMAGED,
-          "producer table at the base of segment " + segment + ": " + e.getMessage());
+          "producer state at the base of segment " + segment + ": " + e.getMessage());
     }
   }
 
@@ -301,13 +301,13 @@ final class ProducerStates {
       }
       LOG.atWarn()
           .addKeyValue("segment", segment.id())
-          .log("producer table is at {}, not at {}", table.endOffset(), expected);
+          .log("producer state is at {}, not at {}", table.endOffset(), expected);
     } catch (CompletionException | IllegalArgumentException e) {
       if (isWanted) {
         LOG.atWarn()
             .addKeyValue("segment", segment.id())
             .addKeyValue("cause", e.getMessage())
-            .log("producer table cannot be read: made again from the log");
+            .log("producer state cannot be read: rebuilding it from the log");
       }
     }
     return null;

@@ -609,9 +609,10 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   /// Turns the followers' frames into messages.
   private record Inbox(ActorRef<SegmentWriterCommand> self) implements WriterInbox {
     @Override
-    public void onAck(NodeId from, StoreIncarnation store, long life, long endOffset) {
+    public void onAck(NodeId from, StoreIncarnation store, long incarnation, long endOffset) {
       self.tell(
-          new SegmentWriterCommand.Followed(from, new FollowerEvent.Acked(store, life, endOffset)));
+          new SegmentWriterCommand.Followed(
+              from, new FollowerEvent.Acked(store, incarnation, endOffset)));
     }
 
     @Override

@@ -106,7 +106,7 @@ public final class StatusExchange extends AbstractMatchingBehavior<StatusExchang
   private void onTick() {
     NodeId self = shared.self().node();
     long now = System.nanoTime();
-    NodeStatus status = new NodeStatus(shortage(now), lateCopies.look(directory.behind(), now));
+    NodeStatus status = new NodeStatus(shortage(now), lateCopies.check(directory.behind(), now));
     own = status.encode();
     hear(self, status);
     for (NodeRecord node : state.get().nodes()) {

@@ -25,26 +25,26 @@ public final class LaggingReplicas {
   /// @param endOffset end of the segment
   public record Behind(SegmentId segment, NodeId node, long durableEnd, long endOffset) {}
 
-  private record Copy(SegmentId segment, NodeId node) {}
+  private record Replica(SegmentId segment, NodeId node) {}
 
   /// What a copy has to reach.
   ///
   /// @param sinceNanos when the segment ended there
   private record Debt(long endOffset, long sinceNanos, boolean isLate) {}
 
-  private Map<Copy, Debt> debts = new HashMap<>();
+  private Map<Replica, Debt> debts = new HashMap<>();
 
   /// Looks once more; the more often, the more exact.
   ///
   /// @param behind all copies that are behind now
   /// @return by node the segments whose copies there are late
-  public SortedMap<NodeId, SortedSet<SegmentId>> look(List<Behind> behind, long nowNanos) {
-    Map<Copy, Debt> next = new HashMap<>();
+  public SortedMap<NodeId, SortedSet<SegmentId>> check(List<Behind> behind, long nowNanos) {
+    Map<Replica, Debt> next = new HashMap<>();
     SortedMap<NodeId, SortedSet<SegmentId>> late = new TreeMap<>();
     for (Behind each : behind) {
-      Copy copy = new Copy(each.segment(), each.node());
-      Debt debt = debt(debts.get(copy), each, nowNanos);
-      next.put(copy, debt);
+      Replica replica = new Replica(each.segment(), each.node());
+      Debt debt = debt(debts.get(replica), each, nowNanos);
+      next.put(replica, debt);
       if (debt.isLate()) {
         late.computeIfAbsent(each.node(), _ -> new TreeSet<>()).add(each.segment());
       }
@@ -53,14 +53,14 @@ public final class LaggingReplicas {
     return late;
   }
 
-  private static Debt debt(@Nullable Debt before, Behind copy, long nowNanos) {
+  private static Debt debt(@Nullable Debt before, Behind replica, long nowNanos) {
     if (before == null) {
-      return new Debt(copy.endOffset(), nowNanos, false);
+      return new Debt(replica.endOffset(), nowNanos, false);
     }
     boolean isOverdue = nowNanos - before.sinceNanos() > TIMEOUT_NANOS;
-    return copy.durableEnd() >= before.endOffset()
+    return replica.durableEnd() >= before.endOffset()
         // One that took too long stays late until it has come the next stretch in time.
-        ? new Debt(copy.endOffset(), nowNanos, isOverdue)
+        ? new Debt(replica.endOffset(), nowNanos, isOverdue)
         : new Debt(before.endOffset(), before.sinceNanos(), before.isLate() || isOverdue);
   }
 }

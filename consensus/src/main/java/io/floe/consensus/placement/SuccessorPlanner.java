@@ -106,7 +106,7 @@ public final class SuccessorPlanner {
         || !livenessView.isWriterRegistered(place.last)) {
       return new NextPlacement.None(
           NextPlacement.Reason.WRITER_UNFIT,
-          "no copy can go from node " + from + " to node " + to + " with this writer");
+          "no replica can move from node " + from + " to node " + to + " with this writer");
     }
     List<NodeRecord> pool = new ArrayList<>(List.of(target));
     for (ReplicaId replica : place.last.replicas()) {
@@ -155,7 +155,7 @@ public final class SuccessorPlanner {
     others.removeIf(node -> finals.contains(node.replica()));
     others.sort(
         Comparator.<NodeRecord, Boolean>comparing(NodeRecord::isDraining)
-            .thenComparingInt(this::openCopies)
+            .thenComparingInt(this::openReplicas)
             .thenComparingLong(place::draw)
             .thenComparing(NodeRecord::id));
     for (NodeRecord node : others) {
@@ -212,7 +212,7 @@ public final class SuccessorPlanner {
     return metadata.load(node.id()).leaders() + placed(node.id())[0];
   }
 
-  private int openCopies(NodeRecord node) {
+  private int openReplicas(NodeRecord node) {
     NodeLoad load = metadata.load(node.id());
     return load.openCopies() + placed(node.id())[1];
   }
@@ -262,21 +262,23 @@ public final class SuccessorPlanner {
             NextPlacement.Reason.TOO_FEW_LIVE,
             "only "
                 + pool.size()
-                + " live nodes can take a copy, fewer than the ack quorum "
+                + " live nodes can hold a replica, fewer than the ack quorum "
                 + ackQuorum
                 + " of topic "
                 + topic.name());
       }
-      int wish = topic.copies(metadata.takerCount());
+      int replicationFactor = topic.copies(metadata.takerCount());
       // The only copy is on a node that is to leave: it gets a second one, to hand over to.
-      int copies = Math.min(isToLeave(writer) ? Math.max(wish, 2) : wish, pool.size());
+      int replicas =
+          Math.min(
+              isToLeave(writer) ? Math.max(replicationFactor, 2) : replicationFactor, pool.size());
       Comparator<NodeRecord> preference =
           Comparator.<NodeRecord, Boolean>comparing(NodeRecord::isDraining)
               .thenComparing(node -> !last.replicas().contains(node.replica()))
-              .thenComparingInt(SuccessorPlanner.this::openCopies)
+              .thenComparingInt(SuccessorPlanner.this::openReplicas)
               .thenComparingLong(this::draw)
               .thenComparing(NodeRecord::id);
-      List<NodeRecord> chosen = RackSpread.around(writer, pool, copies, preference);
+      List<NodeRecord> chosen = RackSpread.around(writer, pool, replicas, preference);
       count(writer, chosen);
       return new NextSegment(
           writer.writer(),

@@ -19,7 +19,7 @@ class LaggingReplicasTest {
 
   private boolean isLate(int second, long durableEnd, long endOffset) {
     SortedMap<NodeId, SortedSet<SegmentId>> late =
-        copies.look(
+        copies.check(
             durableEnd < endOffset
                 ? List.of(new Behind(SEGMENT, NODE, durableEnd, endOffset))
                 : List.of(),

@@ -73,7 +73,7 @@ class SuccessorPlannerTest {
     cluster.stop(2);
     assertThat(none(onRoll(cluster)).reason()).isEqualTo(NextPlacement.Reason.TOO_FEW_LIVE);
     assertThat(none(onFailure(cluster)).message())
-        .isEqualTo("only 1 live nodes can take a copy, fewer than the ack quorum 2 of topic t1");
+        .isEqualTo("only 1 live nodes can hold a replica, fewer than the ack quorum 2 of topic t1");
   }
 
   @Test

@@ -31,7 +31,7 @@ public sealed interface FollowerEvent {
   record SessionClosed() implements FollowerEvent {}
 
   /// One of the segment's entries in an `Acks`.
-  record Acked(StoreIncarnation store, long life, long endOffset) implements FollowerEvent {}
+  record Acked(StoreIncarnation store, long incarnation, long endOffset) implements FollowerEvent {}
 
   record Nacked(Nack nack) implements FollowerEvent {}
 

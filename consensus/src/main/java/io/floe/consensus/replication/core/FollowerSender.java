@@ -16,9 +16,9 @@ import io.floe.model.metadata.ReplicaId;
 ///
 /// What it holds to:
 /// - Only the incarnation that the segment names is listened to.
-/// - Acks of an older life of the follower's store are dropped; in a new life nothing is assumed
-///   before its standing is told, which replaces what was known, even if it is less. Within one
-///   life a durable end never shrinks.
+/// - Acks of an older incarnation of the follower's store are dropped; in a new incarnation nothing
+///   is assumed before its standing is told, which replaces what was known, even if it is less.
+///   Within one incarnation a durable end never shrinks.
 /// - A NACK is never an ack.
 ///
 /// Thread-safety: none. Source: `docs/internals/replication.md`.
@@ -50,8 +50,8 @@ public final class FollowerSender {
   private boolean isBlocked;
   private boolean isStepping;
 
-  /// The follower's life that is listened to; 0 before the first.
-  private long life;
+  /// The follower's incarnation that is listened to; 0 before the first.
+  private long incarnation;
 
   private long endOffset;
   private long nextOffset;
@@ -115,7 +115,7 @@ public final class FollowerSender {
       case FollowerEvent.Writable e -> isBlocked = false;
       case FollowerEvent.SessionOpened e -> sessionOpened(effects);
       case FollowerEvent.SessionClosed e -> isSessionOpen = false;
-      case FollowerEvent.Acked e -> acked(e.store(), e.life(), e.endOffset(), effects);
+      case FollowerEvent.Acked e -> acked(e.store(), e.incarnation(), e.endOffset(), effects);
       case FollowerEvent.Nacked e -> nacked(e.nack(), effects);
       case FollowerEvent.StatusTold e -> status(e.status(), effects);
       case FollowerEvent.FencedTold e -> fenced(e.fenced(), effects);
@@ -205,11 +205,11 @@ public final class FollowerSender {
   }
 
   /// Whether what a store says in one of its lives is to be heard now.
-  private boolean isCurrent(StoreIncarnation store, long itsLife, FollowerEffects effects) {
-    if (!store.equals(follower.incarnation()) || itsLife < life) {
+  private boolean isCurrent(StoreIncarnation store, long reported, FollowerEffects effects) {
+    if (!store.equals(follower.incarnation()) || reported < incarnation) {
       return false;
     }
-    if (itsLife > life) {
+    if (reported > incarnation) {
       // It was restarted, and may have less than it acked before.
       if (isStatusKnown) {
         isStatusKnown = false;
@@ -220,8 +220,8 @@ public final class FollowerSender {
     return true;
   }
 
-  private void acked(StoreIncarnation store, long itsLife, long end, FollowerEffects effects) {
-    if (!isCurrent(store, itsLife, effects)) {
+  private void acked(StoreIncarnation store, long reported, long end, FollowerEffects effects) {
+    if (!isCurrent(store, reported, effects)) {
       return;
     }
     newsNanos = nowNanos;
@@ -253,17 +253,17 @@ public final class FollowerSender {
   }
 
   private void status(Status status, FollowerEffects effects) {
-    if (!status.store().equals(follower.incarnation()) || status.life() < life) {
+    if (!status.store().equals(follower.incarnation()) || status.life() < incarnation) {
       return;
     }
     newsNanos = nowNanos;
-    boolean isNewLife = status.life() > life;
+    boolean isNewIncarnation = status.life() > incarnation;
     if (status.fencedAttempt() > 0) {
       stop(status.fencedAttempt(), effects);
       return;
     }
-    if (isNewLife) {
-      life = status.life();
+    if (isNewIncarnation) {
+      incarnation = status.life();
       ackedEnd = status.durableEnd();
       sent.clear();
       nextOffset = status.acceptedEnd();
@@ -342,7 +342,7 @@ public final class FollowerSender {
         + ", in flight "
         + sent.bytes()
         + " bytes"
-        + (isStatusKnown ? "" : ", standing unknown")
+        + (isStatusKnown ? "" : ", status unknown")
         + (isReady ? "" : ", not ready")
         + (isBlocked ? ", channel full" : "")
         + (isFenced ? ", fenced" : "");

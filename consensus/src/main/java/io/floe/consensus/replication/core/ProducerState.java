@@ -164,7 +164,8 @@ public final class ProducerState {
   public void replay(BatchInfo batch, long baseOffset) {
     if (baseOffset != endOffset) {
       throw new BrokenInvariant(
-          "I18 ProducerStateExact", "batch at " + baseOffset + " for a table at " + endOffset);
+          "I18 ProducerStateExact",
+          "batch at " + baseOffset + " for producer state at " + endOffset);
     }
     endOffset = Math.addExact(baseOffset, batch.recordCount());
     if (!batch.isIdempotent()) {
@@ -189,7 +190,8 @@ public final class ProducerState {
   public void passOver(long toOffset) {
     if (toOffset < endOffset) {
       throw new BrokenInvariant(
-          "I18 ProducerStateExact", "passing over to " + toOffset + " in a table at " + endOffset);
+          "I18 ProducerStateExact",
+          "passing over to " + toOffset + " in producer state at " + endOffset);
     }
     endOffset = toOffset;
   }
@@ -216,14 +218,14 @@ public final class ProducerState {
     check(bytes.length >= HEAD_BYTES, "has only " + bytes.length + " bytes");
     byte version = in.get();
     check(version == VERSION, "has format version " + version + "; this program reads " + VERSION);
-    ProducerState table = new ProducerState();
-    table.endOffset = in.getLong();
-    table.newestTimestamp = in.getLong();
+    ProducerState state = new ProducerState();
+    state.endOffset = in.getLong();
+    state.newestTimestamp = in.getLong();
     int count = in.getInt();
     check(
         count >= 0 && count <= in.remaining() / (PRODUCER_BYTES + BATCH_BYTES),
         "says " + count + " producers in " + in.remaining() + " bytes");
-    check(table.endOffset >= 0 && table.newestTimestamp >= 0, "has a negative position");
+    check(state.endOffset >= 0 && state.newestTimestamp >= 0, "has a negative position");
     for (int i = 0; i < count; i++) {
       check(in.remaining() >= PRODUCER_BYTES, "ends early");
       Producer producer = new Producer(in.getLong(), in.getShort());
@@ -239,16 +241,16 @@ public final class ProducerState {
           sequences >= producer.sequences && sequences <= SEQUENCES_MAX,
           "says " + sequences + " sequences");
       producer.sequences = sequences;
-      check(table.byId.put(producer.id, producer) == null, "has a producer twice");
-      table.linkLast(producer);
+      check(state.byId.put(producer.id, producer) == null, "has a producer twice");
+      state.linkLast(producer);
     }
     check(!in.hasRemaining(), "has " + in.remaining() + " bytes too many");
-    return table;
+    return state;
   }
 
   private static void check(boolean holds, String problem) {
     if (!holds) {
-      throw new IllegalArgumentException("producer table " + problem);
+      throw new IllegalArgumentException("producer state " + problem);
     }
   }
 

@@ -87,7 +87,7 @@ public final class WriterCore {
               + segment.id()
               + " begins at "
               + segment.baseOffset()
-              + " with a table at "
+              + " with producer state at "
               + producers.endOffset());
     }
     this.segment = segment;
@@ -429,8 +429,8 @@ public final class WriterCore {
     if (drainedNanos < 0) {
       drainedNanos = Math.max(0, nowNanos);
     }
-    boolean isPatient = nowNanos - drainedNanos < settings.rollGraceNanos();
-    if (isPatient && ends.isWorthWaiting(endOffset)) {
+    boolean isInGracePeriod = nowNanos - drainedNanos < settings.rollGraceNanos();
+    if (isInGracePeriod && ends.isWorthWaiting(endOffset)) {
       return; // Whoever is left out is copied again later.
     }
     become(WriterState.PROPOSED, WriterTrace.Action.PROPOSE_SEAL_AND_OPEN, "drained");
@@ -543,7 +543,10 @@ public final class WriterCore {
         queue.isEmpty() || state == WriterState.DRAINING || state == WriterState.PROPOSED,
         "I17 ProducerOrder",
         "requests queued");
-    check(producers.endOffset() == endOffset, "I18 ProducerStateExact", "table at another offset");
+    check(
+        producers.endOffset() == endOffset,
+        "I18 ProducerStateExact",
+        "producer state at another offset");
   }
 
   private void check(boolean holds, String invariant, String detail) {

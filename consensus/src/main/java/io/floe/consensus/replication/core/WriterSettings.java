@@ -44,9 +44,9 @@ public record WriterSettings(
         || leadershipTimeoutNanos < 1
         || stallNanos < 1) {
       throw new IllegalArgumentException(
-          "every patience of a writer must be positive: roll "
+          "every timeout of a writer must be positive: roll "
               + rollGraceNanos
-              + " ns, tenure "
+              + " ns, leadership check "
               + leadershipResendNanos
               + " and "
               + leadershipTimeoutNanos
