@@ -158,7 +158,7 @@ final class NodeComponents {
             livenessView::get,
             status::get,
             plane.calls(),
-            replication.upkeep(context.getSystem().scheduler()),
+            replication.operations(context.getSystem().scheduler()),
             id -> NativeRole.of(cluster, id));
     spawnWatched(
         Retention.create(

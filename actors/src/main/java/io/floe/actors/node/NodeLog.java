@@ -70,7 +70,7 @@ final class NodeLog implements LogService, Log {
       Supplier<@Nullable LivenessView> livenessView,
       Supplier<ClusterStatus> status,
       PeerRpc peers,
-      ReplicationOperations upkeep,
+      ReplicationOperations replication,
       Function<NodeId, @Nullable HostPort> nativeAddresses) {
     this.peers = peers;
     this.nodeId = nodeId;
@@ -92,7 +92,7 @@ final class NodeLog implements LogService, Log {
             scheduler,
             livenessView,
             status,
-            upkeep);
+            replication);
   }
 
   void publish(MetadataState applied) {

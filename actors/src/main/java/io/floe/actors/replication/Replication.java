@@ -257,7 +257,7 @@ public final class Replication {
   }
 
   /// What operators may ask of this node.
-  public ReplicationOperations upkeep(Scheduler scheduler) {
+  public ReplicationOperations operations(Scheduler scheduler) {
     return new ReplicationRequests(scrubs, seals, writers, metadataLog, livenessView, scheduler);
   }
 

@@ -66,7 +66,7 @@ class ReplicationStartTest {
 
       VerificationReport report =
           replication
-              .upkeep(kit.scheduler())
+              .operations(kit.scheduler())
               .verifyReplicas("early", null)
               .toCompletableFuture()
               .get(30, TimeUnit.SECONDS);
