@@ -44,7 +44,7 @@ public record BatchRun(
     int count = 0;
     long offset = baseOffset;
     long digest = digestBefore;
-    long maxTimestamp = SparseIndex.NO_TIMESTAMP;
+    long maxTimestamp = -1;
     Finding finding = Finding.VALID;
     while (at < batches.limit()) {
       finding = check(batches, at, offset, epoch);

@@ -24,11 +24,13 @@ final class CopyPlace {
   private final StoreLayout layout;
   private final Disk disk;
   private final StoreThread thread;
-  private final Housekeeping housekeeping;
+  private final MaintenanceThread maintenance;
+  private final FileAllocator allocator;
+  private final SegmentDeleter deleter;
   private final HeldSegments held;
   private final MarkBook marks;
   private final FenceBook fences;
-  private final Housekeeping.Task dropAtLeisure;
+  private final Runnable pruneWhenIdle;
   private final ChunkPool pool;
   private final Set<SegmentId> underWay = ConcurrentHashMap.newKeySet();
 
@@ -36,23 +38,25 @@ final class CopyPlace {
   private final Set<SegmentId> outlived = new HashSet<>();
 
   CopyPlace(
-      StoreLayout layout,
-      Disk disk,
-      StoreThread thread,
-      Housekeeping housekeeping,
+      StoreDirectory directory,
+      MaintenanceThread maintenance,
+      FileAllocator allocator,
+      SegmentDeleter deleter,
       HeldSegments held,
       MarkBook marks,
       FenceBook fences,
-      Housekeeping.Task dropAtLeisure,
+      Runnable pruneWhenIdle,
       ChunkPool pool) {
-    this.layout = layout;
-    this.disk = disk;
-    this.thread = thread;
-    this.housekeeping = housekeeping;
+    this.layout = directory.layout;
+    this.disk = directory.disk;
+    this.thread = directory.thread;
+    this.maintenance = maintenance;
+    this.allocator = allocator;
+    this.deleter = deleter;
     this.held = held;
     this.marks = marks;
     this.fences = fences;
-    this.dropAtLeisure = dropAtLeisure;
+    this.pruneWhenIdle = pruneWhenIdle;
     this.pool = pool;
   }
 
@@ -64,10 +68,10 @@ final class CopyPlace {
   }
 
   CompletableFuture<StorageFile> create(SegmentSpec spec) {
-    return housekeeping.compute(
+    return maintenance.compute(
         () -> {
-          refuseFailed();
-          housekeeping.makeDirectory(layout.segmentDirectory(spec.id()));
+          thread.throwIfFailed();
+          allocator.makeDirectory(layout.segmentDirectory(spec.id()));
           Path path = layout.copy(spec.id());
           disk.delete(path);
           return disk.openBlocks(path, StorageIo.Mode.CREATE);
@@ -80,7 +84,7 @@ final class CopyPlace {
 
   /// Runs something in order with housekeeping's other work.
   void execute(Runnable task) {
-    housekeeping.execute(task);
+    maintenance.execute(task);
   }
 
   /// The disk failed, not only a copy.
@@ -89,13 +93,6 @@ final class CopyPlace {
       thread.fail(
           new StoreException(
               StoreException.Category.FAILED, "a copy failed: " + cause.getMessage(), cause));
-    }
-  }
-
-  private void refuseFailed() throws StoreException {
-    StoreException failure = thread.failure();
-    if (failure != null) {
-      throw failure;
     }
   }
 
@@ -110,18 +107,18 @@ final class CopyPlace {
   /// Puts a copy in its place whose every byte is written. After a full disk it may be called
   /// again.
   CompletableFuture<Void> install(SegmentFooter footer, StorageFile file) {
-    return housekeeping.submit(() -> installNow(footer, file));
+    return maintenance.submit(() -> installNow(footer, file));
   }
 
   private void installNow(SegmentFooter footer, StorageFile file)
       throws StoreException, IOException {
-    refuseFailed();
+    thread.throwIfFailed();
     SegmentId id = footer.spec().id();
     if (outlived.contains(id)) {
       throw new StoreException(
           StoreException.Category.IO, "segment " + id + " was deleted while its copy came in");
     }
-    if (housekeeping.isStillDeleting(id)) {
+    if (deleter.isPinned(id)) {
       throw new StoreException(
           StoreException.Category.IO,
           "segment " + id + " was deleted here and a reader still needs its file; try again later");
@@ -156,14 +153,14 @@ final class CopyPlace {
     SegmentId id = footer.spec().id();
     SegmentTail tail = held.tail(id);
     if (tail != null) {
-      housekeeping.closeTail(tail);
+      allocator.close(tail);
     }
     disk.rename(layout.copy(id), layout.log(id));
     disk.syncDirectory(directory);
     marks.clearIfSpace(id);
     // Not synced: a loss of power brings `.copied` back, and the next opening does this again.
     disk.rename(layout.copied(id), layout.footer(id));
-    Housekeeping.truncate(layout.log(id), footer.sizeBytes());
+    Disk.truncate(layout.log(id), footer.sizeBytes());
     Disk.awaitValue(thread.release(id.value()));
     StoredSegment fresh = new StoredSegment(id, layout.log(id), new TailCache(pool));
     fresh.becomeSealed();
@@ -175,13 +172,13 @@ final class CopyPlace {
       old.delete(() -> {});
     }
     if (fences.remove(id)) {
-      housekeeping.whenIdle(dropAtLeisure);
+      pruneWhenIdle.run();
     }
   }
 
   /// Closes the file if there is one and removes it.
   CompletableFuture<Void> discard(SegmentSpec spec, @Nullable StorageFile file) {
-    return housekeeping.submit(
+    return maintenance.submit(
         () -> {
           if (file != null) {
             disk.io().close(file);

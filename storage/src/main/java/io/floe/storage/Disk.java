@@ -9,9 +9,11 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -206,6 +208,17 @@ final class Disk {
           new StoreException(
               StoreException.Category.FAILED, String.valueOf(cause.getMessage()), e));
       throw cause;
+    }
+  }
+
+  /// Shortens a file without a sync. Readers stop at the size in the footer, so a lost cut is
+  /// harmless.
+  static void truncate(Path log, long sizeBytes) throws IOException {
+    try (FileChannel channel =
+        FileNames.openPatiently(() -> FileChannel.open(log, StandardOpenOption.WRITE))) {
+      if (channel.size() > sizeBytes) {
+        channel.truncate(sizeBytes);
+      }
     }
   }
 

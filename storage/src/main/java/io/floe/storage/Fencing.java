@@ -31,6 +31,7 @@ final class Fencing {
   private final StoreThread thread;
   private final StoreLayout layout;
   private final ChunkPool pool;
+  private final FilePool files;
 
   Fencing(
       HeldSegments held,
@@ -38,13 +39,15 @@ final class Fencing {
       MarkBook marks,
       StoreThread thread,
       StoreLayout layout,
-      ChunkPool pool) {
+      ChunkPool pool,
+      FilePool files) {
     this.held = held;
     this.fences = fences;
     this.marks = marks;
     this.thread = thread;
     this.layout = layout;
     this.pool = pool;
+    this.files = files;
   }
 
   static void refuseRepeated(List<FenceRequest> requests) {
@@ -67,13 +70,9 @@ final class Fencing {
     }
   }
 
-  List<FenceAnswer> fence(
-      List<FenceRequest> requests, StoreIncarnation incarnation, Housekeeping housekeeping)
+  List<FenceAnswer> fence(List<FenceRequest> requests, StoreIncarnation incarnation)
       throws StoreException {
-    StoreException failure = thread.failure();
-    if (failure != null) {
-      throw failure;
-    }
+    thread.throwIfFailed();
     try {
       List<FenceAnswer.@Nullable Refused> refusals = new ArrayList<>();
       for (FenceRequest request : requests) {
@@ -87,10 +86,10 @@ final class Fencing {
       for (int i = 0; i < requests.size(); i++) {
         SegmentTail tail = held.tail(requests.get(i).spec().id());
         if (refusals.get(i) == null && tail != null) {
-          housekeeping.settle(tail);
+          tail.awaitSettled();
         }
       }
-      save(housekeeping);
+      save();
       List<FenceAnswer> answers = new ArrayList<>();
       for (int i = 0; i < requests.size(); i++) {
         FenceAnswer.Refused refused = refusals.get(i);
@@ -161,13 +160,13 @@ final class Fencing {
   }
 
   /// A fence must not fail for want of space while there are files that only wait to be used again.
-  private void save(Housekeeping housekeeping) throws StoreException {
+  private void save() throws StoreException {
     while (true) {
       try {
         fences.save();
         return;
       } catch (StoreException e) {
-        if (e.category() != StoreException.Category.NO_SPACE || !housekeeping.freePooled()) {
+        if (e.category() != StoreException.Category.NO_SPACE || !files.freeOldest()) {
           throw e;
         }
       }
@@ -201,13 +200,13 @@ final class Fencing {
     }
     StoreMarks.Marks marked = marks.of(id);
     if (tail != null) {
-      SegmentTail.Durable durable = tail.durable();
+      SegmentEnd durable = tail.durable();
       Fence fence = tail.fence();
       return new ReplicaStatus(
           tail.spec(),
-          durable.end(),
+          durable.offset(),
           durable.digest(),
-          marked.inDoubt().behind(durable.end()),
+          marked.inDoubt().behind(durable.offset()),
           marked.damaged(),
           fence,
           true);

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,7 +25,7 @@ final class HeldSegments {
   private final Map<SegmentId, RecoveredTail> recovered = new ConcurrentSkipListMap<>();
 
   /// What the journal carries; weakly consistent, either entry of a segment that changes is right.
-  private final Map<SegmentId, StoreThread.Journaled> unsealed = new ConcurrentSkipListMap<>();
+  private final Map<SegmentId, Journaled> unsealed = new ConcurrentSkipListMap<>();
 
   private final Set<SegmentId> leaving = new HashSet<>();
 
@@ -50,8 +51,20 @@ final class HeldSegments {
     return tails.values();
   }
 
-  Collection<StoreThread.Journaled> unsealed() {
+  Collection<Journaled> unsealed() {
     return unsealed.values();
+  }
+
+  /// The digest of an unsealed segment at `offset`, if it is known without reading.
+  OptionalLong knownDigest(SegmentId id, long offset) {
+    SegmentTail tail = tail(id);
+    if (tail != null) {
+      return tail.digestAt(offset);
+    }
+    RecoveredTail found = recovered(id);
+    return found != null && found.segment().endOffset() == offset
+        ? OptionalLong.of(found.segment().digest())
+        : OptionalLong.empty();
   }
 
   int count() {

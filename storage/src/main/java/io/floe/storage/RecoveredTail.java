@@ -17,7 +17,7 @@ record RecoveredTail(
     long position,
     boolean isRecorded,
     boolean isLost)
-    implements StoreThread.Journaled {
+    implements Journaled {
 
   /// A segment without a byte, made by a fence.
   static RecoveredTail empty(SegmentSpec spec, byte[] producerState, StoredSegment stored) {

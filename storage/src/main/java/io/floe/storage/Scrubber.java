@@ -19,7 +19,7 @@ final class Scrubber implements AutoCloseable {
 
   private final StoreLayout layout;
   private final Disk disk;
-  private final Housekeeping housekeeping;
+  private final MaintenanceThread maintenance;
   private final HeldSegments held;
   private final MarkBook marks;
   private final ExecutorService thread =
@@ -28,10 +28,14 @@ final class Scrubber implements AutoCloseable {
   private volatile boolean isClosed;
 
   Scrubber(
-      StoreLayout layout, Disk disk, Housekeeping housekeeping, HeldSegments held, MarkBook marks) {
+      StoreLayout layout,
+      Disk disk,
+      MaintenanceThread maintenance,
+      HeldSegments held,
+      MarkBook marks) {
     this.layout = layout;
     this.disk = disk;
-    this.housekeeping = housekeeping;
+    this.maintenance = maintenance;
     this.held = held;
     this.marks = marks;
   }
@@ -77,7 +81,7 @@ final class Scrubber implements AutoCloseable {
     }
     List<OffsetRange> fresh =
         found instanceof ScrubResult.Damaged damaged ? damaged.ranges() : List.of();
-    List<OffsetRange> all = Disk.awaitValue(housekeeping.compute(() -> mark(segment, fresh)));
+    List<OffsetRange> all = Disk.awaitValue(maintenance.compute(() -> mark(segment, fresh)));
     if (found instanceof ScrubResult.Damaged damaged) {
       return new ScrubResult.Damaged(id, all, damaged.sizeBytes(), damaged.problem());
     }

@@ -1,51 +1,42 @@
 package io.floe.storage;
 
-import io.floe.model.batch.BatchHeader;
-import io.floe.model.batch.ChainDigest;
 import io.floe.storage.io.AlignedMemory;
 import io.floe.storage.io.StorageFile;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// A segment that takes appends: the writer's side fills chunks, the store's thread writes them.
-///
-/// # States
+/// A segment that takes appends. It owns the life cycle, the fence and the one lock under which its
+/// three parts change: [AppendBuffer] (the appending thread), [CommitState] (the store thread) and
+/// [SegmentFile] (the maintenance thread). Bytes are copied outside that lock.
 ///
 /// ```
 /// NEW ──first reserve──> WARM ──idle──> COLD ──reserve──> WAKING ──group──> WARM
 ///  └───────────────── seal, delete or failure: CLOSED <──────────────────┘
 /// ```
 ///
-/// A segment that was found at opening begins as COLD, or as NEW when it has no bytes.
+/// NEW has no file. WARM has an open file, its last block in memory and an image of that block in
+/// the tail journal. COLD has neither file nor memory, and the journal may drop the image because
+/// nothing writes the block. WAKING has read the block back and waits for a commit group to put its
+/// image into the journal again. A recovered segment starts COLD, or NEW if it is empty.
 ///
-/// NEW has no file. WARM has an open file, its last block in memory and, in the tail journal, an
-/// image of that block. COLD has neither file nor memory; the journal may carry its record without
-/// the image, because nothing writes the block. So before the block is written again it is read
-/// back and a group puts its image into the journal: that is WAKING.
+/// In any state the segment may be fenced. It then drops appends, and takes recovery writes of the
+/// fence's attempt or a higher one. Everything is synced before the tail closes or a fence is
+/// reported.
 ///
-/// Apart from the state it may be fenced. Then normal appends are dropped and recovery writes of
-/// that attempt or a higher one are taken.
-///
-/// *Durable* is what the spec says: synced, or, of a segment that is synced later, written. The
-/// journal always names the end that is synced beside the new one, and nothing that ends the tail's
-/// life or is reported of a fence comes before everything is synced.
-///
-/// Thread-safety: [OpenSegment]; the methods for the store's thread and for housekeeping say so.
-/// The lock guards the fields that both sides touch; bytes are copied outside of it.
-final class SegmentTail implements OpenSegment, StoreThread.Journaled {
-  static final int BLOCK_BYTES = TailJournal.BLOCK_BYTES;
-
-  /// Most records of a segment that are written and not synced: so many may be missing behind what
-  /// is found after the machine went down.
+/// Thread-safety: see [OpenSegment]; the other methods are grouped by the thread that calls them.
+final class SegmentTail implements OpenSegment, Journaled {
+  /// The most records of a segment that can be acknowledged and unsynced, and so be lost with the
+  /// machine.
   static final long UNSYNCED_RECORDS_MAX = 1 << 20;
 
-  /// In place of an attempt: an append, not a recovery write.
+  /// The attempt number of an append that is not a recovery write.
   private static final long NORMAL = -1;
 
   enum State {
@@ -56,210 +47,116 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
     CLOSED
   }
 
+  /// What all tails of a store share.
+  ///
+  /// @param allocator asked to create, extend or reopen a tail's file; answers by [#notifySpace]
+  record Context(StoreThread thread, Consumer<SegmentTail> allocator, int indexIntervalBytes) {}
+
   private final SegmentSpec spec;
   private final StoreThread thread;
-  private final Housekeeping housekeeping;
-  private final int indexIntervalBytes;
+  private final Consumer<SegmentTail> allocator;
   private final StoredSegment stored;
-  private final SparseIndex index;
+  private final AppendBuffer buffer;
+  private final CommitState commits;
+  private final SegmentFile file = new SegmentFile();
 
-  /// Whether the journal spoke of it before: then it must be told when the segment goes.
+  /// Whether the journal had a record of the segment when this tail was created.
   private final boolean wasRecorded;
-
-  /// The end of a range in doubt, until that was written again; 0 for none.
-  private final long doubtEnd;
 
   private final Runnable onDoubtRewritten;
 
-  /// Base offset, length and epoch of a batch as they are stamped.
-  private final ByteBuffer stamp = ByteBuffer.allocate(BatchHeader.MAGIC);
+  private volatile DurabilityListener listener;
+  private volatile @Nullable Fence fence;
+  private volatile boolean isWaitingInflight;
+
+  /// The end of a range in doubt that has not been rewritten yet, or 0. Store thread only.
+  private long doubtEnd;
 
   // Guarded by this.
 
-  /// Null from the first durable batch on: then the descriptor has it for good, and thousands of
-  /// segments with many producers would take gigabytes.
+  /// Null once a batch is durable. The descriptor has it by then, and thousands of segments with
+  /// many producers would hold gigabytes.
   private byte @Nullable [] producerStateAtBase;
 
   private State state;
-  private @Nullable StorageFile file;
-
-  /// Whether the file was synced since it was opened here. Before that nobody knows which of its
-  /// size and extents an earlier process left unsynced. Growth is synced before it is used.
-  private boolean isFileSynced;
-
-  /// Blocks of the file that were given to it and may never have been written, from and to. Only a
-  /// sync of this file makes the first write to one durable.
-  private long unwrittenFrom;
-
-  private long unwrittenTo;
-
-  /// Groups since the file grew, and where they began: how large they are says how it should grow.
-  private long groupsSinceGrowth;
-
-  private long grownAtPosition;
-
-  private long allocated;
-  private long promised;
-  private long wanted;
-  private boolean isPreparing;
-  private boolean hasNoSpace;
-  private boolean isQueued;
-  private boolean isInGroup;
+  private long reservedPosition;
   private boolean isAppending;
-  private long durablePosition;
-  private long durableDigest;
+  private boolean isQueued;
 
-  /// Equal to what is durable, unless the segment is synced later.
-  private Durable synced;
-
-  /// How far the file has it. Behind that, up to what is durable, the last block is in the journal
-  /// and in memory only.
-  private long writtenPosition;
-
-  /// The next group has to write what only the journal has.
+  /// Whether the next group must write the bytes that only the journal has.
   private boolean isWriteDue;
 
-  private long lastUseNanos;
+  private long lastUseNanos = System.nanoTime();
   private int lastBlockCrc;
 
-  /// A segment that was found at opening: nobody kept the checksum of its last block.
+  /// True for a resumed segment until it first wakes: it has no [#lastBlockCrc].
   private boolean isEndUnverified;
 
-  private boolean isDoubtOpen;
-  private final BatchEnds ends;
-
-  private volatile DurabilityListener listener;
-  private volatile @Nullable Fence fence;
-  private volatile long position;
-  private volatile long endOffset;
-  private volatile long digest;
-  private volatile long durableEnd;
-  private volatile boolean isWaitingInflight;
-  private long maxTimestamp = SparseIndex.NO_TIMESTAMP;
-  private long indexedPosition = -1;
-
-  // The store's thread: what the running group takes along.
-  private long groupPosition;
-  private long groupEnd;
-  private long groupDigest;
-  private boolean isSyncedByGroup;
-  private boolean isInJournalOnly;
-
-  SegmentTail(
+  /// Starts a new segment.
+  static SegmentTail create(
       SegmentSpec spec,
       byte[] producerStateAtBase,
-      DurabilityListener listener,
-      StoreThread thread,
-      Housekeeping housekeeping,
       StoredSegment stored,
-      int indexIntervalBytes) {
-    this(
-        new Origin(spec, producerStateAtBase.clone(), stored, new SparseIndex(), null),
+      DurabilityListener listener,
+      Context context) {
+    return resume(
+        RecoveredTail.empty(spec, producerStateAtBase.clone(), stored),
+        0,
+        () -> {},
         listener,
-        thread,
-        housekeeping,
-        indexIntervalBytes);
-    stored.show(spec.baseOffset(), spec.baseOffset(), 0, index);
+        context);
   }
 
-  /// Where a segment goes on.
+  /// Continues a segment that recovery found or that a fence created.
   ///
-  /// @param doubtEnd end of a range in doubt behind `end`, 0 for none
-  /// @param onDoubtRewritten run on the store's thread when that range is durable again
-  record Start(
-      long end,
-      long position,
-      long digest,
-      boolean wasRecorded,
-      long doubtEnd,
-      Runnable onDoubtRewritten) {}
-
-  /// What a tail is made from.
-  ///
-  /// @param index without entries at or behind the start
-  private record Origin(
-      SegmentSpec spec,
-      @SuppressWarnings("ArrayRecordComponent") byte[] producerStateAtBase,
-      StoredSegment stored,
-      SparseIndex index,
-      @Nullable Start start) {}
-
-  /// Goes on with a segment that was found at opening or made by a fence.
+  /// @param doubtEnd the end of a range in doubt past the recovered end, or 0
+  /// @param onDoubtRewritten runs on the store thread when that range is durable again
   static SegmentTail resume(
       RecoveredTail found,
-      Start start,
+      long doubtEnd,
+      Runnable onDoubtRewritten,
       DurabilityListener listener,
-      StoreThread thread,
-      Housekeeping housekeeping,
-      int indexIntervalBytes) {
-    RecoveredSegment segment = found.segment();
-    SparseIndex index = found.index().below(start.position());
-    SegmentTail tail =
-        new SegmentTail(
-            new Origin(segment.spec(), segment.producerStateAtBase(), found.stored(), index, start),
-            listener,
-            thread,
-            housekeeping,
-            indexIntervalBytes);
-    found.stored().show(segment.spec().baseOffset(), start.end(), start.position(), index);
+      Context context) {
+    SegmentTail tail = new SegmentTail(found, doubtEnd, onDoubtRewritten, listener, context);
+    found
+        .stored()
+        .show(
+            found.spec().baseOffset(), found.segment().endOffset(), found.position(), tail.index());
     return tail;
   }
 
   private SegmentTail(
-      Origin origin,
+      RecoveredTail found,
+      long doubtEnd,
+      Runnable onDoubtRewritten,
       DurabilityListener listener,
-      StoreThread thread,
-      Housekeeping housekeeping,
-      int indexIntervalBytes) {
-    this.spec = origin.spec;
+      Context context) {
+    RecoveredSegment segment = found.segment();
+    SegmentEnd start = new SegmentEnd(segment.endOffset(), found.position(), segment.digest());
+    boolean isEmpty = start.position() == 0;
+    this.spec = segment.spec();
+    this.thread = context.thread;
+    this.allocator = context.allocator;
+    this.stored = found.stored();
+    this.buffer =
+        new AppendBuffer(
+            spec,
+            stored.cache,
+            found.index().below(start.position()),
+            context.indexIntervalBytes,
+            start);
+    this.commits = new CommitState(start);
+    this.wasRecorded = found.isRecorded();
+    this.doubtEnd = doubtEnd;
+    this.onDoubtRewritten = onDoubtRewritten;
+    this.producerStateAtBase = isEmpty ? segment.producerStateAtBase() : null;
+    this.state = isEmpty ? State.NEW : State.COLD;
+    this.reservedPosition = start.position();
+    this.isEndUnverified = !isEmpty;
     this.listener = listener;
-    this.thread = thread;
-    this.housekeeping = housekeeping;
-    this.stored = origin.stored;
-    this.index = origin.index;
-    this.indexIntervalBytes = indexIntervalBytes;
-    Start start = origin.start;
-    if (start == null) {
-      start =
-          new Start(spec.baseOffset(), 0, ChainDigest.start(spec.id().value()), false, 0, () -> {});
-    }
-    this.producerStateAtBase = start.position > 0 ? null : origin.producerStateAtBase;
-    this.endOffset = start.end;
-    this.durableEnd = start.end;
-    this.digest = start.digest;
-    this.durableDigest = start.digest;
-    this.position = start.position;
-    this.durablePosition = start.position;
-    this.synced = new Durable(start.end, start.position, start.digest);
-    this.writtenPosition = start.position;
-    this.promised = start.position;
-    this.wasRecorded = start.wasRecorded;
-    this.doubtEnd = start.doubtEnd;
-    this.isDoubtOpen = start.doubtEnd > 0;
-    this.onDoubtRewritten = start.onDoubtRewritten;
-    this.isEndUnverified = start.position > 0;
-    this.state = start.position > 0 ? State.COLD : State.NEW;
-    this.ends = new BatchEnds(start.end, start.position, start.digest);
-    this.lastUseNanos = System.nanoTime();
   }
 
-  @Override
-  public SegmentSpec spec() {
-    return spec;
-  }
-
-  StoredSegment stored() {
-    return stored;
-  }
-
-  SparseIndex index() {
-    return index;
-  }
-
-  /// Null when only the descriptor has it.
-  synchronized byte @Nullable [] producerStateAtBase() {
-    return producerStateAtBase;
-  }
+  // The appending thread.
 
   @Override
   public Space reserve(int sizeBytes) {
@@ -271,7 +168,6 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
     return reserveFor(attempt, sizeBytes);
   }
 
-  /// Whether writes of an attempt are taken; [#NORMAL] stands for appends.
   private boolean admits(long attempt) {
     Fence now = fence;
     return now == null ? attempt == NORMAL : now.admits(attempt);
@@ -286,43 +182,37 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
         isWaitingInflight = true;
         thread.awaitInflight(this);
       }
-      // It may have drained between the question and the entry, then nobody would tell.
+      // The bytes in flight may have drained before this tail was queued; no notice would come.
       if (!thread.admits(sizeBytes)) {
         return Space.PREPARING;
       }
     }
-    boolean mustPrepare = false;
+    boolean mustPrepare;
     Space answer;
     synchronized (this) {
       if (state == State.CLOSED || !admits(attempt)) {
         return Space.FAILED;
       }
       lastUseNanos = System.nanoTime();
-      long needed = position + sizeBytes;
-      if (state == State.WARM && needed <= allocated) {
-        promised = Math.max(promised, needed);
+      long needed = buffer.position() + sizeBytes;
+      if (state == State.WARM && needed <= file.allocatedBytes()) {
+        reservedPosition = Math.max(reservedPosition, needed);
         answer = Space.READY;
-        long ahead = Math.min(allocated, Housekeeping.GROW_BYTES_MAX) / 2;
-        if (!isPreparing && needed + ahead > allocated) {
-          wanted = Math.max(wanted, needed + 1);
-          mustPrepare = true;
-        }
+        mustPrepare = file.requestAhead(needed);
       } else {
-        answer = hasNoSpace ? Space.NO_SPACE : Space.PREPARING;
-        wanted = Math.max(wanted, needed);
-        mustPrepare = !isPreparing;
+        answer = file.hasNoSpace() ? Space.NO_SPACE : Space.PREPARING;
+        mustPrepare = file.request(needed);
       }
-      isPreparing |= mustPrepare;
     }
     if (mustPrepare) {
-      housekeeping.prepare(this);
+      allocator.accept(this);
     }
     return answer;
   }
 
   @Override
   public synchronized void giveBack() {
-    promised = position;
+    reservedPosition = buffer.position();
   }
 
   @Override
@@ -339,27 +229,32 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
   }
 
   private boolean append(long attempt, ByteBuffer batches, long baseOffset) {
-    long records = records(batches);
+    long records = AppendBuffer.countRecords(batches);
     if (!admits(attempt)) {
       return false;
     }
-    if (baseOffset != endOffset) {
+    if (baseOffset != buffer.endOffset()) {
       throw new IllegalArgumentException(
-          "base offset is " + baseOffset + ", must be the end offset " + endOffset);
+          "base offset is " + baseOffset + ", must be the end offset " + buffer.endOffset());
     }
-    long from = position;
+    long from = buffer.position();
     int sizeBytes = batches.remaining();
     synchronized (this) {
       if (!admits(attempt)) {
         return false;
       }
-      if (from + sizeBytes > promised) {
+      if (from + sizeBytes > reservedPosition) {
         throw new IllegalStateException(
-            "append of " + sizeBytes + " bytes at " + from + ", reserved up to " + promised);
+            "append of "
+                + sizeBytes
+                + " bytes at "
+                + from
+                + ", reserved up to "
+                + reservedPosition);
       }
       if (state == State.CLOSED) {
         // Its memory may belong to another segment by now.
-        endOffset = baseOffset + records;
+        buffer.skipTo(baseOffset + records);
         return false;
       }
       isAppending = true;
@@ -370,51 +265,21 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
       synchronized (this) {
         isAppending = false;
         if (!admits(attempt)) {
-          // A fence came meanwhile: nobody uses the rest of the room.
-          promised = position;
+          // The segment was fenced meanwhile, so the rest of the reservation stays unused.
+          reservedPosition = buffer.position();
         }
       }
     }
     return true;
   }
 
-  /// Offsets that the batches take together; nothing is taken when one of them is not whole.
-  private static long records(ByteBuffer batches) {
-    int at = batches.position();
-    long records = 0;
-    long next = 0;
-    do {
-      if (!BatchRun.isWhole(batches, at, batches.limit() - at)) {
-        throw new IllegalArgumentException(
-            "from byte "
-                + (at - batches.position())
-                + " of "
-                + batches.remaining()
-                + " on there is not one whole batch with a record");
-      }
-      if (records > 0 && BatchHeader.baseOffset(batches, at) != next) {
-        throw new IllegalArgumentException(
-            "batch of offset "
-                + BatchHeader.baseOffset(batches, at)
-                + " follows one that ends at "
-                + next);
-      }
-      records += BatchHeader.lastOffsetDelta(batches, at) + 1L;
-      next = BatchHeader.nextOffset(batches, at);
-      at += BatchHeader.sizeBytes(batches, at);
-    } while (at < batches.limit());
-    return records;
-  }
-
-  /// The bytes first, then, all at once, what says that they are there: a frame goes into one
-  /// group.
   private void take(ByteBuffer batches, long from, long baseOffset) {
-    copyStamped(batches, from, baseOffset);
+    buffer.copy(batches, from, baseOffset);
     int sizeBytes = batches.remaining();
     thread.appended(sizeBytes);
     boolean mustQueue;
     synchronized (this) {
-      note(batches, from, baseOffset);
+      buffer.publish(batches, from, baseOffset);
       mustQueue = !isQueued;
       isQueued = true;
     }
@@ -423,78 +288,31 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
     }
   }
 
-  private void copyStamped(ByteBuffer batches, long from, long baseOffset) {
-    long to = from;
-    long offset = baseOffset;
-    int left = batches.remaining();
-    for (int at = batches.position(); at < batches.limit(); ) {
-      int sizeBytes = BatchHeader.sizeBytes(batches, at);
-      stamp.putLong(0, offset);
-      stamp.putInt(BatchHeader.LENGTH, batches.getInt(at + BatchHeader.LENGTH));
-      stamp.putInt(BatchHeader.EPOCH, spec.epoch());
-      int stamped = stamp.capacity();
-      copy(stamp, 0, stamped, to, left);
-      copy(batches, at + stamped, sizeBytes - stamped, to + stamped, left - stamped);
-      offset += BatchHeader.lastOffsetDelta(batches, at) + 1L;
-      to += sizeBytes;
-      at += sizeBytes;
-      left -= sizeBytes;
-    }
-  }
+  // Any thread.
 
-  /// Moves the end behind the batches. The caller holds the lock.
-  private void note(ByteBuffer batches, long from, long baseOffset) {
-    long to = from;
-    long offset = baseOffset;
-    long running = digest;
-    for (int at = batches.position(); at < batches.limit(); ) {
-      int sizeBytes = BatchHeader.sizeBytes(batches, at);
-      if (indexedPosition < 0 || to - indexedPosition >= indexIntervalBytes) {
-        index.add(offset, to, running, maxTimestamp);
-        indexedPosition = to;
-      }
-      maxTimestamp = Math.max(maxTimestamp, BatchHeader.maxTimestamp(batches, at));
-      int crc = BatchHeader.crc(batches, at);
-      running = ChainDigest.next(running, offset, spec.epoch(), sizeBytes, crc);
-      offset += BatchHeader.lastOffsetDelta(batches, at) + 1L;
-      to += sizeBytes;
-      at += sizeBytes;
-      ends.add(offset, to, running);
-    }
-    digest = running;
-    endOffset = offset;
-    position = to;
-  }
-
-  private void copy(ByteBuffer source, int start, int sizeBytes, long to, int neededBytes) {
-    int done = 0;
-    while (done < sizeBytes) {
-      TailChunk chunk = stored.cache.chunkToWrite(to + done, neededBytes - done);
-      int at = (int) (to + done - chunk.position());
-      int part = Math.min(sizeBytes - done, chunk.sizeBytes() - at);
-      chunk.bytes.put(at, source, start + done, part);
-      done += part;
-    }
+  @Override
+  public SegmentSpec spec() {
+    return spec;
   }
 
   @Override
   public long endOffset() {
-    return endOffset;
+    return buffer.endOffset();
   }
 
   @Override
   public long durableEnd() {
-    return durableEnd;
+    return commits.durableOffset();
   }
 
   @Override
   public long sizeBytes() {
-    return position;
+    return buffer.position();
   }
 
   @Override
   public long digest() {
-    return digest;
+    return buffer.digest();
   }
 
   @Override
@@ -503,211 +321,55 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
   }
 
   @Override
+  public synchronized @Nullable TailSlice unsyncedSlice(long fromOffset, int maxBytes) {
+    return state == State.CLOSED ? null : buffer.slice(fromOffset, maxBytes);
+  }
+
+  @Override
   public @Nullable Fence fence() {
     return fence;
   }
 
-  @Override
-  public synchronized @Nullable TailSlice unsyncedSlice(long fromOffset, int maxBytes) {
-    if (state == State.CLOSED) {
-      return null;
-    }
-    int from = ends.find(fromOffset);
-    if (fromOffset < spec.baseOffset() || from == BatchEnds.NO_BOUNDARY) {
-      throw new IllegalArgumentException(
-          "offset "
-              + fromOffset
-              + " is no batch boundary of segment "
-              + spec.id()
-              + ", ["
-              + spec.baseOffset()
-              + ", "
-              + endOffset
-              + ")");
-    }
-    if (from == BatchEnds.FORGOTTEN) {
-      return null;
-    }
-    long digestBefore = ends.digest(from);
-    if (from == ends.last()) {
-      return new TailSlice(
-          new MemorySlice(List.of(), 0, 0, fromOffset), fromOffset, digestBefore, digestBefore);
-    }
-    long start = ends.position(from);
-    TailChunk chunk = stored.cache.chunkAt(start);
-    if (chunk == null) {
-      return null;
-    }
-    // Within one chunk the bytes need no copy to be sent.
-    long limit = Math.min(start + Math.max(0, maxBytes), chunk.endPosition());
-    int to = Math.max(from + 1, ends.floorByPosition(limit));
-    long end = ends.position(to);
-    List<TailChunk> pinned = stored.cache.pin(start, end);
-    if (pinned == null) {
-      return null;
-    }
-    return new TailSlice(
-        new MemorySlice(pinned, start, (int) (end - start), ends.offset(to)),
-        fromOffset,
-        digestBefore,
-        ends.digest(to));
-  }
-
-  /// The digest at a boundary that is remembered. Any thread.
-  synchronized OptionalLong digestAt(long offset) {
-    int at = ends.find(offset);
-    return at < 0 ? OptionalLong.empty() : OptionalLong.of(ends.digest(at));
-  }
-
-  /// How far it is durable. Any thread.
-  record Durable(long end, long position, long digest) {}
-
-  synchronized Durable durable() {
-    return new Durable(durableEnd, durablePosition, durableDigest);
-  }
-
-  /// Whether the journal may speak of it.
-  synchronized boolean isRecorded() {
-    return wasRecorded || durablePosition > 0;
-  }
-
-  /// From now on somebody else hears of it.
-  void listener(DurabilityListener now) {
-    listener = now;
-  }
-
-  /// Takes no normal appends any more, and no recovery writes of lower attempts. Any thread; a
-  /// lower attempt than the known one changes nothing.
+  /// Refuses appends, and recovery writes of lower attempts, from now on. Never lowers the fence.
   synchronized void fence(Fence now) {
     Fence known = fence;
     if (known == null || known.attempt() < now.attempt()) {
       fence = now;
       if (!isAppending) {
-        promised = position;
+        reservedPosition = buffer.position();
       }
     }
   }
 
-  /// Whether the file has everything appended, synced, and nothing is being appended.
-  synchronized boolean isSettled() {
-    return !isAppending && !isInGroup && isInFile();
+  StoredSegment stored() {
+    return stored;
   }
 
-  private boolean isInFile() {
-    return position == synced.position && position == writtenPosition;
+  SparseIndex index() {
+    return buffer.index();
   }
 
-  /// Whether [StoreThread#settle] is all that is missing. Any thread.
-  synchronized boolean canBeSettled() {
-    return !isInGroup && position == durablePosition && !isInFile();
+  /// Null if only the descriptor has it.
+  synchronized byte @Nullable [] producerStateAtBase() {
+    return producerStateAtBase;
   }
 
-  // The store's thread.
-
-  /// Takes a snapshot for a group. False when there is nothing to do.
-  synchronized boolean beginGroup() {
-    if (isInGroup) {
-      throw new IllegalStateException("segment " + spec.id() + " is in a group already");
-    }
-    isQueued = false;
-    boolean mustWrite = isWriteDue;
-    isWriteDue = false;
-    boolean isIdle = position == durablePosition && (!mustWrite || position == writtenPosition);
-    if (state == State.CLOSED || (state != State.WAKING && isIdle)) {
-      return false;
-    }
-    groupPosition = position;
-    groupEnd = endOffset;
-    groupDigest = digest;
-    isInGroup = true;
-    isInJournalOnly = !mustWrite && mayStayInJournal();
-    return true;
+  /// The digest at a batch boundary that is still in memory.
+  synchronized OptionalLong digestAt(long offset) {
+    return buffer.digestAt(offset);
   }
 
-  /// Whether the group's record holds all that the file lacks: the image of the last block does,
-  /// unless something lies before that block.
-  private boolean mayStayInJournal() {
-    return thread.isWritingLater()
-        && state == State.WARM
-        && groupPosition % BLOCK_BYTES != 0
-        && AlignedMemory.roundDown(groupPosition, BLOCK_BYTES) <= writtenPosition
-        && fence == null
-        && !spec.isSyncedLater();
+  synchronized SegmentEnd durable() {
+    return commits.durable();
   }
 
-  /// Whether the last group left bytes in the journal that the file lacks.
-  boolean isInJournalOnly() {
-    return isInJournalOnly;
+  /// Whether the journal may have a record of this segment.
+  synchronized boolean isRecorded() {
+    return wasRecorded || commits.durablePosition() > 0;
   }
 
-  /// Has the next group write what only the journal has.
-  ///
-  /// @return whether the segment has to be queued for that
-  synchronized boolean wantWrite() {
-    isWriteDue = true;
-    boolean mustQueue = !isQueued;
-    isQueued = true;
-    return mustQueue;
-  }
-
-  /// Whether the group's bytes may be reported before they are synced. Never those of a fenced
-  /// segment, which a sealer counts on, nor the image of a block that is about to be written again.
-  synchronized boolean mayBeSyncedLater() {
-    return spec.isSyncedLater()
-        && fence == null
-        && state != State.WAKING
-        && groupEnd - synced.end < UNSYNCED_RECORDS_MAX;
-  }
-
-  /// Whether a sync of the journal does not cover the writes to this file since its last one.
-  synchronized boolean mustSyncApartFrom(StorageFile journal) {
-    String domain = file().flushDomain();
-    long syncedHere = Math.min(synced.position, writtenPosition);
-    isSyncedByGroup =
-        !isInJournalOnly
-            && (!isFileSynced
-                || (groupPosition > unwrittenFrom
-                    && AlignedMemory.roundUp(syncedHere, BLOCK_BYTES) < unwrittenTo)
-                || domain == null
-                || !domain.equals(journal.flushDomain()));
-    return isSyncedByGroup;
-  }
-
-  int recordBytes() {
-    return TailRecord.HEADER_BYTES + (int) (groupPosition % BLOCK_BYTES);
-  }
-
-  void putRecord(ByteBuffer target) {
-    // A group that only wakes the segment holds no new data: nothing of it can be in doubt.
-    boolean isWaking = groupPosition == durablePosition;
-    TailRecord.put(
-        target,
-        spec,
-        isWaking,
-        synced.end,
-        synced.position,
-        synced.digest,
-        groupEnd,
-        groupPosition,
-        groupDigest,
-        image(groupPosition));
-  }
-
-  private MemorySegment image(long upTo) {
-    int sizeBytes = (int) (upTo % BLOCK_BYTES);
-    if (sizeBytes == 0) {
-      return MemorySegment.NULL;
-    }
-    long start = upTo - sizeBytes;
-    TailChunk chunk = stored.cache.chunkAt(start);
-    return chunk == null
-        ? MemorySegment.NULL
-        : chunk.memory.asSlice(start - chunk.position(), sizeBytes);
-  }
-
-  @Override
-  public int carriedBytesMax() {
-    return TailRecord.BYTES_MAX;
+  void listener(DurabilityListener now) {
+    listener = now;
   }
 
   @Override
@@ -717,181 +379,235 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
     }
     long upTo;
     synchronized (this) {
-      upTo = synced.position;
+      upTo = commits.syncedPosition();
     }
-    return index.below(upTo);
-  }
-
-  /// Under the lock, since [#cool] gives the block's memory away: another segment's bytes in its
-  /// place would be written over good records by the next opening. An idle segment needs no image,
-  /// nothing writes its block, and what [#wake] brings back into memory may be half there.
-  @Override
-  public synchronized void putCarried(ByteBuffer target) {
-    if (durablePosition == 0) {
-      return;
-    }
-    TailRecord.put(
-        target,
-        spec,
-        true,
-        durableEnd,
-        durablePosition,
-        durableDigest,
-        durableEnd,
-        durablePosition,
-        durableDigest,
-        state == State.COLD ? MemorySegment.NULL : image(durablePosition));
+    return index().below(upTo);
   }
 
   StorageFile file() {
-    StorageFile open = file;
+    StorageFile open = file.handle();
     if (open == null) {
       throw new IllegalStateException("segment " + spec.id() + " has no open file");
     }
     return open;
   }
 
-  /// Adds the group's bytes of each chunk that it touches.
-  void addWrites(StoreThread target) {
-    long from = AlignedMemory.roundDown(writtenPosition, BLOCK_BYTES);
-    if (isInJournalOnly || groupPosition == writtenPosition) {
-      return;
-    }
-    while (from < groupPosition) {
-      TailChunk chunk = stored.cache.chunkAt(from);
-      if (chunk == null) {
-        throw new IllegalStateException(
-            "segment " + spec.id() + " has no memory for position " + from);
-      }
-      long end = Math.min(groupPosition, chunk.endPosition());
-      target.addSegmentWrite(
-          file(), from, chunk.memory.asSlice(from - chunk.position(), end - from));
-      from = end;
-    }
-  }
+  // The store thread.
 
-  /// Everything that is durable is synced.
-  synchronized void becameSynced() {
-    synced = new Durable(durableEnd, durablePosition, durableDigest);
-    isFileSynced |= isSyncedByGroup;
-  }
-
-  /// The group is durable. Returns how many bytes became so.
+  /// Takes what is appended into a commit group. Returns false if there is nothing to commit.
   ///
-  /// @param isSynced false when it is only written
+  /// @param mayDeferWrite whether the store lets a last block stay in the journal for a while
+  synchronized boolean beginGroup(boolean mayDeferWrite) {
+    if (commits.isInGroup()) {
+      throw new IllegalStateException("segment " + spec.id() + " is already in a commit group");
+    }
+    isQueued = false;
+    boolean mustWrite = isWriteDue;
+    isWriteDue = false;
+    long position = buffer.position();
+    boolean isIdle =
+        position == commits.durablePosition()
+            && (!mustWrite || position == commits.writtenPosition());
+    if (state == State.CLOSED || (state != State.WAKING && isIdle)) {
+      return false;
+    }
+    commits.beginGroup(
+        buffer,
+        mayDeferWrite
+            && !mustWrite
+            && state == State.WARM
+            && fence == null
+            && !spec.isSyncedLater());
+    return true;
+  }
+
+  boolean isInJournalOnly() {
+    return commits.isInJournalOnly();
+  }
+
+  /// Makes the next group write the bytes that only the journal has. Returns whether the caller
+  /// must queue this tail.
+  synchronized boolean requestWrite() {
+    isWriteDue = true;
+    boolean mustQueue = !isQueued;
+    isQueued = true;
+    return mustQueue;
+  }
+
+  /// Whether the group may be acknowledged before it is synced. A fenced segment may not, because a
+  /// sealer relies on its end. A waking one may not, because its last block is about to be
+  /// rewritten.
+  synchronized boolean mayBeSyncedLater() {
+    return spec.isSyncedLater()
+        && fence == null
+        && state != State.WAKING
+        && commits.unsyncedRecords() < UNSYNCED_RECORDS_MAX;
+  }
+
+  /// See [SegmentFile#planSync].
+  synchronized boolean mustSyncApartFrom(StorageFile journal) {
+    return file.planSync(file().flushDomain(), journal, commits);
+  }
+
+  int recordBytes() {
+    return TailRecord.HEADER_BYTES + (int) (commits.groupPosition() % Disk.BLOCK_BYTES);
+  }
+
+  void putRecord(ByteBuffer target) {
+    commits.putRecord(target, spec, buffer.lastBlock(commits.groupPosition()));
+  }
+
+  @Override
+  public int carriedBytesMax() {
+    return TailRecord.BYTES_MAX;
+  }
+
+  /// Holds the lock because [#cool] gives the block's memory away, and recovery would write another
+  /// segment's bytes over good records. A COLD segment carries no image: nothing writes its block,
+  /// and [#wake] may have restored only part of it.
+  @Override
+  public synchronized void putCarried(ByteBuffer target) {
+    long position = commits.durablePosition();
+    if (position > 0) {
+      commits.putCarried(
+          target, spec, state == State.COLD ? MemorySegment.NULL : buffer.lastBlock(position));
+    }
+  }
+
+  void addWrites(GroupCommit commit) {
+    long written = commits.writtenPosition();
+    if (!commits.isInJournalOnly() && commits.groupPosition() != written) {
+      buffer.addWrites(
+          commit,
+          file(),
+          AlignedMemory.roundDown(written, Disk.BLOCK_BYTES),
+          commits.groupPosition());
+    }
+  }
+
+  /// Everything durable is now synced.
+  synchronized void becameSynced() {
+    commits.becameSynced();
+    file.becameSynced();
+  }
+
+  /// Publishes the group as durable and returns how many bytes it added.
+  ///
+  /// @param isSynced false if the group is only written
   long endGroup(boolean isSynced) {
+    long offset = commits.groupOffset();
+    long position = commits.groupPosition();
     long before;
     boolean isAwake;
     synchronized (this) {
-      before = durablePosition;
-      durablePosition = groupPosition;
-      durableDigest = groupDigest;
-      durableEnd = groupEnd;
-      if (groupPosition > before) {
+      before = commits.durablePosition();
+      commits.endGroup();
+      if (position > before) {
         producerStateAtBase = null;
       }
-      if (!isInJournalOnly) {
-        writtenPosition = groupPosition;
-      }
-      // While it still counts as in a group: a seal that closes the tail now must see this end.
-      stored.extend(groupEnd, groupPosition, !isInJournalOnly);
-      isInGroup = false;
-      groupsSinceGrowth++;
+      // Under the lock: a seal that closes the tail right after must see this end.
+      stored.extend(offset, position, !commits.isInJournalOnly());
+      file.countGroup();
       if (isSynced) {
         becameSynced();
       }
       isAwake = state == State.WAKING;
       if (isAwake) {
         state = State.WARM;
-        isPreparing = false;
+        file.woken();
       }
       lastUseNanos = System.nanoTime();
     }
-    if (groupPosition > before) {
-      stored.cache.becameDurable(before, groupPosition);
-      if (isDoubtOpen && groupEnd >= doubtEnd) {
-        isDoubtOpen = false;
+    if (position > before) {
+      stored.cache.becameDurable(before, position);
+      if (doubtEnd > 0 && offset >= doubtEnd) {
+        doubtEnd = 0;
         onDoubtRewritten.run();
       }
-      listener.onDurable(groupEnd);
+      listener.onDurable(offset);
     }
     if (isAwake) {
       listener.onSpace();
     }
-    return groupPosition - before;
+    return position - before;
   }
 
-  /// Bytes in flight became durable, or the housekeeping has news.
-  void tellSpace() {
+  /// Tells the listener that a reservation may now get another answer.
+  void notifySpace() {
     isWaitingInflight = false;
     listener.onSpace();
   }
 
-  void tellFailed(StoreException cause) {
+  void notifyFailed(StoreException cause) {
     synchronized (this) {
       state = State.CLOSED;
     }
     listener.onFailed(cause);
   }
 
-  // Housekeeping.
+  // The maintenance thread.
 
   synchronized State state() {
     return state;
   }
 
-  synchronized long allocated() {
-    return allocated;
+  synchronized long allocatedBytes() {
+    return file.allocatedBytes();
   }
 
-  /// How far the file must reach at least.
-  synchronized long wanted() {
-    return wanted;
+  synchronized long wantedBytes() {
+    return file.wantedBytes();
+  }
+
+  synchronized long meanGroupBytes() {
+    return file.meanGroupBytes(commits.durablePosition());
+  }
+
+  synchronized long lastUseNanos() {
+    return lastUseNanos;
   }
 
   synchronized @Nullable StorageFile openFile() {
-    return file;
+    return file.handle();
   }
 
   synchronized void opened(StorageFile opened) {
-    file = opened;
-    isFileSynced = false;
+    file.opened(opened);
   }
 
-  /// The file now reaches up to `newAllocated`. A new segment becomes usable.
-  ///
-  /// @param newUnwrittenFrom from where on its blocks have never been written; behind the end when
-  ///   all have
-  synchronized void prepared(long newAllocated, long newUnwrittenFrom) {
-    if (newUnwrittenFrom < newAllocated) {
-      boolean isPassed = unwrittenTo <= synced.position;
-      unwrittenFrom = isPassed ? newUnwrittenFrom : Math.min(unwrittenFrom, newUnwrittenFrom);
-      unwrittenTo = newAllocated;
-    }
-    groupsSinceGrowth = 0;
-    grownAtPosition = durablePosition;
-    allocated = newAllocated;
-    hasNoSpace = false;
-    isPreparing = false;
+  synchronized @Nullable StorageFile takeFile() {
+    return file.release();
+  }
+
+  synchronized void foundNoSpace() {
+    file.foundNoSpace();
+  }
+
+  /// The file has grown, see [SegmentFile#grown]. A new segment becomes usable.
+  synchronized void prepared(long sizeBytes, long unwrittenFrom) {
+    file.grown(sizeBytes, unwrittenFrom, commits);
     if (state == State.NEW) {
       state = State.WARM;
     }
   }
 
-  /// Since the file grew.
-  synchronized long meanGroupBytes() {
-    return (durablePosition - grownAtPosition) / Math.max(1, groupsSinceGrowth);
+  /// Whether [#endVerified] must precede [#wake].
+  synchronized boolean isEndUnverified() {
+    return isEndUnverified;
   }
 
-  synchronized void foundNoSpace() {
-    hasNoSpace = true;
+  /// Takes over what the verification of a resumed segment found.
+  synchronized void endVerified(long fileBytes, long maxTimestamp) {
+    file.resumed(fileBytes, commits.durablePosition());
+    buffer.resumeIndex(maxTimestamp);
   }
 
-  /// Puts the last block back into memory, so that a group can write its image.
+  /// Restores the last block to memory and queues a group that journals its image.
   ///
-  /// @return false when the bytes are not those that were let go
+  /// @return false if the block differs from the one that [#cool] dropped
   boolean wake(StorageFile opened, MemorySegment block) {
-    int sizeBytes = (int) (durablePosition % BLOCK_BYTES);
+    long durablePosition = commits.durablePosition();
+    int sizeBytes = (int) (durablePosition % Disk.BLOCK_BYTES);
     if (sizeBytes > 0) {
       ByteBuffer bytes = block.asByteBuffer();
       if (!isEndUnverified && crcOf(bytes.slice(0, sizeBytes)) != lastBlockCrc) {
@@ -901,8 +617,7 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
     }
     synchronized (this) {
       isEndUnverified = false;
-      file = opened;
-      isFileSynced = false;
+      file.opened(opened);
       state = State.WAKING;
       isQueued = true;
     }
@@ -910,45 +625,23 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
     return true;
   }
 
-  /// Whether the end still has to be verified before the last block is taken into memory.
-  synchronized boolean isEndUnverified() {
-    return isEndUnverified;
-  }
-
-  /// What the verification of a resumed segment found.
-  ///
-  /// @param newAllocated how far the file reaches
-  synchronized void endVerified(long newAllocated, long newMaxTimestamp) {
-    allocated = newAllocated;
-    unwrittenFrom = AlignedMemory.roundUp(durablePosition, BLOCK_BYTES);
-    unwrittenTo = newAllocated;
-    maxTimestamp = newMaxTimestamp;
-    int entries = index.size();
-    indexedPosition = entries == 0 ? -1 : index.get(entries - 1).position();
-  }
-
-  synchronized long lastUseNanos() {
-    return lastUseNanos;
-  }
-
-  /// Lets go of file and memory if nothing needs them. Returns the file to close, or null.
+  /// Gives up file and memory if nothing needs them. Returns the file to close, or null.
   synchronized @Nullable StorageFile cool() {
     if (state != State.WARM
         || isQueued
-        || isInGroup
-        || isPreparing
+        || commits.isInGroup()
+        || file.isPreparing()
         || !isInFile()
-        || promised > position) {
+        || reservedPosition > buffer.position()) {
       return null;
     }
-    MemorySegment image = image(durablePosition);
+    MemorySegment image = buffer.lastBlock(commits.durablePosition());
     lastBlockCrc = image.byteSize() == 0 ? 0 : crcOf(image.asByteBuffer());
-    StorageFile open = file;
-    file = null;
+    StorageFile open = file.release();
     state = State.COLD;
     stored.cache.clear();
     stored.becameIdle();
-    ends.reset(endOffset, position, digest);
+    buffer.forgetBoundaries();
     return open;
   }
 
@@ -958,22 +651,47 @@ final class SegmentTail implements OpenSegment, StoreThread.Journaled {
     return (int) crc.getValue();
   }
 
-  /// Takes no more appends. Returns whether the file has everything appended, synced.
-  synchronized boolean close() {
-    if (isAppending || isInGroup || !isInFile()) {
+  /// Blocks until everything appended is in the file and synced. The segment must be fenced.
+  void awaitSettled() throws StoreException {
+    while (!isSettled()) {
+      awaitGroup();
+    }
+  }
+
+  /// Blocks until everything appended is in the file and synced, and takes no appends after that.
+  void close() throws StoreException {
+    while (!tryClose()) {
+      awaitGroup();
+    }
+  }
+
+  synchronized boolean tryClose() {
+    if (!isSettled()) {
       return false;
     }
     state = State.CLOSED;
     return true;
   }
 
-  synchronized @Nullable StorageFile takeFile() {
-    StorageFile open = file;
-    file = null;
-    return open;
+  synchronized boolean isSettled() {
+    return !isAppending && !commits.isInGroup() && isInFile();
   }
 
-  synchronized long durablePosition() {
-    return durablePosition;
+  private boolean isInFile() {
+    return commits.isInFile(buffer.position());
+  }
+
+  private synchronized boolean lacksOnlyDeferredWork() {
+    return !commits.isInGroup() && buffer.position() == commits.durablePosition() && !isInFile();
+  }
+
+  private void awaitGroup() throws StoreException {
+    thread.throwIfFailed();
+    if (lacksOnlyDeferredWork()) {
+      Disk.awaitValue(thread.settle());
+    } else {
+      // A group takes about as long as a sync.
+      LockSupport.parkNanos(100_000);
+    }
   }
 }

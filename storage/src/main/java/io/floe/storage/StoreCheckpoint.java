@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -31,31 +30,6 @@ record StoreCheckpoint(Map<Long, SparseIndex> indexes) {
   static final StoreCheckpoint NONE = new StoreCheckpoint(Map.of());
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreCheckpoint.class);
-
-  /// 32 MiB, for 128 GiB of unsealed segments. Others are read as a whole.
-  private static final int ENTRIES_MAX = 1 << 20;
-
-  /// What is synced now.
-  ///
-  /// @param smallestBytes a segment with less is left out: it is read as fast as it is looked up
-  static StoreCheckpoint of(
-      Collection<? extends StoreThread.Journaled> unsealed, long smallestBytes) {
-    Map<Long, SparseIndex> indexes = new TreeMap<>();
-    long entries = 0;
-    for (StoreThread.Journaled each : unsealed) {
-      SparseIndex index = each.syncedIndex();
-      if (index.size() == 0 || index.get(index.size() - 1).position() < smallestBytes) {
-        continue;
-      }
-      index.thin(SparseIndex.IDLE_INTERVAL_BYTES);
-      entries += index.size();
-      if (entries > ENTRIES_MAX) {
-        break;
-      }
-      indexes.put(each.spec().id().value(), index);
-    }
-    return new StoreCheckpoint(indexes);
-  }
 
   /// Null when nothing is known of a segment.
   @Nullable SparseIndex index(long segment) {

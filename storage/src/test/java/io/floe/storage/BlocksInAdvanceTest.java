@@ -3,6 +3,7 @@ package io.floe.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.SegmentId;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.Transfer;
@@ -29,9 +30,9 @@ class BlocksInAdvanceTest {
     TestLogging.quiet();
   }
 
-  private FileSegmentStore open(FaultyIo io) throws StoreException {
+  private SegmentStore open(FaultyIo io) throws StoreException {
     StoreTuning tuning = new StoreTuning(1 << 20, 30_000_000_000L, 16);
-    return FileSegmentStore.open(StoreSettings.of(directory.resolve("store")), tuning, () -> io);
+    return SegmentStores.open(StoreSettings.of(directory.resolve("store")), tuning, () -> io);
   }
 
   private FaultyIo disk(String attic) {
@@ -42,7 +43,7 @@ class BlocksInAdvanceTest {
 
   @Test
   void areNotTakenForWrittenAfterARestart() throws Exception {
-    try (FileSegmentStore store = open(disk("attic-1"))) {
+    try (SegmentStore store = open(disk("attic-1"))) {
       TestLog log = TestLog.open(store, TestLog.spec(ID.value()));
       assertThat(log.reserve(BATCH_BYTES)).isEqualTo(OpenSegment.Space.READY);
       log.segment().giveBack();
@@ -56,7 +57,7 @@ class BlocksInAdvanceTest {
           }
           return OptionalInt.empty();
         });
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       TestLog log = TestLog.resume(store, TestLog.spec(ID.value()));
       for (int i = 0; i < 4; i++) {
         int before = syncs.get();
@@ -76,8 +77,8 @@ class BlocksInAdvanceTest {
     StoreTuning tuning = new StoreTuning(64 << 10, 30_000_000_000L, 16);
     Path segments = directory.resolve("segments/00");
     long sealedBytes = 0;
-    try (FileSegmentStore store =
-        FileSegmentStore.open(settings, tuning, () -> FileChannelIo.create(16))) {
+    try (SegmentStore store =
+        SegmentStores.open(settings, tuning, () -> FileChannelIo.create(16))) {
       for (int id = 1; id <= 2; id++) {
         TestLog log = TestLog.open(store, TestLog.spec(id));
         log.append(TestLog.batch(50_000, id, 1));
@@ -93,8 +94,8 @@ class BlocksInAdvanceTest {
     }
     // Nobody knows where the second one ends.
     Files.write(segments.resolve("2.footer"), new byte[10]);
-    try (FileSegmentStore store =
-        FileSegmentStore.open(settings, tuning, () -> FileChannelIo.create(16))) {
+    try (SegmentStore store =
+        SegmentStores.open(settings, tuning, () -> FileChannelIo.create(16))) {
       // The last deletion waits for the task that the one before it left.
       for (int id : new int[] {1, 2, 99}) {
         store.delete(new SegmentId(id)).toCompletableFuture().join();

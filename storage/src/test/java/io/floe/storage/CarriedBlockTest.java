@@ -2,6 +2,7 @@ package io.floe.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -25,12 +26,11 @@ class CarriedBlockTest {
     TestLogging.quiet();
   }
 
-  private FileSegmentStore open() throws StoreException {
-    return FileSegmentStore.open(
-        StoreSettings.of(directory), TUNING, () -> FileChannelIo.create(16));
+  private SegmentStore open() throws StoreException {
+    return SegmentStores.open(StoreSettings.of(directory), TUNING, () -> FileChannelIo.create(16));
   }
 
-  private static SegmentTail tailWithABatch(FileSegmentStore store) throws Exception {
+  private static SegmentTail tailWithABatch(SegmentStore store) throws Exception {
     TestLog log = TestLog.open(store, TestLog.spec(1));
     log.append(TestLog.batch(500, 1, 1));
     log.awaitDurable();
@@ -47,7 +47,7 @@ class CarriedBlockTest {
 
   @Test
   void isNotCopiedWhileItsMemoryIsGivenAway() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       SegmentTail tail = tailWithABatch(store);
       CompletableFuture<byte[]> image = new CompletableFuture<>();
       Thread carrier = Thread.ofPlatform().unstarted(() -> image.complete(carriedImage(tail)));
@@ -65,11 +65,11 @@ class CarriedBlockTest {
 
   @Test
   void isNotCopiedBeforeItIsBackInMemory() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       SegmentTail tail = tailWithABatch(store);
       assertThat(tail.cool()).isNotNull();
       // In the middle of wake(): the chunk is there and holds what another segment left in it.
-      tail.stored().cache.chunkToWrite(0, SegmentTail.BLOCK_BYTES);
+      tail.stored().cache.chunkToWrite(0, Disk.BLOCK_BYTES);
       assertThat(carriedImage(tail)).isEmpty();
     }
   }

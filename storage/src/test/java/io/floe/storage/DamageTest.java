@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -43,13 +44,13 @@ class DamageTest {
 
   private record Made(long size, long lastGroupPosition, long lastGroupOffset, long end) {}
 
-  private FileSegmentStore open(Path path) throws StoreException {
-    return FileSegmentStore.open(StoreSettings.of(path), TUNING, () -> FileChannelIo.create(16));
+  private SegmentStore open(Path path) throws StoreException {
+    return SegmentStores.open(StoreSettings.of(path), TUNING, () -> FileChannelIo.create(16));
   }
 
   /// Three durable groups of the victim; the other segment's group comes before its last one.
   private Made make(Path path) throws Exception {
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       TestLog other = TestLog.open(store, TestLog.spec(2));
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(2, 1, 10));
@@ -145,7 +146,7 @@ class DamageTest {
       boolean isInLastGroup = bit / 8 >= made.lastGroupPosition;
       // Some are opened again: the marks must not be forgotten.
       for (int opening = 0; opening < (bit % 50 == 0 ? 2 : 1); opening++) {
-        try (FileSegmentStore store = open(victim)) {
+        try (SegmentStore store = open(victim)) {
           RecoveredSegment found = recovered(store, VICTIM);
           String name = "bit " + bit % 8 + " of byte " + bit / 8 + ", opening " + opening;
           if (isInLastGroup) {
@@ -175,7 +176,7 @@ class DamageTest {
     for (int position = 0; position < made.size; position += 3) {
       copy(original, victim);
       flip(log(victim), position, position % 8);
-      try (FileSegmentStore store = open(victim)) {
+      try (SegmentStore store = open(victim)) {
         RecoveredSegment found = recovered(store, VICTIM);
         assertThat(found.endOffset()).isEqualTo(made.end);
         assertThat(found.damaged()).isEmpty();
@@ -197,7 +198,7 @@ class DamageTest {
       try (RandomAccessFile file = new RandomAccessFile(log(victim).toFile(), "rw")) {
         file.setLength(size);
       }
-      try (FileSegmentStore store = open(victim)) {
+      try (SegmentStore store = open(victim)) {
         RecoveredSegment found = recovered(store, VICTIM);
         boolean isTold =
             !found.damaged().isEmpty() || found.inDoubt().to() > found.inDoubt().from();
@@ -216,7 +217,7 @@ class DamageTest {
     flip(log(path), made.size - 1, 1);
     OffsetRange inDoubt = new OffsetRange(made.lastGroupOffset, made.end);
     for (int opening = 0; opening < 4; opening++) {
-      try (FileSegmentStore store = open(path)) {
+      try (SegmentStore store = open(path)) {
         RecoveredSegment found = recovered(store, VICTIM);
         assertThat(found.inDoubt()).as("opening " + opening).isEqualTo(inDoubt);
         assertThat(found.endOffset()).isEqualTo(made.lastGroupOffset);
@@ -229,11 +230,11 @@ class DamageTest {
         }
       }
     }
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       store.seal(VICTIM, made.lastGroupOffset, new byte[0]).toCompletableFuture().join();
     }
     for (int opening = 0; opening < 2; opening++) {
-      try (FileSegmentStore store = open(path)) {
+      try (SegmentStore store = open(path)) {
         StoreMarks marks =
             StoreMarks.decode(Files.readAllBytes(path.resolve("marks")), path.resolve("marks"));
         assertThat(marks.bySegment().get(VICTIM))
@@ -258,7 +259,7 @@ class DamageTest {
     withoutImages(path);
     flip(log(path), made.size - 1, 1);
     OffsetRange inDoubt = new OffsetRange(made.lastGroupOffset, made.end);
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       assertThat(recovered(store, VICTIM).inDoubt()).isEqualTo(inDoubt);
     }
     Path next = path.resolve(generation(path, 0) > generation(path, 1) ? JOURNAL_1 : JOURNAL_0);
@@ -266,7 +267,7 @@ class DamageTest {
     Arrays.fill(torn, 0, TailJournal.BLOCK_BYTES, (byte) 0x5A);
     Files.write(next, torn);
     for (int opening = 0; opening < 2; opening++) {
-      try (FileSegmentStore store = open(path)) {
+      try (SegmentStore store = open(path)) {
         RecoveredSegment found = recovered(store, VICTIM);
         assertThat(found.damaged()).as("opening " + opening).isEmpty();
         assertThat(found.inDoubt()).isEqualTo(inDoubt);
@@ -299,7 +300,7 @@ class DamageTest {
           .isEqualTo(StoreException.Category.DAMAGED);
     }
     Files.write(path.resolve("marks"), marks);
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       assertThat(recovered(store, VICTIM).inDoubt().to()).isEqualTo(made.end);
     }
   }
@@ -312,8 +313,8 @@ class DamageTest {
         new StoreSettings(path, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 64, 400, 1, 1);
     long end;
     long position;
-    try (FileSegmentStore store =
-        FileSegmentStore.open(settings, TUNING, () -> FileChannelIo.create(16))) {
+    try (SegmentStore store =
+        SegmentStores.open(settings, TUNING, () -> FileChannelIo.create(16))) {
       TestLog log = TestLog.open(store, TestLog.spec(5));
       for (int i = 0; i < 30; i++) {
         log.append(TestLog.batch(50, i, i));
@@ -325,8 +326,8 @@ class DamageTest {
     }
     // The base offset of the eleventh batch.
     flip(path.resolve("segments/00/5.log"), 10 * position + 3, 1);
-    try (FileSegmentStore store =
-        FileSegmentStore.open(settings, TUNING, () -> FileChannelIo.create(16))) {
+    try (SegmentStore store =
+        SegmentStores.open(settings, TUNING, () -> FileChannelIo.create(16))) {
       try (LogSlice slice = store.reads().read(id, 109, end, (int) (2 * position))) {
         assertThat(slice.nextOffset()).as("up to the damage").isEqualTo(110);
       }
@@ -346,7 +347,7 @@ class DamageTest {
   @Test
   void readsOnRightBehindDamageInASegmentThatIsIdle() throws Exception {
     long second;
-    try (FileSegmentStore store = open(directory)) {
+    try (SegmentStore store = open(directory)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       for (int i = 0; i < 6; i++) {
         log.append(TestLog.batch(20_000, i, 10));
@@ -356,7 +357,7 @@ class DamageTest {
     }
     withoutImages(directory);
     flip(log(directory), second + BatchHeader.LENGTH, 0);
-    try (FileSegmentStore store = open(directory)) {
+    try (SegmentStore store = open(directory)) {
       assertThat(recovered(store, VICTIM).damaged()).containsExactly(new OffsetRange(101, 102));
       try (LogSlice slice = store.reads().read(VICTIM, 102, 106, 1 << 20)) {
         assertThat(slice.nextOffset()).isEqualTo(106);
@@ -368,7 +369,7 @@ class DamageTest {
   void callsACutFileDamagedWithoutSearchingForItsEnd() throws Exception {
     Path path = directory.resolve("original");
     Made made;
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       for (int i = 0; i < 40; i++) {
         log.append(TestLog.batch(1 << 20, i, i));
@@ -380,7 +381,7 @@ class DamageTest {
       file.setLength(made.size / 20);
     }
     long start = System.nanoTime();
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       RecoveredSegment found = recovered(store, VICTIM);
       assertThat(found.damaged()).containsExactly(new OffsetRange(102, made.end - 1));
       assertThat(found.inDoubt()).isEqualTo(new OffsetRange(made.end - 1, made.end));
@@ -394,7 +395,7 @@ class DamageTest {
     Made made = make(path);
     Files.delete(log(path));
     Files.delete(path.resolve("segments/00/1.open"));
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       RecoveredSegment found = recovered(store, VICTIM);
       assertThat(found.spec()).isEqualTo(TestLog.spec(1));
       assertThat(found.endOffset()).isEqualTo(made.end);
@@ -418,7 +419,7 @@ class DamageTest {
     }
     assertThat(BatchHeader.computeCrc(stale, 0, stale.limit()))
         .isEqualTo(BatchHeader.crc(stale, 0));
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       RecoveredSegment found = recovered(store, VICTIM);
       assertThat(found.endOffset()).isEqualTo(made.lastGroupOffset);
       assertThat(found.inDoubt()).isEqualTo(new OffsetRange(made.lastGroupOffset, made.end));
@@ -436,7 +437,7 @@ class DamageTest {
     stale.get(0, bytes, 0, stale.limit());
     Files.write(log(path), bytes);
     for (int opening = 0; opening < 2; opening++) {
-      try (FileSegmentStore store = open(path)) {
+      try (SegmentStore store = open(path)) {
         RecoveredSegment found = recovered(store, VICTIM);
         assertThat(found.damaged()).containsExactly(new OffsetRange(100, made.lastGroupOffset));
         assertThat(found.inDoubt().from()).isEqualTo(found.inDoubt().to());
@@ -449,7 +450,7 @@ class DamageTest {
   void callsALastGroupDamagedWhenAnotherGroupFollowedIt() throws Exception {
     Path path = directory.resolve("original");
     // The other segment's group comes last, so the first one's was durable before it.
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       TestLog log = TestLog.open(store, TestLog.spec(11));
       log.append(TestLog.batch(200, 1, 10));
       log.awaitDurable();
@@ -460,7 +461,7 @@ class DamageTest {
     withoutImages(path);
     flip(path.resolve("segments/00/11.log"), 100, 1);
     for (int opening = 0; opening < 2; opening++) {
-      try (FileSegmentStore store = open(path)) {
+      try (SegmentStore store = open(path)) {
         RecoveredSegment found = recovered(store, new SegmentId(11));
         assertThat(found.damaged()).containsExactly(new OffsetRange(100, 101));
         assertThat(found.inDoubt().from()).isEqualTo(found.inDoubt().to());
@@ -474,7 +475,7 @@ class DamageTest {
     Path path = directory.resolve("original");
     long[] offsets = {100, 115, 116, 140, 163};
     long size;
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       for (int i = 0; i < 64; i++) {
         log.append(TestLog.batch((64 << 10) - 200 + i * 13, i, i));
@@ -496,7 +497,7 @@ class DamageTest {
       position += sizeBytes;
     }
     Files.write(log(path), bytes);
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       RecoveredSegment found = recovered(store, VICTIM);
       assertThat(found.damaged().stream().flatMapToLong(DamageTest::offsetsOf).toArray())
           .containsExactly(offsets);
@@ -516,7 +517,7 @@ class DamageTest {
   @Test
   void neverShrinksSilentlyWhenTheJournalIsDamagedBeforeItsEnd() throws Exception {
     Made made;
-    try (FileSegmentStore store = open(directory.resolve("original"))) {
+    try (SegmentStore store = open(directory.resolve("original"))) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       TestLog other = TestLog.open(store, TestLog.spec(2));
       for (int i = 0; i < 3; i++) {
@@ -545,7 +546,7 @@ class DamageTest {
         }
         copy(original, victim);
         flip(victim.resolve("tail-" + file + ".journal"), at + 60, 3);
-        try (FileSegmentStore store = open(victim)) {
+        try (SegmentStore store = open(victim)) {
           RecoveredSegment found = recovered(store, VICTIM);
           boolean isWhole = found.endOffset() == made.end;
           boolean isTold = !found.damaged().isEmpty() || found.inDoubt().to() >= made.end;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.model.SegmentId;
 import io.floe.model.batch.ChainDigest;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.testsupport.disk.Fault;
@@ -49,12 +50,12 @@ class FenceTest {
         root(), StoreSettings.Io.FILE_CHANNEL, 8 << 20, 16 << 20, 64, 4096, 64 << 10, 2);
   }
 
-  private FileSegmentStore open(io.floe.storage.io.StorageIo io) throws StoreException {
-    return FileSegmentStore.open(
+  private SegmentStore open(io.floe.storage.io.StorageIo io) throws StoreException {
+    return SegmentStores.open(
         settings(), new StoreTuning(256 << 10, 30_000_000_000L, 32), () -> io);
   }
 
-  private FileSegmentStore open() throws StoreException {
+  private SegmentStore open() throws StoreException {
     return open(FileChannelIo.create(32));
   }
 
@@ -80,7 +81,7 @@ class FenceTest {
   @Test
   void comesBeforeDeletionsThatWereAskedForEarlier() throws Exception {
     int segments = 300;
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       for (int id = 1; id <= segments; id++) {
         TestLog log = TestLog.open(store, TestLog.spec(id));
         log.append(TestLog.batch(10, id, 1));
@@ -102,7 +103,7 @@ class FenceTest {
 
   @Test
   void reportsWhatIsDurableBehindTheFence() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -124,7 +125,7 @@ class FenceTest {
   @Test
   void waitsForWhatIsInFlight() throws Exception {
     SlowIo io = new SlowIo(".log");
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -147,7 +148,7 @@ class FenceTest {
   void stopsNormalAppendsAtOnceAndForEver() throws Exception {
     CountDownLatch release = new CountDownLatch(1);
     FaultyIo io = faulty();
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -172,7 +173,7 @@ class FenceTest {
       assertThat(fencing).succeedsWithin(SOON);
       assertThat(log.segment().sizeBytes()).isEqualTo(TestLog.batch(10, 1, 1).remaining());
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.fences()).containsExactly(new Fence(ID, 1));
       TestLog log = TestLog.resume(store, TestLog.spec(1));
       assertThat(log.segment().fence()).isEqualTo(new Fence(ID, 1));
@@ -192,7 +193,7 @@ class FenceTest {
 
   @Test
   void onlyTheHighestAttemptCounts() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       assertThat(log.appendRecovery(1, TestLog.batch(10, 2, 1))).as("not fenced").isFalse();
@@ -211,7 +212,7 @@ class FenceTest {
       assertThat(log.segment().endOffset()).isEqualTo(103);
       log.awaitDurable();
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.fences()).containsExactly(new Fence(ID, 5));
       assertThat(fence(store, request(1, 4)).getFirst()).isInstanceOf(FenceAnswer.Refused.class);
       TestLog log = TestLog.resume(store, TestLog.spec(1));
@@ -224,7 +225,7 @@ class FenceTest {
 
   @Test
   void makesASegmentThatItDoesNotHoldEmptyAndFenced() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       FenceAnswer.Fenced fenced = fenced(store, 1, 1);
       assertThat(fenced.durableEnd()).isEqualTo(100);
       assertThat(fenced.digest()).isEqualTo(ChainDigest.start(1));
@@ -233,7 +234,7 @@ class FenceTest {
           .isInstanceOf(IllegalArgumentException.class);
     }
     for (int opening = 0; opening < 2; opening++) {
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         assertThat(store.segments()).containsExactly(ID);
         assertThat(store.recovered()).hasSize(1);
         assertThat(store.recovered().getFirst().endOffset()).isEqualTo(100);
@@ -244,13 +245,13 @@ class FenceTest {
         assertThat(fenced(store, 1, 1).durableEnd()).isEqualTo(100);
       }
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.resume(store, TestLog.spec(1));
       assertThat(log.segment().reserve(10)).isEqualTo(OpenSegment.Space.FAILED);
       assertThat(log.appendRecovery(1, TestLog.batch(10, 5, 1))).isTrue();
       log.awaitDurable();
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.recovered().getFirst().endOffset()).isEqualTo(101);
       assertThat(store.fences()).containsExactly(new Fence(ID, 1));
       store.seal(ID, 101, new byte[] {9}).toCompletableFuture().join();
@@ -264,7 +265,7 @@ class FenceTest {
   void aThousandFencesAreFewSyncs() throws Exception {
     FaultyIo io = faulty();
     List<Path> synced = new ArrayList<>();
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       List<FenceRequest> requests = new ArrayList<>();
       for (int i = 1; i <= 1_000; i++) {
         if (i % 3 == 0) {
@@ -286,7 +287,7 @@ class FenceTest {
     }
     io.close();
     io.applyPowerLoss(PowerLoss.everythingUnsynced());
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.fences()).hasSize(1_000);
       assertThat(store.segments()).hasSize(1_000);
     }
@@ -296,7 +297,7 @@ class FenceTest {
   void isDurableBeforeItIsTold() throws Exception {
     for (int lost = 0; lost < 2; lost++) {
       FaultyIo io = faulty();
-      try (FileSegmentStore store = open(io)) {
+      try (SegmentStore store = open(io)) {
         if (lost == 0) {
           TestLog log = TestLog.open(store, TestLog.spec(1));
           log.append(TestLog.batch(10, 1, 1));
@@ -307,7 +308,7 @@ class FenceTest {
       }
       io.close();
       io.applyPowerLoss(PowerLoss.everythingUnsynced());
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         assertThat(store.fences()).containsExactly(new Fence(ID, lost + 1));
         assertThat(store.recovered().getFirst().endOffset()).isEqualTo(101);
       }
@@ -318,7 +319,7 @@ class FenceTest {
   void tellsNothingWhenTheDiskFailsAndStopsTheStore() throws Exception {
     for (Transfer.Kind kind : List.of(Transfer.Kind.WRITE, Transfer.Kind.SYNC)) {
       FaultyIo io = faulty();
-      try (FileSegmentStore store = open(io)) {
+      try (SegmentStore store = open(io)) {
         TestLog log = TestLog.open(store, TestLog.spec(1));
         log.append(TestLog.batch(10, 1, 1));
         log.awaitDurable();
@@ -339,7 +340,7 @@ class FenceTest {
   @Test
   void neverReportsWhatAFailedGroupHeld() throws Exception {
     FaultyIo io = faulty();
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -355,7 +356,7 @@ class FenceTest {
   @Test
   void triesAgainWhenTheDiskIsFullAndGivesUpPooledFilesForIt() throws Exception {
     FaultyIo io = faulty();
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -391,7 +392,7 @@ class FenceTest {
   @Test
   void aFullDiskDoesNotFailTheStoreForAFenceThatIsNoLongerNeeded() throws Exception {
     FaultyIo io = faulty();
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       for (int i = 1; i <= 3; i++) {
         TestLog log = TestLog.open(store, TestLog.spec(i));
         log.append(TestLog.batch(10, 1, 1));
@@ -408,7 +409,7 @@ class FenceTest {
       io.heal();
       fenced(store, 3, 1);
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.fences()).containsExactly(new Fence(new SegmentId(3), 1));
       assertThat(store.segments()).containsExactly(ID, new SegmentId(3));
     }
@@ -419,7 +420,7 @@ class FenceTest {
     for (int lost = 0; lost < 2; lost++) {
       for (boolean isDeleted : new boolean[] {false, true}) {
         long attempt = 1 + 2L * lost + (isDeleted ? 1 : 0);
-        try (FileSegmentStore store = open()) {
+        try (SegmentStore store = open()) {
           fenced(store, 1, attempt);
         }
         Path file = root().resolve("fences-" + lost);
@@ -428,7 +429,7 @@ class FenceTest {
         } else {
           flip(file, 30);
         }
-        try (FileSegmentStore store = open()) {
+        try (SegmentStore store = open()) {
           assertThat(store.fences()).containsExactly(new Fence(ID, attempt));
         }
         assertThat(Files.readAllBytes(file))
@@ -449,7 +450,7 @@ class FenceTest {
 
   @Test
   void takesEverythingForFencedWhenNoRecordCanBeRead() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       for (int i = 1; i <= 3; i++) {
         TestLog log = TestLog.open(store, TestLog.spec(i));
         log.append(TestLog.batch(10, i, 1));
@@ -461,7 +462,7 @@ class FenceTest {
     flip(root().resolve("fences-0"), 20);
     flip(root().resolve("fences-1"), 25);
     for (int opening = 0; opening < 2; opening++) {
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         assertThat(store.fences())
             .containsExactly(
                 new Fence(ID, Fence.UNKNOWN_ATTEMPT),
@@ -506,7 +507,7 @@ class FenceTest {
 
   @Test
   void isForgottenWithTheSegmentAndNotBefore() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       fence(store, request(1, 1), request(2, 1));
@@ -515,17 +516,17 @@ class FenceTest {
       store.delete(new SegmentId(2)).toCompletableFuture().join();
       assertThat(store.fences()).containsExactly(new Fence(ID, 1));
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.segments()).containsExactly(ID);
       assertThat(store.fences()).containsExactly(new Fence(ID, 1));
       store.seal(ID, 101, new byte[0]).toCompletableFuture().join();
       assertThat(store.fences()).isEmpty();
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.fences()).isEmpty();
       store.delete(ID).toCompletableFuture().join();
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.segments()).isEmpty();
     }
   }
@@ -533,7 +534,7 @@ class FenceTest {
   @Test
   void aDeletedSegmentStaysAwayThoughItsFenceWasNotWrittenOffYet() throws Exception {
     byte[] before;
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       fenced(store, 1, 1);
@@ -543,18 +544,18 @@ class FenceTest {
     // As a crash before the files were written again leaves them.
     Files.write(root().resolve("fences-0"), before);
     Files.write(root().resolve("fences-1"), before);
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.fences()).isEmpty();
       store.delete(ID).toCompletableFuture().join();
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.segments()).isEmpty();
     }
   }
 
   @Test
   void refusesTheSameSegmentTwiceInACall() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThatThrownBy(() -> store.fence(List.of(request(1, 1), request(1, 2))))
           .isInstanceOf(IllegalArgumentException.class);
       assertThatThrownBy(() -> request(1, 0)).isInstanceOf(IllegalArgumentException.class);
@@ -563,7 +564,7 @@ class FenceTest {
 
   @Test
   void standsWhereItSays() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.status(ID)).isNull();
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
@@ -577,7 +578,7 @@ class FenceTest {
       assertThat(java.util.Objects.requireNonNull(store.status(ID)).fence())
           .isEqualTo(new Fence(ID, 2));
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       ReplicaStatus status = java.util.Objects.requireNonNull(store.status(ID));
       assertThat(status.isOpen()).isFalse();
       assertThat(status.durableEnd()).isEqualTo(101);
@@ -589,7 +590,7 @@ class FenceTest {
 
   @Test
   void aFrameOfRecoveryWritesIsTakenLikeAnyOther() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       fenced(store, 1, 2);
       TestLog log = TestLog.resume(store, TestLog.spec(1));
       ByteBuffer frame = TestLog.frame(100, TestLog.batch(10, 1, 1), TestLog.batch(20, 2, 1, 2));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -32,11 +33,11 @@ class HeaderVisitTest {
     TestLogging.quiet();
   }
 
-  private FileSegmentStore open() throws StoreException {
+  private SegmentStore open() throws StoreException {
     StoreSettings settings =
         new StoreSettings(
             directory, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 64, 1024, 1 << 20, 1);
-    return FileSegmentStore.open(settings, TUNING, () -> FileChannelIo.create(16));
+    return SegmentStores.open(settings, TUNING, () -> FileChannelIo.create(16));
   }
 
   private record Visit(long end, List<Long> offsets) {}
@@ -68,13 +69,13 @@ class HeaderVisitTest {
   @Test
   void showsEveryBatchOnceWhereverItLies() throws Exception {
     long end = 100 + BATCHES * 2L;
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = fill(store);
       assertThat(visit(store, 100, end)).as("open").isEqualTo(new Visit(end, all()));
       store.seal(SEGMENT, log.segment().endOffset(), new byte[0]).toCompletableFuture().join();
       assertThat(visit(store, 100, end)).as("sealed").isEqualTo(new Visit(end, all()));
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(visit(store, 100, end)).as("opened").isEqualTo(new Visit(end, all()));
       assertThat(visit(store, 102, 109))
           .as("from inside a batch")
@@ -88,20 +89,20 @@ class HeaderVisitTest {
   @Test
   void stopsBeforeADamageAndSaysWhereToGoOn() throws Exception {
     long end = 100 + BATCHES * 2L;
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = fill(store);
       store.seal(SEGMENT, log.segment().endOffset(), new byte[0]).toCompletableFuture().join();
     }
     Path file = directory.resolve("segments/00/1.log");
     long at;
-    try (FileSegmentStore store = open();
+    try (SegmentStore store = open();
         LogSlice before = store.reads().read(SEGMENT, 100, 141, 1 << 30)) {
       at = before.sizeBytes();
     }
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.write(ByteBuffer.wrap(new byte[] {9, 9, 9, 9, 9, 9, 9, 9}), at);
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       Visit first = visit(store, 100, end);
       assertThat(first.end()).isEqualTo(141);
       assertThat(first.offsets()).isEqualTo(all().subList(0, 21));

@@ -2,6 +2,7 @@ package io.floe.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -39,10 +40,9 @@ class IdleSegmentsTest {
     return memory.getHeapMemoryUsage().getUsed();
   }
 
-  private FileSegmentStore open() throws StoreException {
+  private SegmentStore open() throws StoreException {
     StoreTuning tuning = new StoreTuning(1 << 20, 50_000_000L, 64);
-    return FileSegmentStore.open(
-        StoreSettings.of(directory), tuning, () -> FileChannelIo.create(64));
+    return SegmentStores.open(StoreSettings.of(directory), tuning, () -> FileChannelIo.create(64));
   }
 
   @Test
@@ -52,7 +52,7 @@ class IdleSegmentsTest {
     long filesAtMost = 0;
     ByteBuffer batch = TestLog.batch(50, 1, 1);
     long start = System.nanoTime();
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       List<TestLog> logs = new ArrayList<>();
       for (int id = 1; id <= SEGMENTS; id++) {
         TestLog log = TestLog.open(store, TestLog.spec(id));
@@ -87,7 +87,7 @@ class IdleSegmentsTest {
       assertThat(Files.size(directory.resolve("segments/00/1.log"))).isLessThan(20_000);
     }
     long reopened = System.nanoTime();
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       System.out.printf("opened again in %d ms%n", (System.nanoTime() - reopened) / 1_000_000);
       assertThat(store.recovered()).hasSize(SEGMENTS);
       assertThat(store.recovered())
@@ -99,7 +99,7 @@ class IdleSegmentsTest {
   /// With so many a group takes a while to be put together, and some are appended to meanwhile.
   @Test
   void busySegmentsAreInEachGroupOnce() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       List<Thread> writers = new ArrayList<>();
       List<Throwable> failures = Collections.synchronizedList(new ArrayList<>());
       for (int writer = 0; writer < 4; writer++) {
@@ -122,7 +122,7 @@ class IdleSegmentsTest {
     }
   }
 
-  private static void appendInTurn(FileSegmentStore store, int from, int to) throws Exception {
+  private static void appendInTurn(SegmentStore store, int from, int to) throws Exception {
     ByteBuffer batch = TestLog.batch(37, 1, 1);
     List<TestLog> logs = new ArrayList<>();
     for (int id = from; id < to; id++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,21 +80,21 @@ class LastBlockTest {
     return store.resolve("tail-" + number + ".journal");
   }
 
-  private FileSegmentStore open() throws StoreException {
-    return FileSegmentStore.open(
+  private SegmentStore open() throws StoreException {
+    return SegmentStores.open(
         StoreSettings.of(directory),
         TUNING.withWriteLaterNanos(isInJournal ? 3_600_000_000_000L : 0),
         () -> FileChannelIo.create(16));
   }
 
-  private Snapshot append(FileSegmentStore store, TestLog log, int valueBytes, long seed)
+  private Snapshot append(SegmentStore store, TestLog log, int valueBytes, long seed)
       throws Exception {
     log.append(TestLog.batch(valueBytes, seed, seed));
     log.awaitDurable();
     return Snapshot.of(directory, log, content(store, log.segment().endOffset()));
   }
 
-  private static byte[] content(FileSegmentStore store, long end) throws Exception {
+  private static byte[] content(SegmentStore store, long end) throws Exception {
     try (LogSlice slice = store.reads().read(SEGMENT, 100, end, 1 << 20)) {
       byte[] bytes = new byte[slice.sizeBytes()];
       slice.asBuffer().get(bytes);
@@ -113,7 +114,7 @@ class LastBlockTest {
     // Every eighth is opened twice: what the first opening mended and marked must stand.
     long endBefore = -1;
     for (int i = 0; i < (openings % 8 == 0 ? 2 : 1); i++) {
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         RecoveredSegment found = store.recovered().getFirst();
         assertThat(found.damaged()).as(name).isEmpty();
         long end = found.endOffset();
@@ -169,7 +170,7 @@ class LastBlockTest {
     this.isInJournal = isInJournal;
     Snapshot a;
     Snapshot b;
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       append(store, log, 200, 1);
       a = append(store, log, 300, 2);
@@ -198,7 +199,7 @@ class LastBlockTest {
     this.isInJournal = isInJournal;
     Snapshot a;
     Snapshot b;
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       append(store, log, 200, 1);
       a = append(store, log, 300, 2);
@@ -212,7 +213,7 @@ class LastBlockTest {
   void survivesEveryTearOfASwitchOfJournals(boolean isInJournal) throws Exception {
     this.isInJournal = isInJournal;
     List<Snapshot[]> switches = new ArrayList<>();
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       Snapshot before = append(store, log, 200, 1);
       int active = -1;

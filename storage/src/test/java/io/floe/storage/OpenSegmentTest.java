@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.model.LogSlice;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.ForwardingIo;
@@ -35,8 +36,7 @@ class OpenSegmentTest {
     TestLogging.quiet();
   }
 
-  private FileSegmentStore open(long idleNanos, FileSegmentStore.IoFactory io)
-      throws StoreException {
+  private SegmentStore open(long idleNanos, SegmentStores.IoFactory io) throws StoreException {
     StoreSettings settings =
         new StoreSettings(
             directory.resolve("store"),
@@ -47,16 +47,16 @@ class OpenSegmentTest {
             4096,
             64 << 10,
             2);
-    return FileSegmentStore.open(settings, new StoreTuning(64 << 10, idleNanos, 32), io);
+    return SegmentStores.open(settings, new StoreTuning(64 << 10, idleNanos, 32), io);
   }
 
-  private FileSegmentStore open(long idleNanos) throws StoreException {
+  private SegmentStore open(long idleNanos) throws StoreException {
     return open(idleNanos, () -> FileChannelIo.create(32));
   }
 
   @Test
   void refusesWhatWasNotReserved() throws Exception {
-    try (FileSegmentStore store = open(30_000_000_000L)) {
+    try (SegmentStore store = open(30_000_000_000L)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       ByteBuffer batch = TestLog.batch(500, 1, 1);
       assertThatThrownBy(() -> log.segment().append(batch.duplicate(), 100))
@@ -78,7 +78,7 @@ class OpenSegmentTest {
 
   @Test
   void refusesAnotherOffsetThanTheNextAndWhatIsNotOneBatch() throws Exception {
-    try (FileSegmentStore store = open(30_000_000_000L)) {
+    try (SegmentStore store = open(30_000_000_000L)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       ByteBuffer batch = TestLog.batch(500, 1, 1);
       assertThat(log.reserve(2_000)).isEqualTo(OpenSegment.Space.READY);
@@ -89,7 +89,7 @@ class OpenSegmentTest {
       for (int size : new int[] {0, 20, batch.limit() - 1}) {
         assertThatThrownBy(() -> log.segment().append(batch.duplicate().limit(size), 100))
             .isInstanceOf(IllegalArgumentException.class)
-            .hasMessageContaining("not one whole batch");
+            .hasMessageContaining("no whole batch");
       }
       ByteBuffer twice = ByteBuffer.allocate(2 * batch.limit());
       twice.put(batch.duplicate()).put(batch.duplicate()).flip();
@@ -104,7 +104,7 @@ class OpenSegmentTest {
   @Test
   void boundsTheBytesThatAreNotDurable() throws Exception {
     FaultyIo io = FaultyIo.around(FileChannelIo.create(32), directory.resolve("attic"), 1);
-    try (FileSegmentStore store = open(30_000_000_000L, () -> io)) {
+    try (SegmentStore store = open(30_000_000_000L, () -> io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       ByteBuffer batch = TestLog.batch(4_000, 1, 1);
       log.append(batch);
@@ -135,7 +135,7 @@ class OpenSegmentTest {
 
   @Test
   void staysReadyForWhatIsReservedUntilThatIsGivenBack() throws Exception {
-    try (FileSegmentStore store = open(IDLE_NANOS)) {
+    try (SegmentStore store = open(IDLE_NANOS)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       TestLog other = TestLog.open(store, TestLog.spec(2));
       log.append(TestLog.batch(10, 1, 1));
@@ -155,7 +155,7 @@ class OpenSegmentTest {
 
   @Test
   void failsWhenTheLastBlockChangedWhileItWasIdle() throws Exception {
-    try (FileSegmentStore store = open(IDLE_NANOS)) {
+    try (SegmentStore store = open(IDLE_NANOS)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -172,7 +172,7 @@ class OpenSegmentTest {
 
   @Test
   void saysThatTheStoreIsClosed() throws Exception {
-    FileSegmentStore store = open(30_000_000_000L);
+    SegmentStore store = open(30_000_000_000L);
     TestLog log = TestLog.open(store, TestLog.spec(1));
     ByteBuffer batch = TestLog.batch(10, 1, 1);
     log.append(batch);
@@ -189,7 +189,7 @@ class OpenSegmentTest {
 
   @Test
   void isNotClosedBeforeReadersSeeWhatBecameDurable() throws Exception {
-    try (FileSegmentStore store = open(30_000_000_000L)) {
+    try (SegmentStore store = open(30_000_000_000L)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -199,7 +199,7 @@ class OpenSegmentTest {
               .name("closer")
               .unstarted(
                   () -> {
-                    while (!tail.close()) {
+                    while (!tail.tryClose()) {
                       Thread.onSpinWait();
                     }
                   });
@@ -240,7 +240,7 @@ class OpenSegmentTest {
 
   @Test
   void anIdleSegmentKeepsASmallIndexAndIsReadAsBefore() throws Exception {
-    try (FileSegmentStore store = open(IDLE_NANOS)) {
+    try (SegmentStore store = open(IDLE_NANOS)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       int batches = 60;
       for (int i = 0; i < batches; i++) {
@@ -268,7 +268,7 @@ class OpenSegmentTest {
   /// then, though the memory lets it go.
   @Test
   void theProducerTableAtTheBaseIsOnDiskForAsLongAsTheSegmentIsUnsealed() throws Exception {
-    AtomicReference<FileSegmentStore> opened = new AtomicReference<>();
+    AtomicReference<SegmentStore> opened = new AtomicReference<>();
     List<Boolean> wasUnsealed = new CopyOnWriteArrayList<>();
     ForwardingIo io =
         new ForwardingIo(FileChannelIo.create(32)) {
@@ -280,7 +280,7 @@ class OpenSegmentTest {
             super.delete(path);
           }
         };
-    try (FileSegmentStore store = open(30_000_000_000L, () -> io)) {
+    try (SegmentStore store = open(30_000_000_000L, () -> io)) {
       opened.set(store);
       TestLog log = TestLog.open(store, TestLog.spec(1));
       SegmentTail tail = (SegmentTail) log.segment();

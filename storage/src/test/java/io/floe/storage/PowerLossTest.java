@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.testsupport.disk.FaultyIo;
@@ -202,13 +203,13 @@ class PowerLossTest {
           crashWhileOpening();
         }
       }
-      try (FileSegmentStore store = open(FileChannelIo.create(64))) {
+      try (SegmentStore store = open(FileChannelIo.create(64))) {
         check(store);
       }
     }
 
-    private FileSegmentStore open(StorageIo io) throws StoreException {
-      return FileSegmentStore.open(settings(), tuning(seed), () -> disk.apply(io));
+    private SegmentStore open(StorageIo io) throws StoreException {
+      return SegmentStores.open(settings(), tuning(seed), () -> disk.apply(io));
     }
 
     private FaultyIo faulty() {
@@ -254,7 +255,7 @@ class PowerLossTest {
     private void work() throws Exception {
       FaultyIo io = faulty();
       List<CompletableFuture<?>> running = new ArrayList<>();
-      try (FileSegmentStore store = open(io)) {
+      try (SegmentStore store = open(io)) {
         check(store);
         sealRecovered(store);
         int steps = random.nextInt(60);
@@ -300,7 +301,7 @@ class PowerLossTest {
       return java.util.Objects.requireNonNull(model);
     }
 
-    private void step(FileSegmentStore store, List<CompletableFuture<?>> running) throws Exception {
+    private void step(SegmentStore store, List<CompletableFuture<?>> running) throws Exception {
       List<Model> open = models.values().stream().filter(m -> m.log != null).toList();
       int choice = random.nextInt(20);
       if (open.isEmpty() || (choice == 0 && open.size() < 4)) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -55,8 +56,8 @@ class ReadWhileWritingTest {
   void slicesStayWhatTheyWereUntilTheyAreClosed() throws Exception {
     StoreTuning tuning = new StoreTuning(1 << 20, 5_000_000L, 32);
     List<Thread> readers = new ArrayList<>();
-    try (FileSegmentStore store =
-        FileSegmentStore.open(settings(), tuning, () -> FileChannelIo.create(32))) {
+    try (SegmentStore store =
+        SegmentStores.open(settings(), tuning, () -> FileChannelIo.create(32))) {
       for (int i = 0; i < 3; i++) {
         int seed = i;
         readers.add(Thread.ofPlatform().start(() -> read(store, new Random(seed))));
@@ -75,7 +76,7 @@ class ReadWhileWritingTest {
     assertThat(heldPastDeletion.get()).as("slices held past a deletion").isGreaterThan(10);
   }
 
-  private void write(FileSegmentStore store) throws Exception {
+  private void write(SegmentStore store) throws Exception {
     for (long id = 1; id <= SEGMENTS && problem.get() == null; id++) {
       TestLog log = TestLog.open(store, TestLog.spec(id, 100, true));
       live.put(id, log);
@@ -98,7 +99,7 @@ class ReadWhileWritingTest {
     }
   }
 
-  private void read(FileSegmentStore store, Random random) {
+  private void read(SegmentStore store, Random random) {
     ArrayDeque<Held> held = new ArrayDeque<>();
     try {
       while (!isOver.get()) {
@@ -118,8 +119,7 @@ class ReadWhileWritingTest {
     }
   }
 
-  private void readOnce(FileSegmentStore store, Random random, ArrayDeque<Held> held)
-      throws Exception {
+  private void readOnce(SegmentStore store, Random random, ArrayDeque<Held> held) throws Exception {
     List<Long> ids = List.copyOf(live.keySet());
     if (ids.isEmpty()) {
       return;

@@ -1,5 +1,6 @@
 package io.floe.storage;
 
+import io.floe.storage.engine.SegmentStores;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +16,8 @@ final class RecoveryMeasurement {
     Path directory = Path.of(arguments[0]);
     long bytes = Long.parseLong(arguments[1]) << 20;
     ByteBuffer batch = TestLog.batch(16 << 10, 1, 1);
-    try (FileSegmentStore store =
-        FileSegmentStore.open(StoreSettings.of(directory), StoreTuning.DEFAULT)) {
+    try (SegmentStore store =
+        SegmentStores.open(StoreSettings.of(directory), StoreTuning.DEFAULT)) {
       TestLog log = TestLog.open(store, TestLog.spec(1, 100, true));
       while (log.segment().sizeBytes() < bytes) {
         log.append(batch);
@@ -28,7 +29,7 @@ final class RecoveryMeasurement {
       // With it there would be little to verify.
       Files.deleteIfExists(directory.resolve("checkpoint"));
       long start = System.nanoTime();
-      FileSegmentStore.open(StoreSettings.of(directory), StoreTuning.DEFAULT).close();
+      SegmentStores.open(StoreSettings.of(directory), StoreTuning.DEFAULT).close();
       double seconds = (System.nanoTime() - start) / 1e9;
       System.out.printf("opened in %.2f s: %.0f MB/s%n", seconds, bytes / seconds / 1e6);
     }

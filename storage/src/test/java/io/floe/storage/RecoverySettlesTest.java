@@ -3,6 +3,7 @@ package io.floe.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.SegmentId;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
@@ -35,13 +36,13 @@ class RecoverySettlesTest {
     TestLogging.quiet();
   }
 
-  private FileSegmentStore open(StorageIo io) throws StoreException {
-    return FileSegmentStore.open(StoreSettings.of(directory.resolve("store")), TUNING, () -> io);
+  private SegmentStore open(StorageIo io) throws StoreException {
+    return SegmentStores.open(StoreSettings.of(directory.resolve("store")), TUNING, () -> io);
   }
 
   /// Two segments, one of them larger than what is read at a time.
   private void make() throws Exception {
-    try (FileSegmentStore store = open(FileChannelIo.create(16))) {
+    try (SegmentStore store = open(FileChannelIo.create(16))) {
       for (long id = 1; id <= 2; id++) {
         TestLog log = TestLog.open(store, TestLog.spec(id));
         for (int i = 0; i < (id == 1 ? 3 : 30); i++) {
@@ -58,7 +59,7 @@ class RecoverySettlesTest {
     FaultyIo io = FaultyIo.around(FileChannelIo.create(16), directory.resolve("attic"), 1);
     io.distrustWhatIsThere();
     Map<SegmentId, Long> ends = new HashMap<>();
-    FileSegmentStore reporting = open(io);
+    SegmentStore reporting = open(io);
     for (RecoveredSegment found : reporting.recovered()) {
       ends.put(found.spec().id(), found.endOffset());
     }
@@ -66,7 +67,7 @@ class RecoverySettlesTest {
     reporting.close();
     io.applyPowerLoss(PowerLoss.everythingUnsynced());
     assertThat(ends).containsEntry(new SegmentId(1), 103L).containsEntry(new SegmentId(2), 130L);
-    try (FileSegmentStore store = open(FileChannelIo.create(16))) {
+    try (SegmentStore store = open(FileChannelIo.create(16))) {
       assertThat(store.recovered()).hasSize(2);
       for (RecoveredSegment found : store.recovered()) {
         assertThat(found.endOffset()).isEqualTo(ends.get(found.spec().id()));
@@ -90,7 +91,7 @@ class RecoverySettlesTest {
   void findsManySegmentsWholeOfWhichSomeAreLarge() throws Exception {
     // So many that they are judged side by side, and of the large ones more is read ahead.
     int segments = 72;
-    try (FileSegmentStore store = open(FileChannelIo.create(16))) {
+    try (SegmentStore store = open(FileChannelIo.create(16))) {
       List<TestLog> logs = new ArrayList<>();
       for (int id = 1; id <= segments; id++) {
         TestLog log = TestLog.open(store, TestLog.spec(id));
@@ -104,7 +105,7 @@ class RecoverySettlesTest {
         log.awaitDurable();
       }
     }
-    try (FileSegmentStore store = open(FileChannelIo.create(16))) {
+    try (SegmentStore store = open(FileChannelIo.create(16))) {
       assertThat(store.recovered()).hasSize(segments);
       for (RecoveredSegment found : store.recovered()) {
         assertThat(found.damaged()).isEmpty();

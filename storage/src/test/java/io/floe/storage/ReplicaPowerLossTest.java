@@ -6,6 +6,7 @@ import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.ChainDigest;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.testsupport.disk.FaultyIo;
@@ -240,13 +241,13 @@ class ReplicaPowerLossTest {
           crashWhileOpening();
         }
       }
-      try (FileSegmentStore store = open(FileChannelIo.create(64))) {
+      try (SegmentStore store = open(FileChannelIo.create(64))) {
         check(store);
       }
     }
 
-    private FileSegmentStore open(StorageIo io) throws StoreException {
-      return FileSegmentStore.open(settings(), PowerLossTest.tuning(seed), () -> disk.apply(io));
+    private SegmentStore open(StorageIo io) throws StoreException {
+      return SegmentStores.open(settings(), PowerLossTest.tuning(seed), () -> disk.apply(io));
     }
 
     private FaultyIo faulty() {
@@ -291,7 +292,7 @@ class ReplicaPowerLossTest {
 
     private void work() throws Exception {
       FaultyIo io = faulty();
-      try (FileSegmentStore store = open(io)) {
+      try (SegmentStore store = open(io)) {
         check(store);
         resumeSome(store);
         int steps = random.nextInt(60);
@@ -327,7 +328,7 @@ class ReplicaPowerLossTest {
       return cause;
     }
 
-    private void resumeSome(FileSegmentStore store) throws Exception {
+    private void resumeSome(SegmentStore store) throws Exception {
       for (RecoveredSegment found : store.recovered()) {
         Model model = models.get(found.spec().id().value());
         if (model != null && !model.isDeleteAsked && random.nextInt(3) > 0) {
@@ -337,7 +338,7 @@ class ReplicaPowerLossTest {
       }
     }
 
-    private void step(FileSegmentStore store) throws Exception {
+    private void step(SegmentStore store) throws Exception {
       List<Model> open = models.values().stream().filter(m -> m.log != null).toList();
       int choice = random.nextInt(24);
       if (open.isEmpty() || (choice == 0 && models.size() < 8)) {
@@ -415,7 +416,7 @@ class ReplicaPowerLossTest {
       }
     }
 
-    private void fence(FileSegmentStore store, Model model) {
+    private void fence(SegmentStore store, Model model) {
       long attempt = model.fenceAsked + random.nextInt(2);
       attempt = Math.max(1, attempt);
       model.fenceAsked = Math.max(model.fenceAsked, attempt);
@@ -433,7 +434,7 @@ class ReplicaPowerLossTest {
                   }));
     }
 
-    private void seal(FileSegmentStore store, Model model, TestLog log) throws Exception {
+    private void seal(SegmentStore store, Model model, TestLog log) throws Exception {
       log.awaitDurable();
       long end = log.segment().endOffset();
       if (model.sealAt < 0) {
@@ -465,7 +466,7 @@ class ReplicaPowerLossTest {
           model.spec.baseOffset(), Math.max(1, count + random.nextInt(5) - 2));
     }
 
-    private void copy(FileSegmentStore store, Model model) throws Exception {
+    private void copy(SegmentStore store, Model model) throws Exception {
       if (model.sealAt < 0) {
         model.sealAt =
             boundaryNear(model, java.util.Objects.requireNonNull(model.log).segment().endOffset());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import java.io.ByteArrayOutputStream;
 import java.io.RandomAccessFile;
@@ -43,15 +44,15 @@ class ResumedSegmentTest {
     return root().resolve("segments/00/1.log");
   }
 
-  private FileSegmentStore open() throws StoreException {
+  private SegmentStore open() throws StoreException {
     return open(30_000_000_000L);
   }
 
-  private FileSegmentStore open(long idleNanos) throws StoreException {
+  private SegmentStore open(long idleNanos) throws StoreException {
     StoreSettings settings =
         new StoreSettings(
             root(), StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 64, 700, 64 << 10, 2);
-    return FileSegmentStore.open(
+    return SegmentStores.open(
         settings, new StoreTuning(64 << 10, idleNanos, 32), () -> FileChannelIo.create(32));
   }
 
@@ -98,7 +99,7 @@ class ResumedSegmentTest {
     long end = 100;
     long digest = 0;
     for (int opening = 0; opening < 12; opening++) {
-      try (FileSegmentStore store = open(opening % 2 == 0 ? 30_000_000_000L : 2_000_000L)) {
+      try (SegmentStore store = open(opening % 2 == 0 ? 30_000_000_000L : 2_000_000L)) {
         TestLog log =
             opening == 0
                 ? TestLog.open(store, TestLog.spec(1))
@@ -131,7 +132,7 @@ class ResumedSegmentTest {
         }
       }
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       store.seal(ID, end, new byte[0]).toCompletableFuture().join();
       assertThat(read(store, 100, end)).isEqualTo(bytes(batches));
       assertThat(store.reads().digestAt(ID, end)).isEqualTo(digest);
@@ -162,7 +163,7 @@ class ResumedSegmentTest {
 
   @Test
   void handsOutTheSameSegmentTwiceWithTheNewListener() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -187,7 +188,7 @@ class ResumedSegmentTest {
       TestLog.batch(5_000, 3, 1), TestLog.batch(5_000, 4, 1)
     };
     long position;
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(batches[0]);
       log.awaitDurable();
@@ -205,7 +206,7 @@ class ResumedSegmentTest {
   void keepsTheMarkOfDoubtUntilTheRangeIsWrittenAgain() throws Exception {
     ByteBuffer[] batches = inDoubt();
     OffsetRange doubt = new OffsetRange(102, 104);
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.recovered().getFirst().inDoubt()).isEqualTo(doubt);
       TestLog log = TestLog.resume(store, TestLog.spec(1));
       assertThat(log.segment().endOffset()).as("cut").isEqualTo(102);
@@ -215,7 +216,7 @@ class ResumedSegmentTest {
           .isEqualTo(new OffsetRange(103, 104));
       assertThat(marks()).as("half of it is not all").isEqualTo(doubt);
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.recovered().getFirst().endOffset()).isEqualTo(103);
       assertThat(store.recovered().getFirst().inDoubt()).isEqualTo(new OffsetRange(103, 104));
       FenceAnswer answer =
@@ -235,7 +236,7 @@ class ResumedSegmentTest {
       }
       assertThat(read(store, 100, 104)).isEqualTo(bytes(List.of(batches)));
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.recovered().getFirst().endOffset()).isEqualTo(104);
       assertThat(store.recovered().getFirst().inDoubt().isEmpty()).isTrue();
     }
@@ -251,7 +252,7 @@ class ResumedSegmentTest {
   @Test
   void keepsTheMarkOfDoubtThroughAFailedSealAndLosesItWithTheFooter() throws Exception {
     inDoubt();
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog.resume(store, TestLog.spec(1));
       assertThat(store.seal(ID, 104, new byte[0]).toCompletableFuture())
           .failsWithin(SOON)
@@ -272,7 +273,7 @@ class ResumedSegmentTest {
     }
     List<Long> digests = new ArrayList<>();
     int size = batches.getFirst().remaining();
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(batches.get(0));
       log.awaitDurable();
@@ -289,7 +290,7 @@ class ResumedSegmentTest {
       file.seek(2L * size);
       file.write(bytes);
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.recovered().getFirst().inDoubt()).isEqualTo(new OffsetRange(101, 108));
       TestLog log = TestLog.resume(store, TestLog.spec(1));
       for (ByteBuffer batch : batches.subList(1, 8)) {
@@ -307,7 +308,7 @@ class ResumedSegmentTest {
 
   @Test
   void aShortOneRefusesTheSealAndGoesOn() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -332,7 +333,7 @@ class ResumedSegmentTest {
     long size = 3L * batches.getFirst().remaining();
     for (int state = 0; state < 4; state++) {
       SegmentId id = ID;
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         TestLog log = TestLog.open(store, TestLog.spec(1));
         for (ByteBuffer batch : batches) {
           log.append(batch);
@@ -348,7 +349,7 @@ class ResumedSegmentTest {
                   .join();
         }
       }
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         if (state == 1 || state == 3) {
           TestLog log = TestLog.resume(store, TestLog.spec(1));
           if (state == 1) {
@@ -362,7 +363,7 @@ class ResumedSegmentTest {
         assertThat(read(store, 100, 200)).isEqualTo(bytes(batches.subList(0, 3)));
         assertThat(Files.size(log())).isEqualTo(size);
       }
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         assertThat(store.recovered()).isEmpty();
         assertThat(store.fences()).isEmpty();
         assertThat(read(store, 100, 200)).isEqualTo(bytes(batches.subList(0, 3)));
@@ -377,7 +378,7 @@ class ResumedSegmentTest {
     for (int i = 0; i < 6; i++) {
       batches[i] = TestLog.batch(5_000, i, 1_000 + i);
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       for (int i = 0; i < 4; i++) {
         log.append(batches[i]);
@@ -387,7 +388,7 @@ class ResumedSegmentTest {
     flip(log(), batches[0].remaining() + 400);
     OffsetRange damage = new OffsetRange(101, 102);
     long digest;
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.recovered().getFirst().damaged()).containsExactly(damage);
       TestLog log = TestLog.resume(store, TestLog.spec(1));
       log.append(batches[4]);
@@ -403,7 +404,7 @@ class ResumedSegmentTest {
           .as("nobody knows it")
           .isInstanceOf(StoreException.class);
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.recovered().getFirst().damaged()).containsExactly(damage);
       assertThat(store.recovered().getFirst().endOffset()).isEqualTo(106);
       assertThat(store.recovered().getFirst().digest()).isEqualTo(digest);
@@ -417,16 +418,16 @@ class ResumedSegmentTest {
   @Test
   void refusesWhatLostItsFile() throws Exception {
     for (String lost : new String[] {"segments/00/1.log", "segments/00/1.open"}) {
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         TestLog log = TestLog.open(store, TestLog.spec(1));
         log.append(TestLog.batch(10, 1, 1));
         log.awaitDurable();
       }
       Files.delete(root().resolve(lost));
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         assertThatThrownBy(() -> TestLog.resume(store, TestLog.spec(1)))
             .isInstanceOf(StoreException.class)
-            .hasMessageContaining("whole copy");
+            .hasMessageContaining("must be re-replicated");
         store.delete(ID).toCompletableFuture().join();
       }
     }
@@ -434,54 +435,54 @@ class ResumedSegmentTest {
 
   @Test
   void noticesWhenTheEndChangedSinceTheOpening() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(5_000, 1, 1));
       log.awaitDurable();
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.resume(store, TestLog.spec(1));
       flip(log(), 4_500);
       assertThat(log.reserve(10)).isEqualTo(OpenSegment.Space.FAILED);
-      assertThat(log.awaitFailure()).hasMessageContaining("not what was verified");
+      assertThat(log.awaitFailure()).hasMessageContaining("has changed at position");
     }
   }
 
   @Test
   void deletesWhatWasCutToNothing() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(5_000, 1, 1));
       log.awaitDurable();
     }
     flip(log(), 300);
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.recovered().getFirst().endOffset()).isEqualTo(100);
       TestLog log = TestLog.resume(store, TestLog.spec(1));
       // The journal still speaks of it: it must be told, or the missing file is damage.
       store.delete(ID).toCompletableFuture().join();
       assertThat(log.segment().reserve(10)).isEqualTo(OpenSegment.Space.FAILED);
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.segments()).isEmpty();
     }
   }
 
   @Test
   void goesOnFromNothing() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(5_000, 1, 1));
       log.awaitDurable();
     }
     flip(log(), 300);
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.resume(store, TestLog.spec(1));
       assertThat(log.segment().endOffset()).isEqualTo(100);
       log.append(TestLog.batch(30, 1, 1));
       log.awaitDurable();
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       RecoveredSegment found = store.recovered().getFirst();
       assertThat(found.endOffset()).isEqualTo(101);
       assertThat(found.damaged()).isEmpty();

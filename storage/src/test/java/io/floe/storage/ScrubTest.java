@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
@@ -53,21 +54,20 @@ class ScrubTest {
     return root().resolve("segments/00/1.footer");
   }
 
-  private FileSegmentStore open(StorageIo io) throws StoreException {
+  private SegmentStore open(StorageIo io) throws StoreException {
     StoreSettings settings =
         new StoreSettings(
             root(), StoreSettings.Io.FILE_CHANNEL, 1 << 20, 64 << 10, 64, 1_000, 64 << 10, 2);
-    return FileSegmentStore.open(
-        settings, new StoreTuning(64 << 10, 30_000_000_000L, 32), () -> io);
+    return SegmentStores.open(settings, new StoreTuning(64 << 10, 30_000_000_000L, 32), () -> io);
   }
 
-  private FileSegmentStore open() throws StoreException {
+  private SegmentStore open() throws StoreException {
     return open(FileChannelIo.create(32));
   }
 
   /// Returns the size of a batch.
   private int make() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       for (int i = 0; i < BATCHES; i++) {
         log.append(TestLog.batch(200, i, i));
@@ -96,7 +96,7 @@ class ScrubTest {
   void findsEveryFlippedBitOfABatchAndWhereItIs() throws Exception {
     int size = make();
     byte[] whole = Files.readAllBytes(log());
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       ScrubResult result = verify(store);
       assertThat(result).isInstanceOf(ScrubResult.Healthy.class);
       ScrubResult.Healthy healthy = (ScrubResult.Healthy) result;
@@ -140,7 +140,7 @@ class ScrubTest {
     flip(log(), 3L * size + 100, 2);
     OffsetRange first = new OffsetRange(103, 104);
     OffsetRange second = new OffsetRange(120, 121);
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(((ScrubResult.Damaged) verify(store)).ranges()).containsExactly(first);
       assertThatThrownBy(() -> store.reads().read(ID, 103, END, 10))
           .isInstanceOf(StoreException.class)
@@ -154,7 +154,7 @@ class ScrubTest {
     }
     // The disk gives the bytes back today. Tomorrow it may not: the mark stays.
     Files.write(log(), whole);
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(((ScrubResult.Damaged) verify(store)).ranges()).containsExactly(first);
       assertThatThrownBy(() -> store.reads().read(ID, 103, END, 10))
           .isInstanceOf(StoreException.class);
@@ -170,7 +170,7 @@ class ScrubTest {
       assertThat(verify(store)).isInstanceOf(ScrubResult.Healthy.class);
       store.reads().read(ID, 103, END, 10).close();
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(verify(store)).isInstanceOf(ScrubResult.Healthy.class);
     }
   }
@@ -186,7 +186,7 @@ class ScrubTest {
       byte[] wrong = whole.clone();
       stale.get(wrong, victim * size, size);
       Files.write(log(), wrong);
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         List<OffsetRange> ranges = ((ScrubResult.Damaged) verify(store)).ranges();
         assertThat(ranges).hasSize(1);
         assertThat(ranges.getFirst().contains(100 + victim)).isTrue();
@@ -203,7 +203,7 @@ class ScrubTest {
   void takesABlockThatCannotBeReadForDamage() throws Exception {
     make();
     FaultyIo io = FaultyIo.around(FileChannelIo.create(32), directory.resolve("attic"), 1);
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       io.add(
           Fault.failIf(
               t ->
@@ -224,7 +224,7 @@ class ScrubTest {
   void findsEveryFlippedBitOfTheFooterAndALostOne() throws Exception {
     make();
     byte[] whole = Files.readAllBytes(footer());
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       for (int bit = 0; bit < whole.length * 8; bit += 11) {
         flip(footer(), bit / 8, bit % 8);
         ScrubResult result = verify(store);
@@ -247,7 +247,7 @@ class ScrubTest {
       try (RandomAccessFile file = new RandomAccessFile(log().toFile(), "rw")) {
         file.setLength(cut);
       }
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         List<OffsetRange> ranges = ((ScrubResult.Damaged) verify(store)).ranges();
         assertThat(ranges).as("cut to " + cut).hasSize(1);
         assertThat(ranges.getFirst())
@@ -261,7 +261,7 @@ class ScrubTest {
 
   @Test
   void keepsToItsSpeedAndEndsWithTheStore() throws Exception {
-    FileSegmentStore store = open();
+    SegmentStore store = open();
     TestLog log = TestLog.open(store, TestLog.spec(1));
     for (int i = 0; i < 3; i++) {
       log.append(TestLog.batch(1 << 20, i, i));
@@ -290,7 +290,7 @@ class ScrubTest {
     CompletableFuture<Void> isBusy = new CompletableFuture<>();
     CompletableFuture<Void> goOn = new CompletableFuture<>();
     CompletableFuture<Void> isRead = new CompletableFuture<>();
-    FileSegmentStore store =
+    SegmentStore store =
         open(
             new ForwardingIo(FileChannelIo.create(32)) {
               @Override
@@ -330,7 +330,7 @@ class ScrubTest {
 
   @Test
   void refusesWhatIsNotSealedOrNotHere() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       assertThat(store.verify(ID, 100).toCompletableFuture()).failsWithin(SOON);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -34,11 +35,11 @@ class SealedSegmentTest {
     TestLogging.quiet();
   }
 
-  private FileSegmentStore open() throws StoreException {
+  private SegmentStore open() throws StoreException {
     StoreSettings settings =
         new StoreSettings(
             directory, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 64, 1024, 1 << 20, 1);
-    return FileSegmentStore.open(settings, TUNING, () -> FileChannelIo.create(16));
+    return SegmentStores.open(settings, TUNING, () -> FileChannelIo.create(16));
   }
 
   private Path file(String suffix) {
@@ -46,7 +47,7 @@ class SealedSegmentTest {
   }
 
   private byte[] makeSealed(int batches) throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       for (int i = 0; i < batches; i++) {
         log.append(TestLog.batch(200, i, 1_000 + i));
@@ -94,7 +95,7 @@ class SealedSegmentTest {
       }
     }
     long start = System.nanoTime();
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat((System.nanoTime() - start) / 1_000_000).isLessThan(5_000);
       assertThat(store.segments()).hasSize(161);
       checkWhole(store, data, 50);
@@ -109,7 +110,7 @@ class SealedSegmentTest {
       byte[] wrong = footer.clone();
       wrong[at] ^= 0x10;
       Files.write(file(".footer"), wrong);
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         checkWhole(store, data, 50);
         assertThatThrownBy(() -> store.producerState(SEGMENT).toCompletableFuture().get())
             .as("byte " + at)
@@ -119,7 +120,7 @@ class SealedSegmentTest {
       }
     }
     Files.write(file(".footer"), Arrays.copyOf(footer, footer.length / 2));
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       checkWhole(store, data, 50);
     }
   }
@@ -127,13 +128,13 @@ class SealedSegmentTest {
   @Test
   void makesTheIndexAgainWhenTheFooterIsGoneAndKeepsTheData() throws Exception {
     byte[] data = makeSealed(50);
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       Files.delete(file(".footer"));
       checkWhole(store, data, 50);
     }
     // Twice, and with other work between: nothing may take the file for debris.
     for (int i = 0; i < 2; i++) {
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         assertThat(store.segments()).contains(SEGMENT);
         checkWhole(store, data, 50);
         TestLog log = TestLog.open(store, TestLog.spec(2 + i));
@@ -150,14 +151,14 @@ class SealedSegmentTest {
       Path copy = directory.resolve("copy");
       Files.copy(file(".log"), copy);
       Files.copy(file(".footer"), directory.resolve("footer"));
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         store.delete(SEGMENT).toCompletableFuture().join();
       }
       assertThat(namesOf(directory.resolve("segments/00"))).isEmpty();
       // As if the file's own deletion was lost.
       Files.move(copy, file(".log"));
       Files.move(directory.resolve("footer"), file(last));
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         boolean isBack = store.segments().contains(SEGMENT);
         assertThat(isBack).isEqualTo(last.equals(".footer"));
         if (isBack) {
@@ -171,7 +172,7 @@ class SealedSegmentTest {
 
   @Test
   void dropsABatchThatComesAfterTheDeletion() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(3_000, 1, 1));
       log.awaitDurable();
@@ -193,7 +194,7 @@ class SealedSegmentTest {
   @Test
   void refusesToSealWhereNoBatchEndsAndAtASecondEnd() throws Exception {
     makeSealed(1);
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       SegmentId other = new SegmentId(2);
       TestLog log = TestLog.open(store, TestLog.spec(2));
       for (int i = 0; i < 5; i++) {
@@ -224,7 +225,7 @@ class SealedSegmentTest {
   void aDeletionThatFailedIsNeverSaidToBeDone() throws Exception {
     makeSealed(5);
     Path obstacle = file(".deleted").resolve("in the way");
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       Files.createDirectories(obstacle);
       for (int i = 0; i < 2; i++) {
         assertThat(store.delete(SEGMENT).toCompletableFuture())
@@ -234,7 +235,7 @@ class SealedSegmentTest {
     }
     Files.delete(obstacle);
     Files.delete(file(".deleted"));
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.segments()).contains(SEGMENT);
       store.delete(SEGMENT).toCompletableFuture().join();
       store.delete(SEGMENT).toCompletableFuture().join();
@@ -274,7 +275,7 @@ class SealedSegmentTest {
   @Test
   void saysHowLargeAndHowOldASegmentIs() throws Exception {
     byte[] data = makeSealed(20);
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       StoreLayout layout = new StoreLayout(directory);
       // As after a crash: the data file's time lies before its last append.
       Files.setLastModifiedTime(layout.log(SEGMENT), FileTime.fromMillis(4_000));
@@ -307,8 +308,7 @@ class SealedSegmentTest {
             1L << 30,
             1 << 20,
             100_000_000L);
-    try (FileSegmentStore store =
-        FileSegmentStore.open(settings, soon, () -> FileChannelIo.create(16))) {
+    try (SegmentStore store = SegmentStores.open(settings, soon, () -> FileChannelIo.create(16))) {
       TestLog hot = TestLog.open(store, TestLog.spec(2, 0, true));
       for (int i = 0; i < 40; i++) {
         hot.append(TestLog.batch(2_000, i, 1));

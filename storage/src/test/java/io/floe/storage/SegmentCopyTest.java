@@ -7,6 +7,7 @@ import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.ChainDigest;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
@@ -75,15 +76,14 @@ class SegmentCopyTest {
     return directory.resolve("store");
   }
 
-  private FileSegmentStore open(StorageIo io) throws StoreException {
+  private SegmentStore open(StorageIo io) throws StoreException {
     StoreSettings settings =
         new StoreSettings(
             root(), StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 64, 4096, 32 << 10, 2);
-    return FileSegmentStore.open(
-        settings, new StoreTuning(64 << 10, 30_000_000_000L, 32), () -> io);
+    return SegmentStores.open(settings, new StoreTuning(64 << 10, 30_000_000_000L, 32), () -> io);
   }
 
-  private FileSegmentStore open() throws StoreException {
+  private SegmentStore open() throws StoreException {
     return open(FileChannelIo.create(32));
   }
 
@@ -153,7 +153,7 @@ class SegmentCopyTest {
   }
 
   private void make(Old old) throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       if (old == Old.NOTHING) {
         return;
       }
@@ -176,7 +176,7 @@ class SegmentCopyTest {
     }
     if (old == Old.DAMAGED_OPEN || old == Old.DAMAGED_SEALED) {
       flip(6_000);
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         if (old == Old.DAMAGED_SEALED) {
           assertThat(store.verify(ID, 1L << 30).toCompletableFuture().get())
               .isInstanceOf(ScrubResult.Damaged.class);
@@ -234,7 +234,7 @@ class SegmentCopyTest {
     for (Old old : Old.values()) {
       make(old);
       batchesAtOnce = batchesAtOnce % 4 + 1;
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         if (old == Old.OPEN) {
           TestLog.resume(store, TestLog.spec(1));
         }
@@ -254,7 +254,7 @@ class SegmentCopyTest {
         // Without effect now.
         copy.abort().toCompletableFuture().join();
       }
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         assertThat(store.recovered()).as(old.name()).isEmpty();
         checkWhole(store);
       }
@@ -264,7 +264,7 @@ class SegmentCopyTest {
 
   @Test
   void anOldTailTakesNothingMore() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(batch(0));
       log.awaitDurable();
@@ -280,7 +280,7 @@ class SegmentCopyTest {
       other.awaitDurable();
       checkWhole(store);
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       checkWhole(store);
     }
   }
@@ -314,7 +314,7 @@ class SegmentCopyTest {
                       : PowerLoss.seededWithGarbage(step));
           for (int opening = 0; opening < 2; opening++) {
             String name = old + ", step " + step + ", loss " + loss + ", opening " + opening;
-            try (FileSegmentStore store = open()) {
+            try (SegmentStore store = open()) {
               boolean isNew = isNew(store, old);
               assertThat(isNew || !isFinished).as(name + " was finished").isTrue();
               if (isNew) {
@@ -338,7 +338,7 @@ class SegmentCopyTest {
 
   /// Sends everything and finishes, unless the power is cut before. Says whether it was finished.
   private boolean finishUntil(StepIo io, int step) throws Exception {
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       SegmentCopy copy = store.beginCopy(TestLog.spec(1));
       send(copy, 3);
       io.cutAfter(step);
@@ -357,7 +357,7 @@ class SegmentCopyTest {
     }
   }
 
-  private static boolean isNew(FileSegmentStore store, Old old) {
+  private static boolean isNew(SegmentStore store, Old old) {
     if (old == Old.NOTHING) {
       return store.segments().contains(ID);
     }
@@ -368,7 +368,7 @@ class SegmentCopyTest {
     }
   }
 
-  private static void checkOld(FileSegmentStore store, Old old, String name) throws Exception {
+  private static void checkOld(SegmentStore store, Old old, String name) throws Exception {
     switch (old) {
       case NOTHING -> assertThat(store.segments()).as(name).isEmpty();
       case DAMAGED_SEALED ->
@@ -468,7 +468,7 @@ class SegmentCopyTest {
           io.faulty.applyPowerLoss(
               loss > 0 ? PowerLoss.disorderly(lossSeed++) : PowerLoss.seeded(step));
           for (int opening = 0; opening < 2; opening++) {
-            try (FileSegmentStore store = open()) {
+            try (SegmentStore store = open()) {
               String name = old + ", step " + step + ", loss " + loss;
               assertThat(read(store)).as(name).isEqualTo(bytes());
               assertThat(store.recovered()).as(name).isEmpty();
@@ -494,7 +494,7 @@ class SegmentCopyTest {
   void removesACopyThatWasNotFinished() throws Exception {
     make(Old.SHORT);
     for (boolean hasBrokenFooter : new boolean[] {false, true}) {
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         SegmentCopy copy = store.beginCopy(TestLog.spec(1));
         send(copy, 4);
         assertThat(names()).contains("1.copy");
@@ -504,7 +504,7 @@ class SegmentCopyTest {
         broken[40] ^= 1;
         Files.write(root().resolve("segments/00/1.copied"), broken);
       }
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         assertThat(names()).containsExactly("1.log", "1.open");
         assertThat(java.util.Objects.requireNonNull(store.status(ID)).durableEnd()).isEqualTo(105);
       }
@@ -520,7 +520,7 @@ class SegmentCopyTest {
     broken[40] ^= 1;
     Files.write(place.resolve("1.copied"), broken);
     for (int opening = 0; opening < 2; opening++) {
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         assertThat(read(store)).isEqualTo(bytes());
         assertThat(store.verify(ID, 1L << 30).toCompletableFuture().get())
             .as("the producer table is lost")
@@ -531,7 +531,7 @@ class SegmentCopyTest {
 
   @Test
   void takesOnlyTheNextValidBatches() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       ByteBuffer all = whole();
       int first = BatchHeader.sizeBytes(all, 0);
       ByteBuffer second = all.slice(first, BatchHeader.sizeBytes(all, first));
@@ -560,7 +560,7 @@ class SegmentCopyTest {
 
   @Test
   void refusesAnotherEndOrDigest() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       SegmentCopy copy = store.beginCopy(TestLog.spec(1));
       send(copy, 2);
       assertThat(copy.finish(END, digest() + 1, TABLE_AT_END).toCompletableFuture())
@@ -577,7 +577,7 @@ class SegmentCopyTest {
 
   @Test
   void onlyOneAtATimeAndAgainAfterAnAbort() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       SegmentCopy copy = store.beginCopy(TestLog.spec(1));
       assertThatThrownBy(() -> store.beginCopy(TestLog.spec(1)))
           .isInstanceOf(IllegalStateException.class);
@@ -600,7 +600,7 @@ class SegmentCopyTest {
   void aFullDiskHurtsOnlyTheCopy() throws Exception {
     make(Old.SHORT);
     FaultyIo io = faulty();
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       TestLog log = TestLog.resume(store, TestLog.spec(1));
       SegmentCopy copy = store.beginCopy(TestLog.spec(1));
       io.limitSpace(0);
@@ -633,7 +633,7 @@ class SegmentCopyTest {
   void aFullDiskKeepsAMarkAndNothingElse() throws Exception {
     make(Old.DAMAGED_SEALED);
     FaultyIo io = faulty();
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       SegmentCopy copy = store.beginCopy(TestLog.spec(1));
       send(copy, 20);
       io.add(
@@ -644,7 +644,7 @@ class SegmentCopyTest {
       checkWhole(store);
       assertThat(marks().bySegment()).containsKey(ID);
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.verify(ID, 1L << 30).toCompletableFuture().get())
           .as("copied once more, then")
           .isInstanceOf(ScrubResult.Damaged.class);
@@ -653,7 +653,7 @@ class SegmentCopyTest {
       finish(copy);
       checkWhole(store);
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       checkWhole(store);
     }
   }
@@ -662,7 +662,7 @@ class SegmentCopyTest {
   void answersWhenTheStoreIsClosedInBetween() throws Exception {
     // The store's thread hands a result over when housekeeping has ended already.
     SlowIo io = new SlowIo(".copy");
-    FileSegmentStore store = open(io);
+    SegmentStore store = open(io);
     SegmentCopy copy = store.beginCopy(TestLog.spec(1));
     io.hold(true);
     CompletableFuture<Void> first = copy.append(whole()).toCompletableFuture();
@@ -688,7 +688,7 @@ class SegmentCopyTest {
   @Test
   void aFailedWriteStopsTheStore() throws Exception {
     FaultyIo io = faulty();
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       TestLog other = TestLog.open(store, TestLog.spec(2));
       SegmentCopy copy = store.beginCopy(TestLog.spec(1));
       io.add(
@@ -703,7 +703,7 @@ class SegmentCopyTest {
   @Test
   void readersOfTheOldCopyEndProperly() throws Exception {
     make(Old.LONG);
-    try (FileSegmentStore store = open();
+    try (SegmentStore store = open();
         LogSlice late = store.reads().read(ID, 100, END, Integer.MAX_VALUE);
         LogSlice early = store.reads().read(ID, 100, END, Integer.MAX_VALUE)) {
       byte[] before = new byte[early.sizeBytes()];
@@ -725,7 +725,7 @@ class SegmentCopyTest {
   @Test
   void aReaderThatMeetsTheReplacementGoesOnInTheNewCopy() throws Exception {
     make(Old.DAMAGED_SEALED);
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       SegmentCopy copy = store.beginCopy(TestLog.spec(1));
       send(copy, 3);
       finish(copy);
@@ -755,7 +755,7 @@ class SegmentCopyTest {
   void aDeletionEndsTheCopyThatIsOnItsWay() throws Exception {
     for (Old old : List.of(Old.NOTHING, Old.SHORT)) {
       make(old);
-      try (FileSegmentStore store = open()) {
+      try (SegmentStore store = open()) {
         SegmentCopy copy = store.beginCopy(TestLog.spec(1));
         send(copy, 3);
         store.delete(ID).toCompletableFuture().join();
@@ -779,7 +779,7 @@ class SegmentCopyTest {
   @Test
   void waitsForTheReadersOfADeletedOne() throws Exception {
     make(Old.DAMAGED_SEALED);
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       SegmentCopy copy;
       try (LogSlice slice = store.reads().read(ID, 111, END, 10)) {
         assertThat(slice.sizeBytes()).isPositive();
@@ -794,7 +794,7 @@ class SegmentCopyTest {
       finish(copy);
       checkWhole(store);
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       checkWhole(store);
     }
   }

@@ -6,6 +6,7 @@ import io.floe.model.SegmentId;
 import io.floe.storage.SegmentInspection.Batch;
 import io.floe.storage.SegmentInspection.EndSource;
 import io.floe.storage.SegmentInspection.Report;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -41,14 +42,14 @@ class SegmentInspectionTest {
   /// Segment 1 is open with three batches, segment 2 is sealed with two.
   private void make() throws Exception {
     long end;
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog sealed = TestLog.open(store, TestLog.spec(2));
       sealed.append(TestLog.batch(5_000, 4, 10));
       sealed.append(TestLog.batch(20, 5, 11));
       sealed.awaitDurable();
       end = sealed.segment().endOffset();
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       store.seal(new SegmentId(2), end, TestLog.TABLE).toCompletableFuture().join();
       TestLog open = TestLog.open(store, TestLog.spec(1));
       open.append(TestLog.batch(20, 1, 10));
@@ -59,9 +60,8 @@ class SegmentInspectionTest {
     }
   }
 
-  private FileSegmentStore open() throws StoreException {
-    return FileSegmentStore.open(
-        StoreSettings.of(directory), TUNING, () -> FileChannelIo.create(16));
+  private SegmentStore open() throws StoreException {
+    return SegmentStores.open(StoreSettings.of(directory), TUNING, () -> FileChannelIo.create(16));
   }
 
   private Path log(int id) {

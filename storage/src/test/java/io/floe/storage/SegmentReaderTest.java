@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -40,7 +41,7 @@ class SegmentReaderTest {
     TestLogging.quiet();
   }
 
-  private FileSegmentStore open(int tailCacheBytes) throws StoreException {
+  private SegmentStore open(int tailCacheBytes) throws StoreException {
     StoreSettings settings =
         new StoreSettings(
             directory,
@@ -51,11 +52,11 @@ class SegmentReaderTest {
             16 << 10,
             64 << 20,
             2);
-    return FileSegmentStore.open(settings, StoreTuning.DEFAULT, () -> FileChannelIo.create(64));
+    return SegmentStores.open(settings, StoreTuning.DEFAULT, () -> FileChannelIo.create(64));
   }
 
   /// Some four megabytes, durable. Returns the segment as readers see it.
-  private StoredSegment write(FileSegmentStore store) throws Exception {
+  private StoredSegment write(SegmentStore store) throws Exception {
     TestLog log = TestLog.open(store, TestLog.spec(ID.value(), 0, false));
     for (int i = 0; i < BATCHES; i++) {
       var batch = TestLog.batch(4_000, i, 1);
@@ -67,7 +68,7 @@ class SegmentReaderTest {
 
   @Test
   void readsNearTheEndFromMemoryAndOpensNoFile() throws Exception {
-    try (FileSegmentStore store = open(2 << 20)) {
+    try (SegmentStore store = open(2 << 20)) {
       StoredSegment segment = write(store);
       for (int behind : new int[] {1, 2, 100}) {
         try (LogSlice slice =
@@ -86,7 +87,7 @@ class SegmentReaderTest {
   void slicesOfManySegmentsHoldNoMoreFilesThanTheBudget() throws Exception {
     int segments = 50;
     List<LogSlice> slices = new ArrayList<>();
-    try (FileSegmentStore store = open(1 << 20)) {
+    try (SegmentStore store = open(1 << 20)) {
       for (int id = 1; id <= segments; id++) {
         TestLog log = TestLog.open(store, TestLog.spec(id, 0, false));
         log.append(TestLog.batch(100, id, 1));
@@ -94,7 +95,7 @@ class SegmentReaderTest {
         store.seal(new SegmentId(id), 1, new byte[0]).toCompletableFuture().get();
       }
     }
-    try (FileSegmentStore store = open(1 << 20)) {
+    try (SegmentStore store = open(1 << 20)) {
       for (int id = 1; id <= segments; id++) {
         slices.add(store.reads().read(new SegmentId(id), 0, 1, READ_BYTES));
       }
@@ -125,7 +126,7 @@ class SegmentReaderTest {
 
   @Test
   void readsFarBehindTheEndFromTheFileInPiecesOfTheSizeThatIsAskedFor() throws Exception {
-    try (FileSegmentStore store = open(256 << 10)) {
+    try (SegmentStore store = open(256 << 10)) {
       write(store);
       int batchBytes = written.size() / BATCHES;
       int position = 0;
@@ -146,7 +147,7 @@ class SegmentReaderTest {
   @Test
   void handsOutNothingFromTheFileThatIsNotWhatWasWritten() throws Exception {
     Random random = new Random(7);
-    try (FileSegmentStore store = open(256 << 10)) {
+    try (SegmentStore store = open(256 << 10)) {
       StoredSegment segment = write(store);
       int batchBytes = written.size() / BATCHES;
       for (int bad = 100; bad < 500; bad += 100) {
@@ -175,7 +176,7 @@ class SegmentReaderTest {
 
   @Test
   void goesOnBehindABatchWhoseRecordsAreDamaged() throws Exception {
-    try (FileSegmentStore store = open(256 << 10)) {
+    try (SegmentStore store = open(256 << 10)) {
       StoredSegment segment = write(store);
       flip(segment.path, (long) written.size() / BATCHES * 50 + 2_000, 3);
       assertThatThrownBy(() -> store.reads().read(ID, 50, BATCHES, READ_BYTES))
@@ -191,7 +192,7 @@ class SegmentReaderTest {
 
   @Test
   void comparesBatchesThatAreLargerThanWhatItReadsAtOnce() throws Exception {
-    try (FileSegmentStore store = open(256 << 10)) {
+    try (SegmentStore store = open(256 << 10)) {
       TestLog log = TestLog.open(store, TestLog.spec(ID.value(), 0, false));
       for (int i = 0; i < 5; i++) {
         log.append(TestLog.batch(700_000, i, 1));
@@ -210,7 +211,7 @@ class SegmentReaderTest {
     }
   }
 
-  private long readWritten(FileSegmentStore store, long offset) throws Exception {
+  private long readWritten(SegmentStore store, long offset) throws Exception {
     try (LogSlice slice = store.reads().read(ID, offset, BATCHES, READ_BYTES)) {
       int from = (int) (written.size() / BATCHES * offset);
       assertThat(bytes(slice)).isEqualTo(written(from, from + slice.sizeBytes()));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
+import io.floe.storage.engine.SegmentStores;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -25,8 +26,8 @@ class SegmentStoreTest {
     return StoreSettings.of(directory.resolve("store"));
   }
 
-  private FileSegmentStore open() throws StoreException {
-    return FileSegmentStore.open(settings(), TUNING);
+  private SegmentStore open() throws StoreException {
+    return SegmentStores.open(settings(), TUNING);
   }
 
   private static byte[] bytes(LogSlice slice) throws Exception {
@@ -51,7 +52,7 @@ class SegmentStoreTest {
     List<ByteBuffer> expected = new ArrayList<>();
     long end;
     long digest;
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       for (int i = 0; i < 200; i++) {
         ByteBuffer batch = TestLog.batch(i * 37 % 3000, i, 1000 + i, 1000 + i);
@@ -72,7 +73,7 @@ class SegmentStoreTest {
         assertThat(slice.nextOffset()).isEqualTo(end);
       }
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.recovered()).hasSize(1);
       RecoveredSegment recovered = store.recovered().getFirst();
       assertThat(recovered.spec()).isEqualTo(TestLog.spec(1));
@@ -89,7 +90,7 @@ class SegmentStoreTest {
         assertThat(bytes(slice)).isEqualTo(joined(expected));
       }
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.recovered()).isEmpty();
       assertThat(store.segments()).containsExactly(new SegmentId(1));
       assertThat(store.sizes().get(new SegmentId(1)))
@@ -116,7 +117,7 @@ class SegmentStoreTest {
 
   @Test
   void refusesADirectoryThatIsOpen() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       assertThat(store.segments()).isEmpty();
       assertThatThrownBy(this::open)
           .isInstanceOf(StoreException.class)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.AlignedMemory;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
@@ -43,8 +44,8 @@ class StableWriteMemoryTest {
     TestLogging.quiet();
   }
 
-  private FileSegmentStore open(StorageIo on) throws StoreException {
-    return FileSegmentStore.open(StoreSettings.of(directory), TUNING, () -> on);
+  private SegmentStore open(StorageIo on) throws StoreException {
+    return SegmentStores.open(StoreSettings.of(directory), TUNING, () -> on);
   }
 
   @Test
@@ -66,7 +67,7 @@ class StableWriteMemoryTest {
     ByteBuffer[] batches = {
       TestLog.batch(10, 1, 1), TestLog.batch(valueBytes, 2, 1), TestLog.batch(100, 3, 1)
     };
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1, 0, true));
       log.append(batches[0]);
       log.awaitDurable();
@@ -89,7 +90,7 @@ class StableWriteMemoryTest {
       log.awaitDurable();
     }
     assertThat(io.violations).isEmpty();
-    try (FileSegmentStore store = open(FileChannelIo.create(32));
+    try (SegmentStore store = open(FileChannelIo.create(32));
         LogSlice slice = store.reads().read(new SegmentId(1), 0, 3, 1 << 20)) {
       assertThat(slice.asBuffer()).isEqualTo(TestLog.frame(0, batches));
     }
@@ -97,7 +98,7 @@ class StableWriteMemoryTest {
 
   @Test
   void holdsForManyBusySegmentsAndTheirReplicaCopies() throws Exception {
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       List<TestLog> logs = new ArrayList<>();
       for (int id = 1; id <= 8; id++) {
         logs.add(TestLog.open(store, TestLog.spec(id, 0, true)));

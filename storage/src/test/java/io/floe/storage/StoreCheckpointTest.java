@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
@@ -41,7 +42,7 @@ class StoreCheckpointTest {
     TestLogging.quiet();
   }
 
-  private FileSegmentStore open(Path path) throws StoreException {
+  private SegmentStore open(Path path) throws StoreException {
     read.set(0);
     StorageIo io =
         new ForwardingIo(FileChannelIo.create(16)) {
@@ -53,7 +54,7 @@ class StoreCheckpointTest {
             super.read(file, position, target, operation);
           }
         };
-    return FileSegmentStore.open(StoreSettings.of(path), TUNING, () -> io);
+    return SegmentStores.open(StoreSettings.of(path), TUNING, () -> io);
   }
 
   /// The timestamp of each batch is its number; so is its offset, from 100 on.
@@ -69,7 +70,7 @@ class StoreCheckpointTest {
 
   private Path closedInGoodOrder() throws Exception {
     Path path = directory.resolve("store");
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       append(TestLog.open(store, TestLog.spec(1)), 0, BATCHES);
     }
     return path;
@@ -99,18 +100,18 @@ class StoreCheckpointTest {
   void readsLittleAfterACloseInGoodOrder() throws Exception {
     Path path = closedInGoodOrder();
     long digest;
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       assertThat(read.get()).isLessThan(BATCHES * BATCH_BYTES / 4);
       assertWhole(store, BATCHES);
       digest = onlyOne(store).digest();
     }
     // Nobody resumed it, and it is known all the same.
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       assertThat(read.get()).isLessThan(BATCHES * BATCH_BYTES / 4);
       append(TestLog.resume(store, TestLog.spec(1)), BATCHES, BATCHES + 3);
     }
     Files.delete(path.resolve("checkpoint"));
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       assertThat(read.get()).isGreaterThanOrEqualTo(BATCHES * BATCH_BYTES);
       assertWhole(store, BATCHES + 3);
       assertThat(onlyOne(store).digest()).isNotEqualTo(digest);
@@ -121,7 +122,7 @@ class StoreCheckpointTest {
   void findsWhatCameAfterTheLastCheckpointOfAKilledProcess() throws Exception {
     Path path = directory.resolve("store");
     Path killed = directory.resolve("killed");
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       append(log, 0, BATCHES);
       long deadlineNanos = System.nanoTime() + 20_000_000_000L;
@@ -132,7 +133,7 @@ class StoreCheckpointTest {
       }
       copy(path, killed);
     }
-    try (FileSegmentStore store = open(killed)) {
+    try (SegmentStore store = open(killed)) {
       assertThat(read.get()).isLessThan(BATCHES * BATCH_BYTES);
       assertWhole(store, BATCHES);
     }
@@ -146,7 +147,7 @@ class StoreCheckpointTest {
     byte[] torn = good.clone();
     torn[good.length / 2] ^= 1;
     Files.write(checkpoint, torn);
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       assertThat(read.get()).isGreaterThanOrEqualTo(BATCHES * BATCH_BYTES);
       assertWhole(store, BATCHES);
     }
@@ -158,7 +159,7 @@ class StoreCheckpointTest {
       other[at + 16] ^= 1;
     }
     Files.write(checkpoint, SealedFile.encode(SealedFile.Kind.CHECKPOINT, other));
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       assertThat(read.get()).isGreaterThanOrEqualTo(BATCHES * BATCH_BYTES);
       assertWhole(store, BATCHES);
     }
@@ -169,7 +170,7 @@ class StoreCheckpointTest {
   void aScrubFindsDamageBeforeTheCheckpoint() throws Exception {
     Path path = closedInGoodOrder();
     damage(path, BATCH_BYTES / 2);
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       assertThat(onlyOne(store).damaged()).isEmpty();
       store.seal(ID, 100 + BATCHES, new byte[0]).toCompletableFuture().join();
       assertThat(store.verify(ID, 1L << 30).toCompletableFuture().join())
@@ -183,7 +184,7 @@ class StoreCheckpointTest {
   void damageBehindItIsFoundAtOnce() throws Exception {
     Path path = closedInGoodOrder();
     damage(path, (BATCHES - 2L) * BATCH_BYTES + BATCH_BYTES / 2);
-    try (FileSegmentStore store = open(path)) {
+    try (SegmentStore store = open(path)) {
       RecoveredSegment found = onlyOne(store);
       assertThat(found.damaged().isEmpty() && found.inDoubt().isEmpty()).isFalse();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.channel.FileChannelIo;
@@ -68,7 +69,7 @@ class StoreFailureTest {
   void failsTheStoreOnAFailedSyncAndNeverSyncsAgain() throws Exception {
     FaultyIo io = faulty();
     AtomicInteger syncs = new AtomicInteger();
-    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, () -> io)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -95,7 +96,7 @@ class StoreFailureTest {
   @Test
   void failsTheStoreOnAWriteThatNeverMakesProgress() throws Exception {
     FaultyIo io = faulty();
-    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, () -> io)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -114,7 +115,7 @@ class StoreFailureTest {
   @Test
   void survivesInterruptedAndShortTransfersAndLosesNothing() throws Exception {
     ByteArrayOutputStream written = new ByteArrayOutputStream();
-    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, this::unsteady)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, this::unsteady)) {
       TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
       for (int i = 0; i < 10; i++) {
         ByteBuffer batch = TestLog.batch(3 * MORE_THAN_A_BLOCK, i, 1);
@@ -122,7 +123,7 @@ class StoreFailureTest {
         log.awaitDurable();
       }
     }
-    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, this::unsteady);
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, this::unsteady);
         LogSlice slice = store.reads().read(new SegmentId(1), 0, 10, 1 << 20)) {
       assertThat(slice.asBuffer()).isEqualTo(ByteBuffer.wrap(written.toByteArray()));
     }
@@ -148,7 +149,7 @@ class StoreFailureTest {
   @Test
   void refusesWhileTheDiskIsFullAndHealsWithoutLoss() throws Exception {
     FaultyIo io = faulty();
-    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, () -> io)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -181,8 +182,8 @@ class StoreFailureTest {
   @Test
   void keepsFewFilesOpenAndWakesIdleSegments() throws Exception {
     List<TestLog> logs = new ArrayList<>();
-    try (FileSegmentStore store =
-        FileSegmentStore.open(settings(8), TUNING, () -> FileChannelIo.create(32))) {
+    try (SegmentStore store =
+        SegmentStores.open(settings(8), TUNING, () -> FileChannelIo.create(32))) {
       for (int i = 1; i <= 100; i++) {
         TestLog log = TestLog.open(store, TestLog.spec(i));
         logs.add(log);
@@ -195,8 +196,8 @@ class StoreFailureTest {
         log.awaitDurable();
       }
     }
-    try (FileSegmentStore store =
-        FileSegmentStore.open(settings(8), TUNING, () -> FileChannelIo.create(32))) {
+    try (SegmentStore store =
+        SegmentStores.open(settings(8), TUNING, () -> FileChannelIo.create(32))) {
       assertThat(store.recovered()).hasSize(100);
       assertThat(store.recovered())
           .allMatch(each -> each.endOffset() == 102 && each.damaged().isEmpty());
@@ -206,7 +207,7 @@ class StoreFailureTest {
   @Test
   void answersADeletionThatComesAfterTheFailure() throws Exception {
     FaultyIo io = faulty();
-    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, () -> io)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -243,7 +244,7 @@ class StoreFailureTest {
       StoreSettings settings =
           new StoreSettings(
               place, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 16, 4096, 64 << 10, 2);
-      try (FileSegmentStore store = FileSegmentStore.open(settings, TUNING, () -> io)) {
+      try (SegmentStore store = SegmentStores.open(settings, TUNING, () -> io)) {
         TestLog first = TestLog.open(store, TestLog.spec(1));
         first.append(TestLog.batch(10, 1, 1));
         first.awaitDurable();
@@ -263,8 +264,8 @@ class StoreFailureTest {
         log.append(TestLog.batch(10, 3, 1));
         log.awaitDurable();
       }
-      try (FileSegmentStore store =
-          FileSegmentStore.open(settings, TUNING, () -> FileChannelIo.create(32))) {
+      try (SegmentStore store =
+          SegmentStores.open(settings, TUNING, () -> FileChannelIo.create(32))) {
         assertThat(store.recovered()).hasSize(2).allMatch(each -> each.damaged().isEmpty());
         assertThat(store.recovered()).extracting(RecoveredSegment::endOffset).contains(101L, 102L);
       }
@@ -273,7 +274,7 @@ class StoreFailureTest {
 
   @Test
   void failsTheStoreWhenItsBackgroundWorkHasNoMemory() throws Exception {
-    FileSegmentStore.IoFactory io =
+    SegmentStores.IoFactory io =
         () ->
             new ForwardingIo(FileChannelIo.create(32)) {
               @Override
@@ -284,7 +285,7 @@ class StoreFailureTest {
                 return super.open(path, mode, direct);
               }
             };
-    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, io)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -296,20 +297,20 @@ class StoreFailureTest {
 
   @Test
   void freesTheDirectoryWhenThereIsNoWayToTheDisk() throws Exception {
-    FileSegmentStore.IoFactory missing =
+    SegmentStores.IoFactory missing =
         () -> {
           throw new StoreException(StoreException.Category.IO, "no io_uring");
         };
-    assertThatThrownBy(() -> FileSegmentStore.open(settings(16), TUNING, missing))
+    assertThatThrownBy(() -> SegmentStores.open(settings(16), TUNING, missing))
         .hasMessage("no io_uring");
-    FileSegmentStore.open(settings(16), TUNING, () -> FileChannelIo.create(32)).close();
+    SegmentStores.open(settings(16), TUNING, () -> FileChannelIo.create(32)).close();
   }
 
   @Test
   void opensOnAFullDiskAfterItsJournalCouldNotGrow() throws Exception {
     Path journal = directory.resolve("store/tail-0.journal");
     FaultyIo io = faulty();
-    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, () -> io)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
       // Enough for the first of the two files.
       io.limitSpace(1 << 20);
       assertThat(TestLog.open(store, TestLog.spec(1)).reserve(10))
@@ -320,7 +321,7 @@ class StoreFailureTest {
     Files.write(journal, new byte[1 << 20], StandardOpenOption.APPEND);
     FaultyIo full = FaultyIo.around(FileChannelIo.create(32), directory.resolve("attic2"), 1);
     full.limitSpace(0);
-    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, () -> full)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> full)) {
       full.heal();
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
@@ -331,7 +332,7 @@ class StoreFailureTest {
   @Test
   void deletesAFencedSegmentWhoseMarkAFullDiskKeeps() throws Exception {
     FaultyIo io = faulty();
-    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, () -> io)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -339,7 +340,7 @@ class StoreFailureTest {
     // Damage that is marked.
     Files.delete(directory.resolve("store/segments/00/1.log"));
     FaultyIo full = FaultyIo.around(FileChannelIo.create(32), directory.resolve("attic2"), 1);
-    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, () -> full)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> full)) {
       fence(store, 1);
       full.limitSpace(0);
       store.delete(new SegmentId(1)).toCompletableFuture().join();
@@ -348,8 +349,8 @@ class StoreFailureTest {
       // The next fence takes the old one out of the files.
       fence(store, 2);
     }
-    try (FileSegmentStore store =
-        FileSegmentStore.open(settings(16), TUNING, () -> FileChannelIo.create(32))) {
+    try (SegmentStore store =
+        SegmentStores.open(settings(16), TUNING, () -> FileChannelIo.create(32))) {
       assertThat(store.segments()).containsExactly(new SegmentId(2));
     }
   }
@@ -362,7 +363,7 @@ class StoreFailureTest {
   @Test
   void aFullDiskIsNotFilledWithZerosAheadOfAppends() throws Exception {
     FaultyIo io = faulty();
-    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, () -> io)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       int appended = 0;
       for (; log.segment().sizeBytes() < 100_000; appended++) {
@@ -385,7 +386,7 @@ class StoreFailureTest {
   void pooledFilesGiveWayToAppendsAndToTheNextOpening() throws Exception {
     FaultyIo io = faulty();
     Path pool = directory.resolve("store/pool");
-    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, () -> io)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -400,7 +401,7 @@ class StoreFailureTest {
     Files.delete(directory.resolve("store/segments/00/1.log"));
     FaultyIo full = FaultyIo.around(FileChannelIo.create(32), directory.resolve("attic2"), 1);
     full.limitSpace(0);
-    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, () -> full)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> full)) {
       assertThat(store.recovered().getFirst().damaged()).containsExactly(new OffsetRange(100, 101));
     }
     assertThat(pool.toFile().list()).isEmpty();
@@ -409,7 +410,7 @@ class StoreFailureTest {
   @Test
   void waitsForADescriptorWhenAFileThatIsUsedAgainHasItsNewName() throws Exception {
     AtomicInteger refusals = new AtomicInteger();
-    FileSegmentStore.IoFactory io =
+    SegmentStores.IoFactory io =
         () ->
             new ForwardingIo(FileChannelIo.create(32)) {
               @Override
@@ -420,7 +421,7 @@ class StoreFailureTest {
                 return super.open(path, mode, direct);
               }
             };
-    try (FileSegmentStore store = FileSegmentStore.open(settings(16), TUNING, io)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, io)) {
       fillPool(store, 1);
       TestLog log = TestLog.open(store, TestLog.spec(5, 0, true));
       log.append(TestLog.batch(10, 1, 1));
@@ -433,16 +434,16 @@ class StoreFailureTest {
   void keepsRecordsWhenAFileThatIsUsedAgainGetsItsNameAtTheSecondTry() throws Exception {
     AtomicInteger refusals = new AtomicInteger(1);
     Path pool = directory.resolve("store/pool");
-    try (FileSegmentStore store =
-        FileSegmentStore.open(settings(16), TUNING, refusingNames(pool, null, refusals))) {
+    try (SegmentStore store =
+        SegmentStores.open(settings(16), TUNING, refusingNames(pool, null, refusals))) {
       fillPool(store, 2);
       TestLog log = TestLog.open(store, TestLog.spec(5, 0, true));
       log.append(TestLog.batch(MORE_THAN_A_BLOCK, 1, 1));
       log.awaitDurable();
     }
     assertThat(refusals).hasNonPositiveValue();
-    try (FileSegmentStore store =
-        FileSegmentStore.open(settings(16), TUNING, () -> FileChannelIo.create(32))) {
+    try (SegmentStore store =
+        SegmentStores.open(settings(16), TUNING, () -> FileChannelIo.create(32))) {
       RecoveredSegment found = store.recovered().getFirst();
       assertThat(found.endOffset()).isEqualTo(1);
       assertThat(found.damaged()).isEmpty();
@@ -453,8 +454,8 @@ class StoreFailureTest {
   void deletesAFileThatFindsNoRoomInThePool() throws Exception {
     AtomicInteger refusals = new AtomicInteger(1);
     Path pool = directory.resolve("store/pool");
-    try (FileSegmentStore store =
-        FileSegmentStore.open(settings(16), TUNING, refusingNames(null, pool, refusals))) {
+    try (SegmentStore store =
+        SegmentStores.open(settings(16), TUNING, refusingNames(null, pool, refusals))) {
       fillPool(store, 2);
       assertThat(refusals).hasNonPositiveValue();
       assertThat(pool.toFile().list()).hasSize(1);
@@ -463,7 +464,7 @@ class StoreFailureTest {
   }
 
   /// A directory that has no room for a name, so many times.
-  private static FileSegmentStore.IoFactory refusingNames(
+  private static SegmentStores.IoFactory refusingNames(
       @Nullable Path from, @Nullable Path to, AtomicInteger times) {
     return () ->
         new ForwardingIo(FileChannelIo.create(32)) {
@@ -479,7 +480,7 @@ class StoreFailureTest {
         };
   }
 
-  private static void fillPool(FileSegmentStore store, int files) throws Exception {
+  private static void fillPool(SegmentStore store, int files) throws Exception {
     for (int id = 10; id < 10 + files; id++) {
       TestLog log = TestLog.open(store, TestLog.spec(id));
       log.append(TestLog.batch(50_000, id, 1));

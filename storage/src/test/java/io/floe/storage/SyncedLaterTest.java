@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.ForwardingIo;
@@ -58,12 +59,12 @@ class SyncedLaterTest {
         spec.id(), spec.partition(), spec.baseOffset(), spec.epoch(), false, isSyncedLater);
   }
 
-  private FileSegmentStore open(FaultyIo io) throws StoreException {
+  private SegmentStore open(FaultyIo io) throws StoreException {
     return open(directory.resolve("store"), io);
   }
 
-  private static FileSegmentStore open(Path store, FaultyIo io) throws StoreException {
-    return FileSegmentStore.open(StoreSettings.of(store), TUNING, () -> io);
+  private static SegmentStore open(Path store, FaultyIo io) throws StoreException {
+    return SegmentStores.open(StoreSettings.of(store), TUNING, () -> io);
   }
 
   private FaultyIo faulty() {
@@ -90,7 +91,7 @@ class SyncedLaterTest {
   @Test
   void reportsWithoutASyncAndSyncsWithinASecond() throws Exception {
     FaultyIo io = faulty();
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       TestLog log = TestLog.open(store, spec(1, true));
       appendOne(log); // With the first frame of the journal: that one is synced.
       AtomicInteger syncs = countSyncs(io);
@@ -110,7 +111,7 @@ class SyncedLaterTest {
   @Test
   void onlyASyncCoversWhatAFenceReports() throws Exception {
     FaultyIo io = faulty();
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       SegmentSpec spec = spec(1, true);
       TestLog log = TestLog.open(store, spec);
       appendOne(log);
@@ -130,7 +131,7 @@ class SyncedLaterTest {
   void aFailedSyncStopsTheStoreThoughNobodyWaitedForIt() throws Exception {
     FaultyIo io = faulty();
     io.bootId("the same");
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       TestLog log = TestLog.open(store, spec(1, true));
       appendOne(log);
       io.add(
@@ -147,17 +148,17 @@ class SyncedLaterTest {
     // The kernel may have dropped what the sync was for, though the machine still runs.
     FaultyIo again = faulty();
     again.bootId("the same");
-    try (FileSegmentStore store = open(again)) {
+    try (SegmentStore store = open(again)) {
       assertThat(store.recovered().getFirst().inDoubt().isEmpty()).isFalse();
     }
   }
 
   @Test
   void aMachineThatWasShutDownInGoodOrderLeavesNoDoubt() throws Exception {
-    try (FileSegmentStore store = open(faulty())) {
+    try (SegmentStore store = open(faulty())) {
       appendOne(TestLog.open(store, spec(1, true)));
     }
-    try (FileSegmentStore store = open(faulty())) {
+    try (SegmentStore store = open(faulty())) {
       RecoveredSegment found = store.recovered().getFirst();
       assertThat(found.endOffset()).isEqualTo(101);
       assertThat(found.inDoubt().isEmpty()).isTrue();
@@ -168,7 +169,7 @@ class SyncedLaterTest {
   void doubtsThatSealsEndLeaveTheFileTogether() throws Exception {
     Path marks = directory.resolve("store/marks");
     SortedMap<SegmentId, StoreMarks.Marks> doubts = new TreeMap<>();
-    try (FileSegmentStore store = open(faulty())) {
+    try (SegmentStore store = open(faulty())) {
       for (int id = 1; id <= 5; id++) {
         appendOne(TestLog.open(store, spec(id, true)));
         doubts.put(new SegmentId(id), new StoreMarks.Marks(new OffsetRange(101, 1_000), List.of()));
@@ -177,7 +178,7 @@ class SyncedLaterTest {
     Files.write(marks, new StoreMarks(doubts).encode());
     CompletableFuture<Void> areAllAsked = new CompletableFuture<>();
     List<Path> written = new CopyOnWriteArrayList<>();
-    FileSegmentStore.IoFactory io =
+    SegmentStores.IoFactory io =
         () ->
             new ForwardingIo(FileChannelIo.create(64)) {
               @Override
@@ -189,8 +190,8 @@ class SyncedLaterTest {
                 super.rename(from, to);
               }
             };
-    try (FileSegmentStore store =
-        FileSegmentStore.open(StoreSettings.of(directory.resolve("store")), TUNING, io)) {
+    try (SegmentStore store =
+        SegmentStores.open(StoreSettings.of(directory.resolve("store")), TUNING, io)) {
       assertThat(store.recovered()).noneMatch(each -> each.inDoubt().isEmpty());
       List<CompletionStage<Void>> seals = new ArrayList<>();
       for (SegmentId id : doubts.keySet()) {
@@ -236,8 +237,8 @@ class SyncedLaterTest {
   void syncedBatchesOutliveTheJournalsChangeOfFiles() throws Exception {
     FaultyIo io = faulty();
     StoreTuning neverIdle = new StoreTuning(48 << 10, 30_000_000_000L, 64);
-    FileSegmentStore store =
-        FileSegmentStore.open(StoreSettings.of(directory.resolve("store")), neverIdle, () -> io);
+    SegmentStore store =
+        SegmentStores.open(StoreSettings.of(directory.resolve("store")), neverIdle, () -> io);
     TestLog log = TestLog.open(store, spec(1, true));
     appendOne(log);
     // Else its file grows meanwhile, with a sync. The deletion waits until it has grown.
@@ -264,7 +265,7 @@ class SyncedLaterTest {
     io.applyPowerLoss(
         sparing(
             PowerLoss.Fate.DESTROYED, write -> !isJournal(write.path()) && write.position() == 0));
-    try (FileSegmentStore again = open(faulty())) {
+    try (SegmentStore again = open(faulty())) {
       RecoveredSegment found = again.recovered().getFirst();
       assertThat(found.damaged()).isEmpty();
       assertThat(found.endOffset()).isGreaterThanOrEqualTo(101);
@@ -375,7 +376,7 @@ class SyncedLaterTest {
       if (random.nextBoolean()) {
         io.shareSyncs();
       }
-      FileSegmentStore store = open(root.resolve("store"), io);
+      SegmentStore store = open(root.resolve("store"), io);
       check(store);
       for (RecoveredSegment found : store.recovered()) {
         Model model = model(found.spec().id());
@@ -427,7 +428,7 @@ class SyncedLaterTest {
       return java.util.Objects.requireNonNull(models.get(id.value()));
     }
 
-    private void step(FileSegmentStore store) throws Exception {
+    private void step(SegmentStore store) throws Exception {
       List<Model> open = models.values().stream().filter(m -> m.log != null).toList();
       int choice = random.nextInt(20);
       if (open.isEmpty() || (choice == 0 && models.size() < 5)) {
@@ -458,7 +459,7 @@ class SyncedLaterTest {
       }
     }
 
-    private void check(FileSegmentStore store) throws Exception {
+    private void check(SegmentStore store) throws Exception {
       for (Model model : models.values()) {
         SegmentId id = model.spec.id();
         String name = "segment " + id + " in round " + round;

@@ -8,6 +8,7 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.Compression;
 import io.floe.storage.SegmentReads.Found;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -37,11 +38,11 @@ class TimestampLookupTest {
 
   private final List<Long> ends = new ArrayList<>();
 
-  private FileSegmentStore open() throws StoreException {
+  private SegmentStore open() throws StoreException {
     StoreSettings settings =
         new StoreSettings(
             directory, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 32 << 10, 64, 700, 1 << 20, 1);
-    return FileSegmentStore.open(settings, TUNING, () -> FileChannelIo.create(16));
+    return SegmentStores.open(settings, TUNING, () -> FileChannelIo.create(16));
   }
 
   private ByteBuffer batch() {
@@ -140,7 +141,7 @@ class TimestampLookupTest {
 
   @Test
   void findsRecordsUnderWrongHeadersInTheMiddleOfALargeSegment() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       appendLarge(store, 4, 16, -1);
       SegmentReads reads = store.reads();
       assertThat(reads.summary(SEGMENT).maxTimestamp()).as("its end is right").isEqualTo(1_023);
@@ -154,7 +155,7 @@ class TimestampLookupTest {
 
   @Test
   void findsTheLargestTimestampWhenAnEarlyHeaderOverstatesIt() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       appendLarge(store, 2, 3, 9_999);
       assertThat(store.reads().maxTimestamp(SEGMENT, 124)).isEqualTo(new Found(123, 1_023));
     }
@@ -162,7 +163,7 @@ class TimestampLookupTest {
 
   @Test
   void summaryStatesNoTimestampWhenTheLastHeadersAreWrong() throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       appendLarge(store, 4, 24, -1);
       assertThat(store.reads().summary(SEGMENT).maxTimestamp()).isEqualTo(-1);
     }
@@ -171,7 +172,7 @@ class TimestampLookupTest {
   @ParameterizedTest
   @EnumSource
   void findsExactlyWhatASearchFromTheStartFinds(Headers headers) throws Exception {
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       for (int i = 0; i < (headers == Headers.RIGHT ? 400 : 60); i++) {
         log.append(batch(headers));
@@ -180,12 +181,12 @@ class TimestampLookupTest {
       log.awaitDurable();
       check(store, "open");
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       check(store, "recovered");
       store.seal(SEGMENT, ends.getLast(), new byte[0]).toCompletableFuture().join();
       check(store, "sealed");
     }
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       check(store, "sealed, opened again");
     }
   }
@@ -197,7 +198,7 @@ class TimestampLookupTest {
     ByteBuffer zeros = ByteBuffer.allocate(BatchReader.DECOMPRESSED_BYTES_MAX / 2);
     builder.begin(0).append(1_000, null, zeros.duplicate());
     builder.append(3_000, null, zeros);
-    try (FileSegmentStore store = open()) {
+    try (SegmentStore store = open()) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(builder.build());
       log.append(TestLog.batch(10, 1, 5_000));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.testsupport.disk.Fault;
@@ -31,8 +32,8 @@ class UnreadableBlockTest {
     TestLogging.quiet();
   }
 
-  private FileSegmentStore open(FaultyIo io) throws StoreException {
-    return FileSegmentStore.open(StoreSettings.of(directory.resolve("store")), TUNING, () -> io);
+  private SegmentStore open(FaultyIo io) throws StoreException {
+    return SegmentStores.open(StoreSettings.of(directory.resolve("store")), TUNING, () -> io);
   }
 
   private FaultyIo disk(String attic) {
@@ -41,7 +42,7 @@ class UnreadableBlockTest {
 
   /// Batches of 3,000 bytes at offsets 100 to 109, each a group of its own; nothing is sealed.
   private void make() throws Exception {
-    try (FileSegmentStore store = open(disk("attic-0"))) {
+    try (SegmentStore store = open(disk("attic-0"))) {
       TestLog log = TestLog.open(store, TestLog.spec(ID.value()));
       for (int i = 0; i < 10; i++) {
         log.append(TestLog.batch(3_000, i, 10 + i));
@@ -67,7 +68,7 @@ class UnreadableBlockTest {
     make();
     FaultyIo io = disk("attic-1");
     io.add(unreadable(8_192, 12_288, Integer.MAX_VALUE));
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       RecoveredSegment found = store.recovered().getFirst();
       assertThat(found.endOffset()).isEqualTo(110);
       assertThat(found.inDoubt().to()).isEqualTo(found.inDoubt().from());
@@ -84,7 +85,7 @@ class UnreadableBlockTest {
     make();
     FaultyIo io = disk("attic-1");
     io.add(unreadable(24_576, 28_672, Integer.MAX_VALUE));
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       RecoveredSegment found = store.recovered().getFirst();
       assertThat(found.endOffset()).isEqualTo(110);
       assertThat(found.damaged()).isNotEmpty();
@@ -97,7 +98,7 @@ class UnreadableBlockTest {
     make();
     FaultyIo io = disk("attic-1");
     io.add(unreadable(28_672, 1 << 20, Integer.MAX_VALUE));
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       assertThat(store.recovered().getFirst().endOffset()).isEqualTo(110);
       assertThat(store.recovered().getFirst().damaged()).isEmpty();
     }
@@ -108,7 +109,7 @@ class UnreadableBlockTest {
     make();
     FaultyIo io = disk("attic-1");
     io.add(unreadable(0, 1 << 20, 2));
-    try (FileSegmentStore store = open(io)) {
+    try (SegmentStore store = open(io)) {
       assertThat(store.recovered().getFirst().damaged()).isEmpty();
       assertThat(store.recovered().getFirst().endOffset()).isEqualTo(110);
     }

@@ -7,6 +7,7 @@ import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.ChainDigest;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.Transfer;
@@ -37,8 +38,8 @@ class UnsyncedSliceTest {
     TestLogging.quiet();
   }
 
-  private FileSegmentStore open(
-      String name, long cacheBytes, long idleNanos, FileSegmentStore.IoFactory io)
+  private SegmentStore open(
+      String name, long cacheBytes, long idleNanos, SegmentStores.IoFactory io)
       throws StoreException {
     StoreSettings settings =
         new StoreSettings(
@@ -50,10 +51,10 @@ class UnsyncedSliceTest {
             4096,
             64 << 10,
             2);
-    return FileSegmentStore.open(settings, new StoreTuning(256 << 10, idleNanos, 32), io);
+    return SegmentStores.open(settings, new StoreTuning(256 << 10, idleNanos, 32), io);
   }
 
-  private FileSegmentStore open(String name) throws StoreException {
+  private SegmentStore open(String name) throws StoreException {
     return open(name, 16 << 20, 30_000_000_000L, () -> FileChannelIo.create(32));
   }
 
@@ -78,7 +79,7 @@ class UnsyncedSliceTest {
   void handsOutWhatNoDiskHasSeen() throws Exception {
     CountDownLatch release = new CountDownLatch(1);
     FaultyIo io = FaultyIo.around(FileChannelIo.create(32), directory.resolve("attic"), 1);
-    try (FileSegmentStore store = open("store", 16 << 20, 30_000_000_000L, () -> io)) {
+    try (SegmentStore store = open("store", 16 << 20, 30_000_000_000L, () -> io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(100, 1, 1));
       log.awaitDurable();
@@ -115,7 +116,7 @@ class UnsyncedSliceTest {
 
   @Test
   void cutsAtBatchesWithinTheBound() throws Exception {
-    try (FileSegmentStore store = open("store")) {
+    try (SegmentStore store = open("store")) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       int size = TestLog.batch(100, 0, 1).remaining();
       for (int i = 0; i < 5; i++) {
@@ -148,7 +149,7 @@ class UnsyncedSliceTest {
 
   @Test
   void neverCopiesButABatchThatLiesInTwoChunks() throws Exception {
-    try (FileSegmentStore store = open("store")) {
+    try (SegmentStore store = open("store")) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       for (int i = 0; i < 400; i++) {
         log.append(TestLog.batch(1_500, i, 1));
@@ -174,7 +175,7 @@ class UnsyncedSliceTest {
 
   @Test
   void saysWhenItIsNoLongerInMemory() throws Exception {
-    try (FileSegmentStore store =
+    try (SegmentStore store =
         open("store", 64 << 10, 30_000_000_000L, () -> FileChannelIo.create(32))) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       for (int i = 0; i < 1_000; i++) {
@@ -199,7 +200,7 @@ class UnsyncedSliceTest {
 
   @Test
   void remembersOnlyTheLatestBatches() throws Exception {
-    try (FileSegmentStore store = open("store")) {
+    try (SegmentStore store = open("store")) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       int count = BatchEnds.SIZE_MAX + 500;
       List<Long> digests = new ArrayList<>();
@@ -225,8 +226,7 @@ class UnsyncedSliceTest {
 
   @Test
   void findsTheEndAgainAfterASleep() throws Exception {
-    try (FileSegmentStore store =
-        open("store", 16 << 20, 5_000_000, () -> FileChannelIo.create(32))) {
+    try (SegmentStore store = open("store", 16 << 20, 5_000_000, () -> FileChannelIo.create(32))) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(100, 1, 1));
       log.awaitDurable();
@@ -252,7 +252,7 @@ class UnsyncedSliceTest {
 
   @Test
   void aSliceOutlivesTheSeal() throws Exception {
-    try (FileSegmentStore store = open("store")) {
+    try (SegmentStore store = open("store")) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       ByteBuffer batch = TestLog.batch(500, 1, 1);
       log.append(batch);
@@ -273,8 +273,8 @@ class UnsyncedSliceTest {
   @Test
   void aFollowerHasTheWritersBytesAndDigestWhateverTheFrames() throws Exception {
     Random random = new Random(5);
-    try (FileSegmentStore writers = open("writer");
-        FileSegmentStore followers = open("follower")) {
+    try (SegmentStore writers = open("writer");
+        SegmentStore followers = open("follower")) {
       TestLog writer = TestLog.open(writers, TestLog.spec(1));
       TestLog follower = TestLog.open(followers, TestLog.spec(1));
       while (writer.segment().endOffset() < 2_000) {
@@ -313,7 +313,7 @@ class UnsyncedSliceTest {
 
   @Test
   void takesAFrameAsAWholeOrNotAtAll() throws Exception {
-    try (FileSegmentStore store = open("store")) {
+    try (SegmentStore store = open("store")) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       ByteBuffer frame =
           TestLog.frame(
@@ -341,7 +341,7 @@ class UnsyncedSliceTest {
   void aFrameIsOneGroup() throws Exception {
     CountDownLatch isWriting = new CountDownLatch(1);
     List<Long> reported = new ArrayList<>();
-    try (FileSegmentStore store = open("store")) {
+    try (SegmentStore store = open("store")) {
       OpenSegment segment =
           store.open(
               TestLog.spec(1),
@@ -381,7 +381,7 @@ class UnsyncedSliceTest {
   void isSafeBesideTheWriter() throws Exception {
     AtomicBoolean isDone = new AtomicBoolean();
     AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-    try (FileSegmentStore store =
+    try (SegmentStore store =
         open("store", 1 << 20, 30_000_000_000L, () -> FileChannelIo.create(32))) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       Thread sender =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.testsupport.disk.FaultyIo;
@@ -35,7 +36,7 @@ class WriteLaterTest {
     TestLogging.quiet();
   }
 
-  private FileSegmentStore open(long writeLaterNanos) throws StoreException {
+  private SegmentStore open(long writeLaterNanos) throws StoreException {
     FaultyIo io = FaultyIo.around(FileChannelIo.create(16), directory.resolve("attic"), 1);
     io.add(
         transfer -> {
@@ -48,7 +49,7 @@ class WriteLaterTest {
           }
           return OptionalInt.empty();
         });
-    return FileSegmentStore.open(
+    return SegmentStores.open(
         StoreSettings.of(directory.resolve("store")),
         TUNING.withWriteLaterNanos(writeLaterNanos),
         () -> io);
@@ -63,7 +64,7 @@ class WriteLaterTest {
 
   @Test
   void theFileIsNotWrittenWhileTheJournalHoldsTheLastBlock() throws Exception {
-    try (FileSegmentStore store = open(3_600_000_000_000L)) {
+    try (SegmentStore store = open(3_600_000_000_000L)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 99, 1));
       log.awaitDurable();
@@ -79,7 +80,7 @@ class WriteLaterTest {
 
   @Test
   void theFileGetsItSoonWhenNothingMoreComes() throws Exception {
-    try (FileSegmentStore store = open(20_000_000L)) {
+    try (SegmentStore store = open(20_000_000L)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       appendTen(log);
       SegmentTail tail = (SegmentTail) log.segment();
@@ -95,14 +96,14 @@ class WriteLaterTest {
   /// A walk over headers reads the file in pieces, which may reach behind what the file has.
   @Test
   void headersBehindTheWrittenEndComeFromMemory() throws Exception {
-    try (FileSegmentStore store = open(0)) {
+    try (SegmentStore store = open(0)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       for (int i = 0; i < 10; i++) {
         appendTen(log);
       }
       assertThat(log.segment().sizeBytes()).isGreaterThan(TailJournal.BLOCK_BYTES);
     }
-    try (FileSegmentStore store = open(3_600_000_000_000L)) {
+    try (SegmentStore store = open(3_600_000_000_000L)) {
       TestLog log = TestLog.resume(store, TestLog.spec(1));
       appendTen(log);
       AtomicInteger headers = new AtomicInteger();
@@ -114,7 +115,7 @@ class WriteLaterTest {
 
   @Test
   void aFailedStoreWaitsForNothing() throws Exception {
-    try (FileSegmentStore store = open(100_000_000L)) {
+    try (SegmentStore store = open(100_000_000L)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       TestLog other = TestLog.open(store, TestLog.spec(2));
       appendTen(other);
@@ -137,14 +138,14 @@ class WriteLaterTest {
 
   @Test
   void aSealTakesItAlong() throws Exception {
-    try (FileSegmentStore store = open(3_600_000_000_000L)) {
+    try (SegmentStore store = open(3_600_000_000_000L)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       appendTen(log);
       long end = log.segment().endOffset();
       store.seal(ID, end, new byte[0]).toCompletableFuture().join();
     }
     // Nothing but the file counts now.
-    try (FileSegmentStore store = open(0);
+    try (SegmentStore store = open(0);
         LogSlice all = store.reads().read(ID, 100, 110, 1 << 20)) {
       assertThat(all.nextOffset()).isEqualTo(110);
     }

@@ -1,27 +1,47 @@
 package io.floe.storage.engine;
 
-import io.floe.storage.FileSegmentStore;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
+import io.floe.storage.StoreOpener;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.StoreTuning;
 import io.floe.storage.io.StorageIo;
 
 /// Opens a data directory as a [SegmentStore].
 public final class SegmentStores {
+  /// Opens the I/O of a store, which then owns it.
+  @FunctionalInterface
+  public interface IoFactory {
+    StorageIo open() throws StoreException;
+  }
+
   private SegmentStores() {}
 
-  /// Opens a directory, or makes it. Blocks until the ends of all segments without a footer are
-  /// verified, from where the last checkpoint ends.
+  /// Opens or creates the store in a directory. Blocks until every unsealed segment is verified
+  /// from the last checkpoint on.
   ///
   /// @throws StoreException LOCKED, WRONG_IDENTITY, DAMAGED or IO, naming the path
   public static SegmentStore open(StoreSettings settings) throws StoreException {
-    return FileSegmentStore.open(settings, StoreTuning.of(settings));
+    return open(settings, StoreTuning.of(settings));
   }
 
-  /// As [#open(StoreSettings)], on an I/O of the caller's, which the store closes: for tests that
-  /// make it fail.
+  /// As [#open(StoreSettings)], on the caller's I/O, which the store closes.
   public static SegmentStore open(StoreSettings settings, StorageIo io) throws StoreException {
-    return FileSegmentStore.open(settings, StoreTuning.of(settings), () -> io);
+    return open(settings, StoreTuning.of(settings), () -> io);
+  }
+
+  /// As [#open(StoreSettings)], with other internal limits.
+  public static SegmentStore open(StoreSettings settings, StoreTuning tuning)
+      throws StoreException {
+    return open(
+        settings,
+        tuning,
+        () -> StorageIos.openFor(settings.directory(), settings.io(), tuning.ioDepth()));
+  }
+
+  /// As [#open(StoreSettings, StoreTuning)], on an I/O that is opened once the directory is locked.
+  public static SegmentStore open(StoreSettings settings, StoreTuning tuning, IoFactory io)
+      throws StoreException {
+    return StoreOpener.open(settings, tuning, io);
   }
 }
