@@ -229,7 +229,7 @@ public final class EmbeddedTopic {
       throw new IllegalArgumentException(
           "offset " + offset + ", maxRecords " + maxRecords + ", maxBytes " + maxBytes);
     }
-    Catalog.Sealed place = placeOf(offset);
+    Catalog.Sealed place = locate(offset);
     try {
       return place == null
           ? List.of()
@@ -237,23 +237,23 @@ public final class EmbeddedTopic {
     } catch (EmbeddedException e) {
       if (e.reason() == Reason.FAILED) {
         // Deleted meanwhile? Then this says so.
-        placeOf(offset);
+        locate(offset);
       }
       throw e;
     }
   }
 
-  private Catalog.@Nullable Sealed placeOf(long offset) {
+  private Catalog.@Nullable Sealed locate(long offset) {
     lock.lock();
     try {
       failWhenEnded();
-      return placeOfLocked(offset);
+      return locateLocked(offset);
     } finally {
       lock.unlock();
     }
   }
 
-  private Catalog.@Nullable Sealed placeOfLocked(long offset) {
+  private Catalog.@Nullable Sealed locateLocked(long offset) {
     long begin = beginOffset();
     if (offset < begin) {
       throw new EmbeddedException(

@@ -86,7 +86,7 @@ sealed interface JournalEntry {
           // Its CRC was right: a newer program wrote it.
           throw new StoreException(
               StoreException.Category.WRONG_IDENTITY,
-              "journal entry has kind " + kind + ", this program knows 1 and 2");
+              "journal entry has kind " + kind + ", this version supports 1 and 2");
     };
   }
 

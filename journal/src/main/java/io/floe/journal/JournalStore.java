@@ -127,7 +127,7 @@ final class JournalStore implements AutoCloseable {
                   + write.lowest
                   + ", but "
                   + stream.appended
-                  + " is written already: two writers use the id"));
+                  + " is already written: two writers use the id"));
       return;
     }
     stream.appended = write.highest;
@@ -419,7 +419,7 @@ final class JournalStore implements AutoCloseable {
     result.completeExceptionally(
         new StoreException(
             StoreException.Category.FAILED,
-            "journal failed and answers nothing until it is opened again: " + failure.getMessage(),
+            "journal failed and rejects all requests until it is reopened: " + failure.getMessage(),
             failure));
     return true;
   }

@@ -63,7 +63,7 @@ final class SnapshotFormat {
     if (version > VERSION) {
       throw new StoreException(
           StoreException.Category.WRONG_IDENTITY,
-          "snapshot " + path + " has version " + version + ", this program knows " + VERSION);
+          "snapshot " + path + " has version " + version + ", this version supports " + VERSION);
     }
     int crc = file.getInt();
     file.position(BODY + 2 * Long.BYTES);
@@ -77,7 +77,7 @@ final class SnapshotFormat {
     if (!new String(id, StandardCharsets.UTF_8).equals(persistenceId)
         || file.getLong(BODY) != sequence
         || file.getLong(BODY + Long.BYTES) != timestamp) {
-      throw damaged(path, "is not the snapshot that its name promises");
+      throw damaged(path, "does not hold the snapshot that its name indicates");
     }
     return new Content(metadata, snapshot);
   }

@@ -210,10 +210,10 @@ class JournalStoreTest {
           .hasMessageContaining("sync");
       io.heal();
       assertThatThrownBy(() -> join(store.write(List.of(write("q", 1, 1)))))
-          .hasMessageContaining("until it is opened again");
-      assertThatThrownBy(() -> highest(store, "p")).hasMessageContaining("opened again");
-      assertThatThrownBy(() -> replay(store, "p", 1, 9, 9)).hasMessageContaining("opened again");
-      assertThatThrownBy(() -> join(store.deleteTo("p", 1))).hasMessageContaining("opened again");
+          .hasMessageContaining("until it is reopened");
+      assertThatThrownBy(() -> highest(store, "p")).hasMessageContaining("reopened");
+      assertThatThrownBy(() -> replay(store, "p", 1, 9, 9)).hasMessageContaining("reopened");
+      assertThatThrownBy(() -> join(store.deleteTo("p", 1))).hasMessageContaining("reopened");
     }
     try (JournalStore store = open("a")) {
       long highest = highest(store, "p");

@@ -82,7 +82,7 @@ public record BatchRun(
   }
 
   /// Whether a whole batch with a record begins there.
-  static boolean isWhole(ByteBuffer bytes, int at, int left) {
+  public static boolean isWhole(ByteBuffer bytes, int at, int left) {
     if (left < BatchHeader.SIZE_BYTES) {
       return false;
     }

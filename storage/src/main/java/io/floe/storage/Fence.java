@@ -18,7 +18,7 @@ public record Fence(SegmentId segment, long attempt) {
   }
 
   /// Whether a recovery write of an attempt is taken.
-  boolean admits(long writeAttempt) {
+  public boolean admits(long writeAttempt) {
     return attempt != UNKNOWN_ATTEMPT && writeAttempt >= attempt;
   }
 }

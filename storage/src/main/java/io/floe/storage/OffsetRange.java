@@ -8,12 +8,12 @@ public record OffsetRange(long from, long to) {
     }
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return from == to;
   }
 
   /// The part at or behind an offset; empty there when it lies before.
-  OffsetRange behind(long offset) {
+  public OffsetRange behind(long offset) {
     return to <= offset || isEmpty()
         ? new OffsetRange(offset, offset)
         : new OffsetRange(Math.max(from, offset), to);

@@ -46,7 +46,7 @@ public record StoreSettings(
     }
   }
 
-  StoreSettings withOpenFilesMax(int files) {
+  public StoreSettings withOpenFilesMax(int files) {
     return new StoreSettings(
         directory,
         io,

@@ -31,7 +31,7 @@ public record StoreTuning(
 
   private static final long SMALL_JOURNAL_BYTES = 1 << 20;
 
-  static final StoreTuning DEFAULT = new StoreTuning(JOURNAL_BYTES, 30_000_000_000L, 256);
+  public static final StoreTuning DEFAULT = new StoreTuning(JOURNAL_BYTES, 30_000_000_000L, 256);
 
   /// A store that keeps little in memory gets small journals: both are written when it is made, and
   /// those of a test wait for that.
@@ -43,7 +43,7 @@ public record StoreTuning(
 
   /// Long enough for a topic that fills a segment within it to find the file of the one that just
   /// went, short enough that what was deleted is free within a minute.
-  StoreTuning(long journalBytes, long idleNanos, int ioDepth) {
+  public StoreTuning(long journalBytes, long idleNanos, int ioDepth) {
     this(
         journalBytes,
         idleNanos,
@@ -55,7 +55,7 @@ public record StoreTuning(
         WRITE_LATER_NANOS);
   }
 
-  StoreTuning withWriteLaterNanos(long nanos) {
+  public StoreTuning withWriteLaterNanos(long nanos) {
     return new StoreTuning(
         journalBytes,
         idleNanos,

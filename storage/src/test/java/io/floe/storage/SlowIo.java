@@ -10,24 +10,24 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /// Lets the writes and syncs of some files wait for as long as a test wants, and nothing else.
 ///
 /// Thread-safety: as every I/O; [#hold] and [#awaitHeld] any thread.
-final class SlowIo extends ForwardingIo {
+public final class SlowIo extends ForwardingIo {
   private final String suffix;
   private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
   private volatile boolean isHolding;
 
   /// @param suffix of the names of those files
-  SlowIo(String suffix) {
+  public SlowIo(String suffix) {
     super(FileChannelIo.create(32));
     this.suffix = suffix;
   }
 
-  void hold(boolean isOn) {
+  public void hold(boolean isOn) {
     isHolding = isOn;
     wake();
   }
 
   /// Waits until something waits.
-  void awaitHeld() throws InterruptedException {
+  public void awaitHeld() throws InterruptedException {
     long deadlineNanos = System.nanoTime() + 20_000_000_000L;
     while (held.isEmpty()) {
       if (System.nanoTime() > deadlineNanos) {

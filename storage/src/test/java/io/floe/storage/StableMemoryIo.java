@@ -14,17 +14,17 @@ import java.util.function.Consumer;
 /// Detects memory that changes between the submission of a write and its completion.
 ///
 /// Thread-safety: as the one behind it; [#violations] may be read by any thread.
-final class StableMemoryIo extends ForwardingIo {
-  final List<String> violations = new CopyOnWriteArrayList<>();
+public final class StableMemoryIo extends ForwardingIo {
+  public final List<String> violations = new CopyOnWriteArrayList<>();
 
   /// Runs on the submitting thread while a write to that file is in flight.
-  volatile Consumer<StorageFile> duringWrite = file -> {};
+  public volatile Consumer<StorageFile> duringWrite = file -> {};
 
   private final Map<Long, Write> inFlight = new HashMap<>();
 
   private record Write(StorageFile file, long position, MemorySegment source, MemorySegment copy) {}
 
-  StableMemoryIo(StorageIo io) {
+  public StableMemoryIo(StorageIo io) {
     super(io);
   }
 

@@ -14,9 +14,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A writer for tests: appends batches and waits for what a test wants to wait for.
-final class TestLog implements DurabilityListener {
-  static final int EPOCH = 7;
-  static final byte[] TABLE = {1, 2, 3};
+public final class TestLog implements DurabilityListener {
+  public static final int EPOCH = 7;
+
+  @SuppressWarnings("MutablePublicArray") // No test changes it.
+  public static final byte[] TABLE = {1, 2, 3};
 
   private final Semaphore space = new Semaphore(0);
   private final SegmentSpec spec;
@@ -29,23 +31,23 @@ final class TestLog implements DurabilityListener {
     this.durable = spec.baseOffset();
   }
 
-  static SegmentSpec spec(long id) {
+  public static SegmentSpec spec(long id) {
     return spec(id, 100, false);
   }
 
-  static SegmentSpec spec(long id, long baseOffset, boolean isHot) {
+  public static SegmentSpec spec(long id, long baseOffset, boolean isHot) {
     PartitionId partition = new PartitionId(new TopicId(new UUID(5, 6)), 3);
     return new SegmentSpec(new SegmentId(id), partition, baseOffset, EPOCH, isHot);
   }
 
-  static TestLog open(SegmentStore store, SegmentSpec spec) {
+  public static TestLog open(SegmentStore store, SegmentSpec spec) {
     TestLog log = new TestLog(spec);
     log.segment = store.open(spec, TABLE, log);
     return log;
   }
 
   /// Goes on with a segment that was found.
-  static TestLog resume(SegmentStore store, SegmentSpec spec) throws StoreException {
+  public static TestLog resume(SegmentStore store, SegmentSpec spec) throws StoreException {
     TestLog log = new TestLog(spec);
     OpenSegment segment = store.resume(spec.id(), log);
     log.segment = segment;
@@ -56,7 +58,7 @@ final class TestLog implements DurabilityListener {
   }
 
   /// One batch with one record for each timestamp; its values have so many bytes, filled by a seed.
-  static ByteBuffer batch(int valueBytes, long seed, long... timestamps) {
+  public static ByteBuffer batch(int valueBytes, long seed, long... timestamps) {
     BatchBuilder builder = new BatchBuilder(Compression.NONE, 1 << 30);
     builder.begin(0);
     byte[] value = new byte[valueBytes];
@@ -71,14 +73,14 @@ final class TestLog implements DurabilityListener {
   }
 
   /// The batch as the segment holds it.
-  static ByteBuffer stamped(ByteBuffer batch, long baseOffset) {
+  public static ByteBuffer stamped(ByteBuffer batch, long baseOffset) {
     ByteBuffer copy = ByteBuffer.allocate(batch.remaining());
     copy.put(batch.duplicate()).flip();
     BatchHeader.stamp(copy, 0, baseOffset, EPOCH);
     return copy;
   }
 
-  OpenSegment segment() {
+  public OpenSegment segment() {
     OpenSegment opened = segment;
     if (opened == null) {
       throw new IllegalStateException("not open");
@@ -87,7 +89,7 @@ final class TestLog implements DurabilityListener {
   }
 
   /// Waits for room, then appends. Returns the base offset.
-  long append(ByteBuffer batch) throws InterruptedException {
+  public long append(ByteBuffer batch) throws InterruptedException {
     OpenSegment.Space answer = reserve(batch.remaining());
     if (answer != OpenSegment.Space.READY) {
       throw new IllegalStateException("space is " + answer);
@@ -98,14 +100,14 @@ final class TestLog implements DurabilityListener {
   }
 
   /// A recovery write: waits for room, then appends. False when the attempt is refused.
-  boolean appendRecovery(long attempt, ByteBuffer batches) throws InterruptedException {
+  public boolean appendRecovery(long attempt, ByteBuffer batches) throws InterruptedException {
     OpenSegment.Space answer = await(() -> segment().reserveRecovery(attempt, batches.remaining()));
     return answer == OpenSegment.Space.READY
         && segment().appendRecovery(attempt, batches.duplicate(), segment().endOffset());
   }
 
   /// Several batches, one after the other, as a segment holds them from an offset on.
-  static ByteBuffer frame(long baseOffset, ByteBuffer... batches) {
+  public static ByteBuffer frame(long baseOffset, ByteBuffer... batches) {
     int sizeBytes = 0;
     for (ByteBuffer batch : batches) {
       sizeBytes += batch.remaining();
@@ -121,7 +123,7 @@ final class TestLog implements DurabilityListener {
   }
 
   /// Asks until the answer is not PREPARING.
-  OpenSegment.Space reserve(int sizeBytes) throws InterruptedException {
+  public OpenSegment.Space reserve(int sizeBytes) throws InterruptedException {
     return await(() -> segment().reserve(sizeBytes));
   }
 
@@ -139,11 +141,11 @@ final class TestLog implements DurabilityListener {
   }
 
   /// Waits until everything appended is durable.
-  void awaitDurable() throws InterruptedException {
+  public void awaitDurable() throws InterruptedException {
     awaitDurable(segment().endOffset());
   }
 
-  synchronized void awaitDurable(long offset) throws InterruptedException {
+  public synchronized void awaitDurable(long offset) throws InterruptedException {
     long deadlineNanos = System.nanoTime() + 20_000_000_000L;
     while (durable < offset) {
       if (failure != null) {
@@ -157,7 +159,7 @@ final class TestLog implements DurabilityListener {
   }
 
   /// Waits for the store's failure.
-  synchronized StoreException awaitFailure() throws InterruptedException {
+  public synchronized StoreException awaitFailure() throws InterruptedException {
     long deadlineNanos = System.nanoTime() + 20_000_000_000L;
     while (failure == null) {
       if (System.nanoTime() > deadlineNanos) {
@@ -169,11 +171,11 @@ final class TestLog implements DurabilityListener {
   }
 
   /// What the listener heard last.
-  synchronized long reported() {
+  public synchronized long reported() {
     return durable;
   }
 
-  SegmentSpec spec() {
+  public SegmentSpec spec() {
     return spec;
   }
 

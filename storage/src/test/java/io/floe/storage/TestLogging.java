@@ -7,12 +7,12 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /// Keeps what a fault test provokes out of the build's output, and at hand for a failure.
-final class TestLogging {
+public final class TestLogging {
   private static final ListAppender<ILoggingEvent> EVENTS = new ListAppender<>();
 
   private TestLogging() {}
 
-  static void quiet() {
+  public static void quiet() {
     Logger logger = (Logger) LoggerFactory.getLogger("io.floe.storage");
     logger.setAdditive(false);
     logger.detachAndStopAllAppenders();
@@ -20,12 +20,12 @@ final class TestLogging {
     logger.addAppender(EVENTS);
   }
 
-  static void forget() {
+  public static void forget() {
     EVENTS.list.clear();
   }
 
   /// What was logged since [#forget()].
-  static String logged() {
+  public static String logged() {
     StringBuilder text = new StringBuilder();
     for (ILoggingEvent event : List.copyOf(EVENTS.list)) {
       text.append('\n').append(event.getThreadName()).append(": ");

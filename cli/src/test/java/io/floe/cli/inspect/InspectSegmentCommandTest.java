@@ -7,7 +7,7 @@ import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.Compression;
-import io.floe.storage.SegmentInspection;
+import io.floe.storage.inspect.SegmentInspection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

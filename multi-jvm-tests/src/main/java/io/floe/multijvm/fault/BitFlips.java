@@ -1,8 +1,8 @@
 package io.floe.multijvm.fault;
 
-import io.floe.storage.SegmentInspection;
-import io.floe.storage.SegmentInspection.EndSource;
-import io.floe.storage.SegmentInspection.Report;
+import io.floe.storage.inspect.SegmentInspection;
+import io.floe.storage.inspect.SegmentInspection.EndSource;
+import io.floe.storage.inspect.SegmentInspection.Report;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -2,10 +2,10 @@ package io.floe.multijvm.workload;
 
 import io.floe.model.SegmentId;
 import io.floe.multijvm.check.Finding;
-import io.floe.storage.SegmentInspection;
-import io.floe.storage.SegmentInspection.EndSource;
-import io.floe.storage.SegmentInspection.Identity;
-import io.floe.storage.SegmentInspection.Report;
+import io.floe.storage.inspect.SegmentInspection;
+import io.floe.storage.inspect.SegmentInspection.EndSource;
+import io.floe.storage.inspect.SegmentInspection.Identity;
+import io.floe.storage.inspect.SegmentInspection.Report;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

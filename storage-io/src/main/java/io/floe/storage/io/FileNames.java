@@ -31,7 +31,7 @@ public final class FileNames {
 
   /// Opens what must be opened, however long too many files are open: that passes, and nothing was
   /// done yet.
-  public static <T> T openPatiently(Opening<T> opening) throws IOException {
+  public static <T> T openWithRetry(Opening<T> opening) throws IOException {
     boolean isWaiting = false;
     while (true) {
       try {
@@ -41,7 +41,9 @@ public final class FileNames {
           throw e;
         }
         if (!isWaiting) {
-          LOG.atWarn().addKeyValue("cause", e.getMessage()).log("waits until a file can be opened");
+          LOG.atWarn()
+              .addKeyValue("cause", e.getMessage())
+              .log("out of file descriptors; waiting to open a file");
         }
         isWaiting = true;
         LockSupport.parkNanos(PAUSE_NANOS);
@@ -77,7 +79,7 @@ public final class FileNames {
       throw new NotDirectoryException(directory.toString());
     }
     try (FileChannel channel =
-        openPatiently(() -> FileChannel.open(directory, StandardOpenOption.READ))) {
+        openWithRetry(() -> FileChannel.open(directory, StandardOpenOption.READ))) {
       channel.force(true);
     } catch (FileSystemException e) {
       throw e;

@@ -24,7 +24,7 @@ class FileNamesTest {
         () -> {
           throw new FileSystemException("too many open files.log", null, reasons.remove());
         };
-    assertThatThrownBy(() -> FileNames.openPatiently(opening))
+    assertThatThrownBy(() -> FileNames.openWithRetry(opening))
         .hasMessageContaining("Permission denied");
     assertThat(reasons).isEmpty();
   }

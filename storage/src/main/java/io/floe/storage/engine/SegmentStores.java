@@ -2,7 +2,6 @@ package io.floe.storage.engine;
 
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
-import io.floe.storage.StoreOpener;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.StoreTuning;
 import io.floe.storage.io.StorageIo;

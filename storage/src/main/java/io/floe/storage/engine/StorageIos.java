@@ -79,7 +79,7 @@ public final class StorageIos {
     if (choice == StoreSettings.Io.IO_URING) {
       throw new StoreException(
           StoreException.Category.IO,
-          "io_uring was demanded but is not available: " + reason,
+          "io_uring was requested but is not available: " + reason,
           cause);
     }
     LOG.atWarn()

@@ -47,7 +47,8 @@ public final class DirectoryLock implements AutoCloseable {
     closeQuietly(channel);
     StoreException locked =
         new StoreException(
-            StoreException.Category.LOCKED, "directory " + directory + " is in use by another");
+            StoreException.Category.LOCKED,
+            "directory " + directory + " is in use by another process or journal");
     if (cause != null) {
       locked.initCause(cause);
     }

@@ -492,7 +492,7 @@ public final class FramedLog implements AutoCloseable {
         StoreException.Category.FAILED,
         "log "
             + directory
-            + " failed and takes nothing until it is opened again: "
+            + " failed and accepts no writes until it is reopened: "
             + cause.getMessage(),
         cause);
   }

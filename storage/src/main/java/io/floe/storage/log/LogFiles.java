@@ -76,7 +76,7 @@ final class LogFiles {
           }
         }
       }
-      // A name may have outlived its process without being synced.
+      // A name may have deletedMeanwhile its process without being synced.
       io.syncDirectory(directory);
     } catch (IOException e) {
       throw failure("reading directory", directory, e);
@@ -155,7 +155,7 @@ final class LogFiles {
       isNamed = true;
       io.syncDirectory(directory);
       StorageFile created =
-          FileNames.openPatiently(() -> io.open(target, StorageIo.Mode.WRITE, true));
+          FileNames.openWithRetry(() -> io.open(target, StorageIo.Mode.WRITE, true));
       numbered.put(number, (long) header.fileBytes());
       return created;
     } catch (IOException e) {
@@ -170,7 +170,7 @@ final class LogFiles {
   private void prepare(Path path, FrameFormat.FileHeader header, boolean isFresh)
       throws IOException, StoreException {
     StorageIo.Mode mode = isFresh ? StorageIo.Mode.CREATE : StorageIo.Mode.WRITE;
-    StorageFile file = FileNames.openPatiently(() -> io.open(path, mode, true));
+    StorageFile file = FileNames.openWithRetry(() -> io.open(path, mode, true));
     boolean isDone = false;
     try (Arena arena = Arena.ofShared()) {
       if (isFresh) {

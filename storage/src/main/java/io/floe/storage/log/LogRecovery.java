@@ -86,7 +86,7 @@ final class LogRecovery {
             StoreException.Category.DAMAGED,
             "log file "
                 + files.path(oldestNeeded)
-                + " is missing: the log had not given it up, its oldest file is "
+                + " is missing: the log still needs it, its oldest file is "
                 + files.path(files.oldest()));
       }
       return new End(logId, run, nextSequence, end);
@@ -119,7 +119,7 @@ final class LogRecovery {
       case NEWER_VERSION ->
           throw new StoreException(
               StoreException.Category.WRONG_IDENTITY,
-              files.path(number) + " has a newer format than this program knows");
+              files.path(number) + " has a newer format than this version supports");
     }
     FrameFormat.FileHeader header = FrameFormat.fileHeader(buffer);
     if (header.file() != number) {

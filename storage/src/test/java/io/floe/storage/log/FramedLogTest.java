@@ -179,7 +179,7 @@ class FramedLogTest {
             StoreException.class,
             e -> assertThat(e.category()).isEqualTo(StoreException.Category.DAMAGED))
         .hasMessageContaining(second + " is missing")
-        .hasMessageContaining("had not given it up");
+        .hasMessageContaining("the log still needs it");
   }
 
   @Test
@@ -423,7 +423,7 @@ class FramedLogTest {
     }
     assertThat(acknowledged).containsExactly("one");
     assertThat(failures).hasSize(2);
-    assertThat(failures.getLast()).hasMessageContaining("opened again");
+    assertThat(failures.getLast()).hasMessageContaining("until it is reopened");
   }
 
   @Test

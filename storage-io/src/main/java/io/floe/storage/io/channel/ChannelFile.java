@@ -1,7 +1,7 @@
 package io.floe.storage.io.channel;
 
-import io.floe.storage.io.DirectRules;
 import io.floe.storage.io.OpenFile;
+import io.floe.storage.io.uring.DirectRules;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 

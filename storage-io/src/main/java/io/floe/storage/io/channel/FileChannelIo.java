@@ -1,12 +1,12 @@
 package io.floe.storage.io.channel;
 
-import io.floe.storage.io.DirectRules;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.FileNames;
 import io.floe.storage.io.OwnerThread;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.TransferRules;
+import io.floe.storage.io.uring.DirectRules;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;

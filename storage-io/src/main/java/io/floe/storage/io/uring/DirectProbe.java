@@ -10,16 +10,14 @@ import java.nio.file.Path;
 /// where it goes through the page cache all the same (journalled data, inline data, verity, some
 /// encryption).
 ///
-/// Every implementation asks it; it is here because it calls a native function.
-///
 /// Source: statx(2), `STATX_DIOALIGN`, Linux 6.1 and newer.
 ///
 /// Thread-safety: any thread.
-public final class DirectProbe {
+final class DirectProbe {
   private DirectProbe() {}
 
   /// False also when the kernel cannot say.
-  public static boolean isDirect(Path file) {
+  static boolean isDirect(Path file) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment answer = arena.allocate(Abi.STATX_BYTES, Long.BYTES);
       return LibC.statx(file, Abi.STATX_DIOALIGN, answer)

@@ -1,6 +1,5 @@
 package io.floe.storage.io.uring;
 
-import io.floe.storage.io.DirectRules;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.FileNames;
 import io.floe.storage.io.OwnerThread;

@@ -1,8 +1,0 @@
-package io.floe.storage;
-
-/// A batch boundary in a segment.
-///
-/// @param offset the first offset after the boundary
-/// @param position its byte position in the file
-/// @param digest the chain digest of all batches before it
-record SegmentEnd(long offset, long position, long digest) {}

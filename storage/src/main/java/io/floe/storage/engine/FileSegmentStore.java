@@ -1,0 +1,458 @@
+package io.floe.storage.engine;
+
+import io.floe.model.SegmentId;
+import io.floe.model.StoreIncarnation;
+import io.floe.storage.DurabilityListener;
+import io.floe.storage.Fence;
+import io.floe.storage.FenceAnswer;
+import io.floe.storage.FenceRequest;
+import io.floe.storage.OffsetRange;
+import io.floe.storage.OpenSegment;
+import io.floe.storage.RecoveredSegment;
+import io.floe.storage.ReplicaStatus;
+import io.floe.storage.ScrubResult;
+import io.floe.storage.SegmentCopy;
+import io.floe.storage.SegmentReads;
+import io.floe.storage.SegmentSpec;
+import io.floe.storage.SegmentStore;
+import io.floe.storage.StoreException;
+import io.floe.storage.StoreSettings;
+import io.floe.storage.StoreTuning;
+import io.floe.storage.files.BootMarker;
+import io.floe.storage.files.FileAllocator;
+import io.floe.storage.files.FilePool;
+import io.floe.storage.files.JournalAllocator;
+import io.floe.storage.files.MaintenanceThread;
+import io.floe.storage.files.OpenFileCache;
+import io.floe.storage.format.SegmentDescriptor;
+import io.floe.storage.format.SegmentFooter;
+import io.floe.storage.format.StoreLayout;
+import io.floe.storage.io.FileNames;
+import io.floe.storage.read.ChunkPool;
+import io.floe.storage.read.SegmentReader;
+import io.floe.storage.read.StoredSegment;
+import io.floe.storage.read.TailCache;
+import io.floe.storage.recovery.Checkpointer;
+import io.floe.storage.recovery.FenceTable;
+import io.floe.storage.recovery.Fencing;
+import io.floe.storage.recovery.MarkTable;
+import io.floe.storage.scrub.Scrubber;
+import io.floe.storage.write.Disk;
+import io.floe.storage.write.HeldSegments;
+import io.floe.storage.write.RecoveredTail;
+import io.floe.storage.write.SegmentTail;
+import io.floe.storage.write.StoreThread;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The store of one data directory. It wires the components together and hands each call to one.
+///
+/// The [StoreThread] submits all I/O and commits appends. The [MaintenanceThread] does what may
+/// block. Writers copy into the tail cache, and readers read, on their own threads.
+///
+/// Thread-safety: any thread.
+final class FileSegmentStore implements SegmentStore {
+  private static final Logger LOG = LoggerFactory.getLogger(FileSegmentStore.class);
+
+  private final StoreDirectory directory;
+  private final StoreLayout layout;
+  private final StoreThread thread;
+  private final StoreIncarnation incarnation;
+  private final BootMarker bootMarker;
+  private final ChunkPool chunks;
+  private final HeldSegments held;
+  private final MarkTable marks;
+  private final FenceTable fences;
+  private final MaintenanceThread maintenance;
+  private final FileAllocator allocator;
+  private final SegmentTail.Context tailContext;
+  private final SegmentReader reader;
+  private final Fencing fencing;
+  private final SegmentDeleter deleter;
+  private final SegmentSealer sealer;
+  private final ReplicaInstaller installer;
+  private final Scrubber scrubber;
+
+  private List<RecoveredSegment> recovered;
+  private volatile boolean isClosed;
+
+  /// Assembles the store from its recovered state and starts it.
+  FileSegmentStore(
+      StoreDirectory directory,
+      StoreSettings settings,
+      StoreTuning tuning,
+      StoreOpener.Recovered state)
+      throws StoreException, IOException {
+    this.directory = directory;
+    layout = directory.layout;
+    thread = directory.thread;
+    incarnation = state.incarnation();
+    bootMarker = state.bootMarker();
+    chunks = state.chunks();
+    held = state.held();
+    marks = state.marks();
+    fences = state.fences();
+    recovered = state.unsealed();
+
+    Disk disk = directory.disk;
+    maintenance = new MaintenanceThread(thread);
+    FilePool pool = new FilePool(layout, settings, tuning.poolIdleNanos(), disk);
+    OpenFileCache openFiles =
+        new OpenFileCache(layout, settings, tuning.idleNanos(), thread, disk, held.tails());
+    JournalAllocator journal =
+        new JournalAllocator(disk, state.journal(), held.unsealed(), settings.openFilesMax());
+    allocator =
+        new FileAllocator(
+            layout, tuning, thread, maintenance, disk, journal, bootMarker, openFiles, pool);
+    allocator.makeDirectory(layout.pool());
+    pool.load();
+
+    tailContext =
+        new SegmentTail.Context(thread, allocator::prepare, settings.indexIntervalBytes());
+    reader =
+        new SegmentReader(
+            layout,
+            held::stored,
+            held::knownDigest,
+            openFiles.budget().readMax(),
+            settings.indexIntervalBytes());
+    fencing = new Fencing(held, fences, marks, thread, layout, chunks, pool);
+    deleter =
+        new SegmentDeleter(layout, disk, thread, maintenance, allocator, pool, held, marks, fences);
+    sealer =
+        new SegmentSealer(
+            layout,
+            disk,
+            thread,
+            allocator,
+            deleter,
+            reader,
+            held,
+            marks,
+            fences,
+            this::pruneWhenIdle);
+    installer =
+        new ReplicaInstaller(
+            directory,
+            maintenance,
+            allocator,
+            deleter,
+            held,
+            marks,
+            fences,
+            this::pruneWhenIdle,
+            chunks);
+    scrubber = new Scrubber(layout, disk, maintenance, held, marks);
+
+    thread.adopt(
+        state.journal(),
+        held.unsealed(),
+        tuning.writeLaterNanos(),
+        this::onFailure,
+        this::onCleanEnd);
+    maintenance.start(
+        List.of(
+            allocator,
+            openFiles,
+            pool,
+            new Checkpointer(layout, tuning, thread, disk, held.unsealed())));
+    LOG.atInfo()
+        .addKeyValue("path", layout.directory())
+        .addKeyValue("io", disk.io().name())
+        .addKeyValue("segments", held.count())
+        .addKeyValue("unsealed", recovered.size())
+        .log("store is open");
+  }
+
+  private void pruneWhenIdle() {
+    maintenance.whenIdle(
+        () -> {
+          fences.prune();
+          marks.prune();
+        });
+  }
+
+  private void onCleanEnd() {
+    try {
+      bootMarker.end();
+    } catch (IOException e) {
+      LOG.atWarn()
+          .addKeyValue("path", layout.boot())
+          .setCause(e)
+          .log("cannot delete the boot marker");
+    }
+  }
+
+  private void onFailure() {
+    try {
+      bootMarker.fail();
+    } catch (IOException e) {
+      LOG.atError()
+          .addKeyValue("path", layout.unsynced())
+          .setCause(e)
+          .log("cannot record that unsynced records may be lost");
+    }
+    StoreException cause = thread.failure();
+    if (cause != null) {
+      held.tails().forEach(tail -> tail.notifyFailed(cause));
+    }
+  }
+
+  @Override
+  public StoreIncarnation incarnation() {
+    return incarnation;
+  }
+
+  @Override
+  public String ioName() {
+    return directory.disk.io().name();
+  }
+
+  @Override
+  public List<RecoveredSegment> recovered() {
+    return recovered;
+  }
+
+  @Override
+  public void forgetRecovered() {
+    recovered = List.of();
+  }
+
+  @Override
+  public OpenSegment open(
+      SegmentSpec spec, byte[] producerStateAtBase, DurabilityListener listener) {
+    StoredSegment segment =
+        new StoredSegment(spec.id(), layout.log(spec.id()), new TailCache(chunks));
+    SegmentTail tail =
+        SegmentTail.create(spec, producerStateAtBase, segment, listener, tailContext);
+    if (!held.add(tail)) {
+      throw new IllegalArgumentException("segment " + spec.id() + " is in the store already");
+    }
+    notifyIfFailed(tail);
+    return tail;
+  }
+
+  private void notifyIfFailed(SegmentTail tail) {
+    StoreException failure = thread.failure();
+    if (failure != null) {
+      tail.notifyFailed(failure);
+    }
+  }
+
+  @Override
+  public OpenSegment resume(SegmentId segment, DurabilityListener listener) throws StoreException {
+    SegmentTail tail = held.resume(segment, found -> resume(found, listener));
+    if (tail == null) {
+      throw new IllegalArgumentException(
+          "segment " + segment + " is sealed, or not in the store " + layout.directory());
+    }
+    tail.listener(listener);
+    // After the tail is registered: a later fence finds it there, and an earlier one is found here.
+    Fence fence = fences.of(segment);
+    if (fence != null) {
+      tail.fence(fence);
+    }
+    notifyIfFailed(tail);
+    return tail;
+  }
+
+  private SegmentTail resume(RecoveredTail found, DurabilityListener listener)
+      throws StoreException {
+    RecoveredSegment segment = found.segment();
+    SegmentId id = segment.spec().id();
+    if (found.isLost()) {
+      throw new StoreException(
+          StoreException.Category.DAMAGED,
+          "segment " + id + " lost its data file or its descriptor: it must be re-replicated");
+    }
+    OffsetRange inDoubt = marks.of(id).inDoubt();
+    if (!inDoubt.isEmpty() && inDoubt.to() <= segment.endOffset()) {
+      clearDoubt(id);
+    }
+    return SegmentTail.resume(
+        found, inDoubt.isEmpty() ? 0 : inDoubt.to(), () -> clearDoubt(id), listener, tailContext);
+  }
+
+  private void clearDoubt(SegmentId id) {
+    var _ =
+        maintenance
+            .submit(() -> marks.clearDoubt(id))
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null) {
+                    // The mark stays, which at worst causes a needless repair.
+                    LOG.atWarn()
+                        .addKeyValue("segment", id)
+                        .addKeyValue("cause", failure.toString())
+                        .log("cannot clear the in-doubt mark");
+                  }
+                });
+  }
+
+  @Override
+  public CompletionStage<List<FenceAnswer>> fence(Collection<FenceRequest> requests) {
+    List<FenceRequest> all = List.copyOf(requests);
+    Fencing.requireDistinct(all);
+
+    fencing.stop(all);
+    return maintenance.computeFirst(() -> fencing.fence(all, incarnation));
+  }
+
+  @Override
+  public List<Fence> fences() {
+    return fences.all();
+  }
+
+  @Override
+  public @Nullable ReplicaStatus status(SegmentId segment) {
+    return fencing.status(segment);
+  }
+
+  @Override
+  public SegmentCopy beginCopy(SegmentSpec spec) {
+    return installer.begin(spec, tailContext.indexIntervalBytes());
+  }
+
+  @Override
+  public CompletionStage<ScrubResult> verify(SegmentId segment, long bytesPerSecond) {
+    return scrubber.verify(segment, bytesPerSecond);
+  }
+
+  @Override
+  public CompletionStage<Void> seal(SegmentId segment, long endOffset, byte[] producerState) {
+    byte[] state = producerState.clone();
+    return maintenance.submit(() -> sealer.seal(segment, endOffset, state));
+  }
+
+  @Override
+  public CompletionStage<Void> delete(SegmentId segment) {
+    return maintenance.submit(
+        () -> {
+          thread.throwIfFailed();
+          installer.segmentDeleted(segment);
+          deleter.delete(segment);
+        });
+  }
+
+  @Override
+  public CompletionStage<byte[]> producerState(SegmentId segment) {
+    try {
+      Path footer = layout.footer(segment);
+      return CompletableFuture.completedFuture(
+          SegmentFooter.decode(Files.readAllBytes(footer), footer).producerState());
+    } catch (StoreException | IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  @Override
+  public CompletionStage<byte[]> producerStateAtBase(SegmentId segment) {
+    SegmentTail tail = held.tail(segment);
+    RecoveredTail found = held.recovered(segment);
+    if (tail != null) {
+      byte[] state = tail.producerStateAtBase();
+      return state == null
+          ? readProducerStateAtBase(segment)
+          : CompletableFuture.completedFuture(state.clone());
+    }
+    if (found != null) {
+      return CompletableFuture.completedFuture(found.segment().producerStateAtBase().clone());
+    }
+    return CompletableFuture.failedFuture(
+        new StoreException(
+            StoreException.Category.IO,
+            "segment " + segment + " is sealed, or not in the store " + layout.directory()));
+  }
+
+  private CompletionStage<byte[]> readProducerStateAtBase(SegmentId segment) {
+    try {
+      Path descriptor = layout.open(segment);
+      return CompletableFuture.completedFuture(
+          SegmentDescriptor.decode(
+                  FileNames.openWithRetry(() -> Files.readAllBytes(descriptor)), descriptor)
+              .producerState());
+    } catch (StoreException | IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  @Override
+  public List<SegmentId> segments() {
+    return held.ids();
+  }
+
+  @Override
+  public boolean holds(SegmentId segment) {
+    return held.stored(segment) != null;
+  }
+
+  @Override
+  public Map<SegmentId, Long> sizes() {
+    Map<SegmentId, Long> sizes = new TreeMap<>();
+    for (SegmentId id : held.ids()) {
+      StoredSegment segment = held.stored(id);
+      if (segment != null) {
+        sizes.put(id, sizeOf(segment));
+      }
+    }
+    return sizes;
+  }
+
+  private static long sizeOf(StoredSegment segment) {
+    // The file of an unsealed segment is larger than its data, because it is preallocated.
+    long durable = segment.view().endPosition();
+    if (!segment.isSealed()) {
+      return durable;
+    }
+    try {
+      return Files.size(segment.path);
+    } catch (IOException e) {
+      // Deleted just now.
+      return durable;
+    }
+  }
+
+  @Override
+  public long usableBytes() throws IOException {
+    return directory.disk.io().usableBytes(layout.directory());
+  }
+
+  @Override
+  public @Nullable String shortage() {
+    return allocator.shortage();
+  }
+
+  @Override
+  public Path directory() {
+    return layout.directory();
+  }
+
+  @Override
+  public SegmentReads reads() {
+    return reader;
+  }
+
+  @Override
+  public void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    maintenance.stop().join();
+    // After the maintenance thread, for which a scrub may be waiting.
+    scrubber.close();
+    directory.stopIo();
+    reader.close();
+    directory.unlock();
+  }
+}

@@ -1,0 +1,145 @@
+package io.floe.storage.engine;
+
+import io.floe.model.SegmentId;
+import io.floe.storage.StoreException;
+import io.floe.storage.files.FileAllocator;
+import io.floe.storage.files.FilePool;
+import io.floe.storage.files.MaintenanceThread;
+import io.floe.storage.format.StoreLayout;
+import io.floe.storage.read.StoredSegment;
+import io.floe.storage.recovery.FenceTable;
+import io.floe.storage.recovery.MarkTable;
+import io.floe.storage.write.Disk;
+import io.floe.storage.write.HeldSegments;
+import io.floe.storage.write.RecoveredTail;
+import io.floe.storage.write.SegmentTail;
+import io.floe.storage.write.StoreThread;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+
+/// Deletes segments. The data file goes last, to the pool or for good, once no reader holds it.
+///
+/// Thread-safety: the maintenance thread.
+final class SegmentDeleter {
+  private final StoreLayout layout;
+  private final Disk disk;
+  private final StoreThread thread;
+  private final MaintenanceThread maintenance;
+  private final FileAllocator allocator;
+  private final FilePool pool;
+  private final HeldSegments held;
+  private final MarkTable marks;
+  private final FenceTable fences;
+
+  /// Deletions that began and failed. Recovery may undo them, so they must not be reported as done.
+  private final Set<SegmentId> halfDeleted = new HashSet<>();
+
+  /// Deleted segments whose data file a reader still holds.
+  private final Set<SegmentId> pinned = new HashSet<>();
+
+  SegmentDeleter(
+      StoreLayout layout,
+      Disk disk,
+      StoreThread thread,
+      MaintenanceThread maintenance,
+      FileAllocator allocator,
+      FilePool pool,
+      HeldSegments held,
+      MarkTable marks,
+      FenceTable fences) {
+    this.layout = layout;
+    this.disk = disk;
+    this.thread = thread;
+    this.maintenance = maintenance;
+    this.allocator = allocator;
+    this.pool = pool;
+    this.held = held;
+    this.marks = marks;
+    this.fences = fences;
+  }
+
+  void delete(SegmentId id) throws StoreException, IOException {
+    StoredSegment segment = held.stored(id);
+    if (segment == null) {
+      if (halfDeleted.contains(id)) {
+        throw new StoreException(
+            StoreException.Category.IO,
+            "an earlier deletion of segment "
+                + id
+                + " failed; reopen the store and delete it again");
+      }
+      return;
+    }
+    held.beginLeaving(id);
+    try {
+      SegmentTail tail = held.tail(id);
+      if (tail != null) {
+        allocator.close(tail);
+      }
+      remove(segment);
+    } finally {
+      held.endLeaving(id);
+    }
+  }
+
+  /// Whether the data file of a deleted segment with this id still exists.
+  boolean isPinned(SegmentId id) {
+    return pinned.contains(id);
+  }
+
+  /// Removes a segment that is marked as leaving and whose tail, if any, is closed.
+  void remove(StoredSegment segment) throws StoreException, IOException {
+    SegmentId id = segment.id;
+    SegmentTail tail = held.tail(id);
+    RecoveredTail recovered = held.recovered(id);
+    // A sealed segment counts too: a crash may have lost its release.
+    boolean isRecorded =
+        (tail != null && tail.isRecorded())
+            || (recovered != null && recovered.isRecorded())
+            || segment.isSealed();
+    held.remove(id);
+    halfDeleted.add(id);
+    deleteFiles(segment, isRecorded);
+    halfDeleted.remove(id);
+    marks.clearIfSpace(id);
+    if (fences.remove(id) || fences.isSaved(id)) {
+      // Recovery would recreate the segment, empty, from a saved fence.
+      fences.prune();
+    }
+  }
+
+  /// Renames the footer or descriptor to `.deleted`, which stays until the data file is gone.
+  /// Without it recovery would take the data file for a segment that lost its footer.
+  private void deleteFiles(StoredSegment stored, boolean isRecorded)
+      throws StoreException, IOException {
+    SegmentId id = stored.id;
+    if (isRecorded) {
+      // First, or recovery would find a journal record without a file and report damage.
+      Disk.awaitValue(thread.release(id.value()));
+    }
+    boolean hasFooter = Files.exists(layout.footer(id));
+    Path name = hasFooter ? layout.footer(id) : layout.open(id);
+    if (Files.exists(name)) {
+      disk.rename(name, layout.deleted(id));
+    }
+    disk.delete(layout.open(id));
+    if (Files.isDirectory(layout.segmentDirectory(id))) {
+      disk.syncDirectory(layout.segmentDirectory(id));
+    }
+    pinned.add(id);
+    stored.delete(() -> maintenance.enqueue(() -> recycle(id, stored.path, hasFooter)));
+  }
+
+  private void recycle(SegmentId id, Path log, boolean hasFooter)
+      throws StoreException, IOException {
+    pinned.remove(id);
+    // Only a footer says where the records end. Blocks past that may never have been written.
+    if (Files.exists(log) && !(hasFooter && pool.offer(id, log))) {
+      disk.delete(log);
+    }
+    disk.delete(layout.deleted(id));
+  }
+}

@@ -1,0 +1,211 @@
+package io.floe.storage.engine;
+
+import io.floe.model.SegmentId;
+import io.floe.model.StoreIncarnation;
+import io.floe.storage.Fence;
+import io.floe.storage.RecoveredSegment;
+import io.floe.storage.SegmentStore;
+import io.floe.storage.StoreException;
+import io.floe.storage.StoreSettings;
+import io.floe.storage.StoreTuning;
+import io.floe.storage.files.BootMarker;
+import io.floe.storage.files.OpenFileBudget;
+import io.floe.storage.format.StoreCheckpoint;
+import io.floe.storage.format.StoreFences;
+import io.floe.storage.format.StoreLayout;
+import io.floe.storage.format.StoreMarks;
+import io.floe.storage.format.StoreMeta;
+import io.floe.storage.format.TailJournal;
+import io.floe.storage.read.ChunkPool;
+import io.floe.storage.read.StoredSegment;
+import io.floe.storage.read.TailCache;
+import io.floe.storage.recovery.FenceTable;
+import io.floe.storage.recovery.JournalRecovery;
+import io.floe.storage.recovery.MarkTable;
+import io.floe.storage.recovery.StoreRecovery;
+import io.floe.storage.write.Disk;
+import io.floe.storage.write.HeldSegments;
+import io.floe.storage.write.RecoveredTail;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Opens a store: creates it if the directory is new, recovers it, and starts a [FileSegmentStore].
+///
+/// Thread-safety: one thread; an instance opens one store.
+final class StoreOpener {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreOpener.class);
+
+  /// The state that a running store takes over from recovery.
+  record Recovered(
+      StoreIncarnation incarnation,
+      TailJournal journal,
+      BootMarker bootMarker,
+      ChunkPool chunks,
+      HeldSegments held,
+      MarkTable marks,
+      FenceTable fences,
+      List<RecoveredSegment> unsealed) {}
+
+  private final StoreLayout layout;
+  private final Disk disk;
+  private final ChunkPool pool;
+  private final HeldSegments held = new HeldSegments();
+  private final MarkTable marks;
+  private final FenceTable fences;
+  private final List<RecoveredSegment> recovered = new ArrayList<>();
+
+  private StoreOpener(StoreLayout layout, Disk disk, long tailCacheBytes) {
+    this.layout = layout;
+    this.disk = disk;
+    this.pool = new ChunkPool(tailCacheBytes);
+    this.marks = new MarkTable(layout, disk);
+    this.fences = new FenceTable(layout, disk);
+  }
+
+  static SegmentStore open(
+      StoreSettings requested, StoreTuning tuning, SegmentStores.IoFactory ioFactory)
+      throws StoreException {
+    StoreSettings settings = OpenFileBudget.fit(requested);
+    try {
+      StoreDirectory directory = StoreDirectory.open(settings, ioFactory);
+      try {
+        Recovered state =
+            new StoreOpener(directory.layout, directory.disk, settings.tailCacheBytes())
+                .recover(settings, tuning);
+        return new FileSegmentStore(directory, settings, tuning, state);
+      } catch (StoreException | IOException | RuntimeException e) {
+        directory.stopIo();
+        directory.unlock();
+        throw e;
+      }
+    } catch (IOException e) {
+      throw new StoreException(
+          StoreException.Category.IO,
+          "store " + settings.directory() + " cannot be opened: " + e.getMessage(),
+          e);
+    }
+  }
+
+  private Recovered recover(StoreSettings settings, StoreTuning tuning)
+      throws StoreException, IOException {
+    if (!Files.exists(layout.meta())) {
+      create(tuning);
+    }
+    StoreIncarnation incarnation =
+        StoreMeta.decode(Files.readAllBytes(layout.meta()), layout.meta()).incarnation();
+    JournalRecovery journal = new JournalRecovery(layout, disk, incarnation.value());
+    StoreMarks oldMarks =
+        Files.exists(layout.marks()) ? readMarks() : new StoreMarks(new TreeMap<>());
+    BootMarker bootMarker = new BootMarker(layout, disk, disk.io());
+    StoreRecovery recovery = new StoreRecovery(layout, disk, pool, journal.records(), oldMarks);
+    recovery.run(
+        bootMarker.wasMachineDown(),
+        StoreCheckpoint.load(layout.checkpoint()),
+        settings.indexIntervalBytes());
+    journal.eraseTornBlocks();
+    held.addSealed(recovery.sealed());
+    marks.adopt(recovery.marks());
+    recovery.recovered().forEach(this::adopt);
+    adoptFences();
+    return new Recovered(
+        incarnation,
+        journal.nextGeneration(tuning.journalBytes()),
+        bootMarker,
+        pool,
+        held,
+        marks,
+        fences,
+        List.copyOf(recovered));
+  }
+
+  /// Creates an empty store. Its identity is written last, so a crash leaves none.
+  private void create(StoreTuning tuning) throws StoreException, IOException {
+    if (Files.isDirectory(layout.segments())) {
+      try (Stream<Path> children = Files.list(layout.segments())) {
+        if (children.findAny().isPresent()) {
+          throw new StoreException(
+              StoreException.Category.DAMAGED,
+              layout.directory()
+                  + " holds segments but no "
+                  + layout.meta().getFileName()
+                  + "; restore that file or move the directory away");
+        }
+      }
+    }
+    Files.createDirectories(layout.segments());
+    Files.createDirectories(layout.pool());
+    JournalRecovery.create(layout, disk, tuning.journalBytes());
+    fences.save();
+    disk.syncDirectory(layout.directory());
+    StoreIncarnation drawn = new StoreIncarnation(new SecureRandom().nextLong());
+    disk.replace(layout.meta(), new StoreMeta(drawn).encode());
+    disk.syncDirectory(layout.directory());
+    LOG.atInfo()
+        .addKeyValue("path", layout.directory())
+        .addKeyValue("incarnation", drawn)
+        .log("store created");
+  }
+
+  private StoreMarks readMarks() throws StoreException, IOException {
+    try {
+      return StoreMarks.decode(Files.readAllBytes(layout.marks()), layout.marks());
+    } catch (StoreException e) {
+      throw new StoreException(
+          e.category(),
+          e.getMessage()
+              + ": the damaged and in-doubt ranges are unknown, so no replica here can be trusted;"
+              + " restore that file, or move the directory away and let the cluster re-replicate",
+          e);
+    }
+  }
+
+  private void adopt(RecoveredTail tail) {
+    held.add(tail);
+    recovered.add(tail.segment());
+  }
+
+  /// Restores the fences of unsealed segments. One that was fenced before it had a file exists only
+  /// as its fence.
+  private void adoptFences() throws StoreException, IOException {
+    // A killed process may have left the names of the fence files unsynced.
+    disk.syncDirectory(layout.directory());
+    Collection<StoreFences.Entry> loaded = fences.load();
+    if (loaded == null) {
+      for (RecoveredSegment each : recovered) {
+        fences.put(new StoreFences.Entry(each.spec(), Fence.UNKNOWN_ATTEMPT, new byte[0]));
+      }
+      LOG.atError()
+          .addKeyValue("path", layout.directory())
+          .addKeyValue("segments", recovered.size())
+          .log("the fences are lost; treating every unsealed segment as fenced");
+    } else {
+      loaded.forEach(this::adoptFence);
+      recovered.sort(Comparator.comparing(each -> each.spec().id()));
+    }
+    // On a full disk the files keep stale fences or stay unreadable. Both are safe.
+    fences.prune();
+  }
+
+  private void adoptFence(StoreFences.Entry entry) {
+    SegmentId id = entry.spec().id();
+    StoredSegment known = held.stored(id);
+    if (known != null && known.isSealed()) {
+      return;
+    }
+    if (known == null) {
+      StoredSegment empty = new StoredSegment(id, layout.log(id), new TailCache(pool));
+      adopt(RecoveredTail.empty(entry.spec(), entry.producerState(), empty));
+    }
+    fences.put(entry);
+  }
+}

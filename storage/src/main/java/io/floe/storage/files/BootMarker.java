@@ -1,0 +1,90 @@
+package io.floe.storage.files;
+
+import io.floe.storage.StoreException;
+import io.floe.storage.format.ChecksummedFile;
+import io.floe.storage.format.StoreLayout;
+import io.floe.storage.io.StorageIo;
+import io.floe.storage.write.Disk;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Tells a store whether bytes that were written and not synced may be gone.
+///
+/// The file `boot` names the start of the machine in which such bytes were written last. It stands
+/// from before the first of them until the store is closed in good order. A process that is killed
+/// leaves it, and its bytes to the kernel: found by a process of the same start, it says that all
+/// of them are there. When a write or a sync fails the kernel may drop them, so the file gets
+/// another name, `unsynced`: then whoever opens the store next doubts them.
+///
+/// Thread-safety: [#wasMachineDown()] before the store's threads start, [#begin()] the maintenance
+/// thread, [#fail()] and [#end()] the store's thread.
+public final class BootMarker {
+  private final StoreLayout layout;
+  private final Disk disk;
+  private final StorageIo io;
+  private volatile boolean isNoted;
+
+  public BootMarker(StoreLayout layout, Disk disk, StorageIo io) {
+    this.layout = layout;
+    this.disk = disk;
+    this.io = io;
+  }
+
+  /// Whether the bytes may be gone. A file that cannot be read says so, too.
+  public boolean wasMachineDown() throws IOException {
+    if (Files.exists(layout.unsynced())) {
+      return true;
+    }
+    if (!Files.exists(layout.boot())) {
+      return false;
+    }
+    try {
+      byte[] file = Files.readAllBytes(layout.boot());
+      String noted =
+          StandardCharsets.UTF_8
+              .decode(ChecksummedFile.decode(ChecksummedFile.Kind.BOOT, file, layout.boot()))
+              .toString();
+      return !noted.equals(io.bootId());
+    } catch (StoreException e) {
+      return true;
+    }
+  }
+
+  /// Bytes are about to be written that are synced later. What was doubted before is marked by now.
+  void begin() throws StoreException {
+    if (!isNoted) {
+      byte[] id = io.bootId().getBytes(StandardCharsets.UTF_8);
+      disk.replace(layout.boot(), ChecksummedFile.encode(ChecksummedFile.Kind.BOOT, id));
+      disk.delete(layout.unsynced());
+      disk.syncDirectory(layout.directory());
+      isNoted = true;
+    }
+  }
+
+  /// A write or a sync failed.
+  public void fail() throws IOException {
+    if (isNoted) {
+      io.rename(layout.boot(), layout.unsynced());
+      io.syncDirectory(layout.directory());
+    }
+  }
+
+  /// Everything is synced, and nothing comes any more. If this fails the next opening doubts more
+  /// than it need.
+  public void end() throws IOException {
+    isNoted = false;
+    boolean isChanged = false;
+    for (Path file : List.of(layout.boot(), layout.unsynced())) {
+      if (Files.exists(file)) {
+        io.delete(file);
+        isChanged = true;
+      }
+    }
+    if (isChanged) {
+      io.syncDirectory(layout.directory());
+    }
+  }
+}

@@ -1,0 +1,236 @@
+package io.floe.storage.files;
+
+import io.floe.storage.StoreException;
+import io.floe.storage.write.StoreThread;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The thread of a store that may block on the file system. It runs submitted tasks in order, and
+/// its [Duty]s after each task and at least once a second. An append that finds space ready never
+/// waits for it.
+///
+/// Errors: a submitted task fails its own future. A failure of anything else fails the store.
+///
+/// Thread-safety: any thread, except [#whenIdle].
+public final class MaintenanceThread {
+  static final long IDLE_MILLIS = 1_000;
+
+  private static final Task WAKE_UP = () -> {};
+
+  @FunctionalInterface
+  public interface Task {
+    void run() throws StoreException, IOException;
+  }
+
+  @FunctionalInterface
+  public interface Computation<T> {
+    T run() throws StoreException, IOException;
+  }
+
+  /// Recurring work.
+  public interface Duty {
+    /// Does what is due, if anything.
+    void poll() throws StoreException, IOException;
+
+    /// The longest time until the next [#poll].
+    default long intervalMillis() {
+      return IDLE_MILLIS;
+    }
+
+    /// Runs once after the last task, when the store closes.
+    default void finish() throws InterruptedException {}
+  }
+
+  /// A task with a caller who waits for it.
+  private record Submitted(Task task, CompletableFuture<Void> done) implements Task {
+    @Override
+    public void run() {
+      try {
+        task.run();
+        done.complete(null);
+      } catch (StoreException | IOException | RuntimeException e) {
+        done.completeExceptionally(e);
+      } catch (Error e) {
+        done.completeExceptionally(e);
+        throw e;
+      }
+    }
+
+    void reject() {
+      done.completeExceptionally(
+          new StoreException(StoreException.Category.FAILED, "the store is closed"));
+    }
+  }
+
+  /// A step that must run even after the thread has ended.
+  private record Continued(Runnable step) implements Task {
+    @Override
+    public void run() {
+      step.run();
+    }
+  }
+
+  private final StoreThread storeThread;
+  private final LinkedBlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
+
+  /// Runs before [#tasks], which holds a [#WAKE_UP] for each entry.
+  private final ConcurrentLinkedQueue<Task> urgent = new ConcurrentLinkedQueue<>();
+
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private @Nullable Task idleTask;
+  private volatile boolean isStopping;
+
+  public MaintenanceThread(StoreThread storeThread) {
+    this.storeThread = storeThread;
+  }
+
+  /// Starts the thread. The duties run in the given order.
+  public void start(List<Duty> duties) {
+    Thread.ofPlatform().name("floe-store-maintenance").daemon().start(() -> run(duties));
+  }
+
+  /// Makes the duties run soon.
+  void wakeUp() {
+    tasks.add(WAKE_UP);
+  }
+
+  /// Queues a task that nobody waits for.
+  public void enqueue(Task task) {
+    tasks.add(task);
+  }
+
+  public CompletableFuture<Void> submit(Task task) {
+    Submitted submitted = new Submitted(task, new CompletableFuture<>());
+    if (isStopping) {
+      submitted.reject();
+    } else {
+      queue(submitted);
+    }
+    return submitted.done;
+  }
+
+  /// As [#submit], with a result.
+  public <T> CompletableFuture<T> compute(Computation<T> computation) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    forwardFailure(submit(() -> result.complete(computation.run())), result);
+    return result;
+  }
+
+  /// As [#compute], ahead of the queue. Fences need this: their partition takes no writes
+  /// meanwhile, and deleting a topic can queue thousands of tasks.
+  public <T> CompletableFuture<T> computeFirst(Computation<T> computation) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    forwardFailure(done, result);
+    urgent.add(new Submitted(() -> result.complete(computation.run()), done));
+    queue(WAKE_UP);
+    return result;
+  }
+
+  private static void forwardFailure(CompletableFuture<?> from, CompletableFuture<?> to) {
+    var _ =
+        from.whenComplete(
+            (ran, failure) -> {
+              if (failure != null) {
+                to.completeExceptionally(failure);
+              }
+            });
+  }
+
+  /// Runs a step that cannot fail, in order with the tasks. After the thread has ended the step
+  /// runs on the caller's thread, so that its waiters learn that the store is closed.
+  public void execute(Runnable step) {
+    queue(new Continued(step));
+  }
+
+  /// Runs a task once the queue is empty, in place of any earlier such task. This thread only.
+  public void whenIdle(Task task) {
+    idleTask = task;
+  }
+
+  boolean isStopping() {
+    return isStopping;
+  }
+
+  /// Ends the thread after the queued tasks.
+  public CompletableFuture<Void> stop() {
+    isStopping = true;
+    wakeUp();
+    return ended;
+  }
+
+  private void queue(Task task) {
+    tasks.add(task);
+    if (ended.isDone()) {
+      rejectQueued();
+    }
+  }
+
+  private void rejectQueued() {
+    Task task;
+    while ((task = urgent.poll()) != null || (task = tasks.poll()) != null) {
+      if (task instanceof Submitted submitted) {
+        submitted.reject();
+      } else if (task instanceof Continued continued) {
+        continued.run();
+      }
+    }
+  }
+
+  private void run(List<Duty> duties) {
+    try {
+      while (!isStopping || !tasks.isEmpty()) {
+        Task task = urgent.poll();
+        work(task != null ? task : tasks.poll(waitMillis(duties), TimeUnit.MILLISECONDS), duties);
+      }
+      for (Duty duty : duties) {
+        duty.finish();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (Error e) {
+      // Out of memory, for example. Appends would otherwise wait for space for ever.
+      storeThread.fail(
+          new StoreException(StoreException.Category.FAILED, "background work failed: " + e, e));
+      throw e;
+    } finally {
+      ended.complete(null);
+      rejectQueued();
+    }
+  }
+
+  private static long waitMillis(List<Duty> duties) {
+    long millis = IDLE_MILLIS;
+    for (Duty duty : duties) {
+      millis = Math.min(millis, duty.intervalMillis());
+    }
+    return millis;
+  }
+
+  private void work(@Nullable Task task, List<Duty> duties) {
+    try {
+      if (task != null) {
+        task.run();
+      }
+      Task idle = idleTask;
+      if (idle != null && tasks.isEmpty()) {
+        idleTask = null;
+        idle.run();
+      }
+      for (Duty duty : duties) {
+        duty.poll();
+      }
+    } catch (StoreException | IOException | RuntimeException e) {
+      if (storeThread.failure() == null) {
+        storeThread.fail(
+            new StoreException(
+                StoreException.Category.FAILED, "background work failed: " + e.getMessage(), e));
+      }
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package io.floe.storage.format;
+
+import io.floe.model.SegmentId;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+
+/// Where a store keeps what.
+///
+/// ```
+/// LOCK                     held by the one process that has the store open
+/// store.meta               incarnation
+/// marks                    what is in doubt or damaged
+/// boot                     the start of the machine in which bytes were written to be synced later
+/// unsynced                 the same after a write or a sync failed: those bytes may be gone
+/// fences-0, fences-1       which segments are fenced, twice
+/// checkpoint               how far unsealed segments need not be read by the next opening
+/// tail-0.journal, tail-1…  the tail journal
+/// segments/<2 hex>/<id>.log      batches, nothing else
+/// segments/<2 hex>/<id>.open     spec and producer table of a segment without a footer
+/// segments/<2 hex>/<id>.footer   of a sealed one
+/// segments/<2 hex>/<id>.deleted  its data file goes when the last reader let go
+/// segments/<2 hex>/<id>.copy     data of a copy on its way in
+/// segments/<2 hex>/<id>.copied   footer of a copy that is whole: it counts from now on
+/// pool/<number>.log        files to be used again
+/// ```
+///
+/// Ids are allocated in order, and 256 neighbours share a directory: opening many segments at once
+/// then syncs few directories.
+public record StoreLayout(Path directory) {
+  public static final String LOG = ".log";
+  public static final String OPEN = ".open";
+  public static final String FOOTER = ".footer";
+  public static final String DELETED = ".deleted";
+  public static final String TEMPORARY = ".tmp";
+  public static final String COPY = ".copy";
+  public static final String COPIED = ".copied";
+
+  /// Copies of the file with the fences.
+  public static final int FENCES = 2;
+
+  public Path lock() {
+    return directory.resolve("LOCK");
+  }
+
+  public Path meta() {
+    return directory.resolve("store.meta");
+  }
+
+  public Path marks() {
+    return directory.resolve("marks");
+  }
+
+  public Path boot() {
+    return directory.resolve("boot");
+  }
+
+  public Path unsynced() {
+    return directory.resolve("unsynced");
+  }
+
+  public Path checkpoint() {
+    return directory.resolve("checkpoint");
+  }
+
+  public Path fences(int number) {
+    return directory.resolve("fences-" + number);
+  }
+
+  public Path journal(int number) {
+    return directory.resolve("tail-" + number + ".journal");
+  }
+
+  public Path segments() {
+    return directory.resolve("segments");
+  }
+
+  public Path pool() {
+    return directory.resolve("pool");
+  }
+
+  public Path segmentDirectory(SegmentId id) {
+    return segments().resolve(String.format("%02x", (id.value() >>> 8) & 0xFF));
+  }
+
+  public Path log(SegmentId id) {
+    return segmentDirectory(id).resolve(id + LOG);
+  }
+
+  public Path open(SegmentId id) {
+    return segmentDirectory(id).resolve(id + OPEN);
+  }
+
+  public Path footer(SegmentId id) {
+    return segmentDirectory(id).resolve(id + FOOTER);
+  }
+
+  public Path deleted(SegmentId id) {
+    return segmentDirectory(id).resolve(id + DELETED);
+  }
+
+  public Path copy(SegmentId id) {
+    return segmentDirectory(id).resolve(id + COPY);
+  }
+
+  public Path copied(SegmentId id) {
+    return segmentDirectory(id).resolve(id + COPIED);
+  }
+
+  public static Path temporary(Path target) {
+    return target.resolveSibling(target.getFileName() + TEMPORARY);
+  }
+
+  /// The number in a name of the form `<number><suffix>`.
+  public static OptionalLong number(String name, String suffix) {
+    if (!name.endsWith(suffix)) {
+      return OptionalLong.empty();
+    }
+    String digits = name.substring(0, name.length() - suffix.length());
+    if (digits.isEmpty() || digits.length() > 19 || !digits.chars().allMatch(Character::isDigit)) {
+      return OptionalLong.empty();
+    }
+    return OptionalLong.of(Long.parseLong(digits));
+  }
+}

@@ -1,0 +1,248 @@
+package io.floe.storage.read;
+
+import io.floe.model.SegmentId;
+import io.floe.storage.OffsetRange;
+import io.floe.storage.format.SparseIndex;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One segment as readers see it, whatever its state: its file, how far it may be read, what of it
+/// is in memory. Readers pin it; its file is not used again before the last of them let go.
+///
+/// Thread-safety: any thread.
+public final class StoredSegment {
+  /// After that the disk is asked again: the error may have passed.
+  private static final long UNREADABLE_NANOS = 30_000_000_000L;
+
+  /// After that a part of the file is compared with its checksums again.
+  private static final long CHECKED_NANOS = 600_000_000_000L;
+
+  public final SegmentId id;
+  public final Path path;
+  public final TailCache cache;
+  final HeaderAudit headerAudit = new HeaderAudit(this);
+
+  /// Null for a sealed segment whose footer was not loaded, and for one whose description is lost.
+  private @Nullable SparseIndex index;
+
+  private long baseOffset;
+  private long endOffset;
+  private long endPosition;
+  private Written written = new Written(0, 0);
+  private boolean isSealed;
+  private List<OffsetRange> damaged = List.of();
+
+  private int pins;
+  private @Nullable FileChannel channel;
+  private boolean isDeleted;
+  private @Nullable Runnable whenUnpinned;
+
+  /// What of the file was compared with its checksums; of several such places, the one that grew
+  /// last.
+  private long checkedFrom;
+
+  private long checkedTo;
+  private long checkedSinceNanos;
+
+  /// Where the disk could not read, and when that was.
+  private long unreadableFrom;
+
+  private long unreadableTo;
+  private long unreadableSinceNanos;
+
+  public StoredSegment(SegmentId id, Path path, TailCache cache) {
+    this.id = id;
+    this.path = path;
+    this.cache = cache;
+  }
+
+  /// How far a segment may be read.
+  public record View(
+      long baseOffset,
+      long endOffset,
+      long endPosition,
+      @Nullable SparseIndex index,
+      List<OffsetRange> damaged) {}
+
+  /// How far the file has it. What is durable behind that lies in the tail journal and in memory,
+  /// less than a block.
+  public record Written(long endOffset, long endPosition) {}
+
+  public synchronized Written written() {
+    return written;
+  }
+
+  public synchronized View view() {
+    return new View(baseOffset, endOffset, endPosition, index, damaged);
+  }
+
+  public synchronized void show(
+      long baseOffset, long endOffset, long endPosition, @Nullable SparseIndex index) {
+    this.baseOffset = baseOffset;
+    this.endOffset = endOffset;
+    this.endPosition = endPosition;
+    this.index = index;
+    written = new Written(endOffset, endPosition);
+  }
+
+  /// Moves the readable end forward.
+  ///
+  /// @param isWritten false when the file does not have the new bytes yet
+  public synchronized void extend(long endOffset, long endPosition, boolean isWritten) {
+    this.endOffset = endOffset;
+    this.endPosition = endPosition;
+    if (isWritten) {
+      written = new Written(endOffset, endPosition);
+    }
+  }
+
+  public synchronized void damaged(List<OffsetRange> ranges) {
+    damaged = List.copyOf(ranges);
+  }
+
+  /// A part of the file was compared with its checksums. That holds for a while: else each reader
+  /// of a topic would pay for it again.
+  synchronized void checked(long from, long to) {
+    if (checkedTo > 0 && isCheckFresh() && from <= checkedTo && checkedFrom <= to) {
+      checkedFrom = Math.min(checkedFrom, from);
+      checkedTo = Math.max(checkedTo, to);
+    } else {
+      checkedFrom = from;
+      checkedTo = to;
+      checkedSinceNanos = System.nanoTime();
+    }
+  }
+
+  private boolean isCheckFresh() {
+    return System.nanoTime() - checkedSinceNanos < CHECKED_NANOS;
+  }
+
+  synchronized boolean isChecked(long from, long to) {
+    return checkedFrom <= from && to <= checkedTo && isCheckFresh();
+  }
+
+  /// The disk could not read a part of the file. Whoever asks for it next hears that before any
+  /// byte was sent, and may turn to another copy.
+  synchronized void couldNotRead(long from, long to) {
+    unreadableFrom = from;
+    unreadableTo = to;
+    unreadableSinceNanos = System.nanoTime();
+  }
+
+  /// Whether the disk could not read something of a part of the file a moment ago.
+  synchronized boolean isUnreadable(long from, long to) {
+    return from < unreadableTo
+        && unreadableFrom < to
+        && System.nanoTime() - unreadableSinceNanos < UNREADABLE_NANOS;
+  }
+
+  /// Nothing is appended for now. Behind damage no header leads on, only an entry: there each one
+  /// is kept.
+  public synchronized void becameIdle() {
+    if (index != null && damaged.isEmpty()) {
+      index.thin(SparseIndex.IDLE_INTERVAL_BYTES);
+    }
+  }
+
+  public synchronized boolean isSealed() {
+    return isSealed;
+  }
+
+  /// From now on the footer says what the segment holds; the index is dropped and loaded on demand.
+  public synchronized void becomeSealed() {
+    isSealed = true;
+    index = null;
+  }
+
+  /// Drops a loaded footer's index again.
+  synchronized void unload() {
+    if (isSealed) {
+      index = null;
+    }
+  }
+
+  /// Pins the file. False when the segment is deleted.
+  public synchronized boolean pin() {
+    if (isDeleted) {
+      return false;
+    }
+    pins++;
+    return true;
+  }
+
+  /// Pins once more; the caller holds a pin.
+  synchronized void pinAgain() {
+    pins++;
+  }
+
+  public void unpin() {
+    Runnable action = null;
+    synchronized (this) {
+      pins--;
+      if (pins == 0 && isDeleted) {
+        closeChannel();
+        action = whenUnpinned;
+        whenUnpinned = null;
+      }
+    }
+    if (action != null) {
+      action.run();
+    }
+  }
+
+  /// Refuses new pins, and runs `action` when the last one is gone.
+  public void delete(Runnable action) {
+    // Slices hold the chunks that they need.
+    cache.clear();
+    synchronized (this) {
+      isDeleted = true;
+      if (pins > 0) {
+        whenUnpinned = action;
+        return;
+      }
+      closeChannel();
+    }
+    action.run();
+  }
+
+  /// The file, for a caller that holds a pin.
+  synchronized FileChannel channel() throws IOException {
+    FileChannel open = channel;
+    if (open == null || !open.isOpen()) {
+      open = FileChannel.open(path, StandardOpenOption.READ);
+      channel = open;
+    }
+    return open;
+  }
+
+  synchronized boolean hasChannel() {
+    return channel != null;
+  }
+
+  /// Closes the file unless it is pinned. Says whether it is closed now.
+  synchronized boolean closeIfIdle() {
+    if (pins > 0) {
+      return false;
+    }
+    closeChannel();
+    return true;
+  }
+
+  private void closeChannel() {
+    FileChannel open = channel;
+    channel = null;
+    if (open != null) {
+      try {
+        open.close();
+      } catch (IOException e) {
+        // It was only read.
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+}

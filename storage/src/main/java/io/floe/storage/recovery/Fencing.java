@@ -1,0 +1,247 @@
+package io.floe.storage.recovery;
+
+import io.floe.model.SegmentId;
+import io.floe.model.StoreIncarnation;
+import io.floe.storage.Fence;
+import io.floe.storage.FenceAnswer;
+import io.floe.storage.FenceRequest;
+import io.floe.storage.RecoveredSegment;
+import io.floe.storage.ReplicaStatus;
+import io.floe.storage.SegmentSpec;
+import io.floe.storage.StoreException;
+import io.floe.storage.files.FilePool;
+import io.floe.storage.format.StoreFences;
+import io.floe.storage.format.StoreLayout;
+import io.floe.storage.format.StoreMarks;
+import io.floe.storage.read.ChunkPool;
+import io.floe.storage.read.StoredSegment;
+import io.floe.storage.read.TailCache;
+import io.floe.storage.write.HeldSegments;
+import io.floe.storage.write.RecoveredTail;
+import io.floe.storage.write.SegmentEnd;
+import io.floe.storage.write.SegmentTail;
+import io.floe.storage.write.StoreThread;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// How a store fences: stop, settle, persist, report.
+///
+/// 1. *Stop.* Every tail drops normal appends, and recovery writes of lower attempts, from here on.
+/// 2. *Settle.* What was taken before becomes durable: the report must not miss a byte that is yet
+///    to be acknowledged.
+/// 3. *Persist.* All fences of the call together.
+/// 4. *Report* the durable end behind the fence.
+///
+/// Nothing is reported of a call that failed. Its segments stay stopped in memory, which is always
+/// allowed: a fence is for ever.
+///
+/// Thread-safety: [#stop] any thread, [#fence] the maintenance thread.
+public final class Fencing {
+  private static final Logger LOG = LoggerFactory.getLogger(Fencing.class);
+
+  private final HeldSegments held;
+  private final FenceTable fences;
+  private final MarkTable marks;
+  private final StoreThread thread;
+  private final StoreLayout layout;
+  private final ChunkPool pool;
+  private final FilePool files;
+
+  public Fencing(
+      HeldSegments held,
+      FenceTable fences,
+      MarkTable marks,
+      StoreThread thread,
+      StoreLayout layout,
+      ChunkPool pool,
+      FilePool files) {
+    this.held = held;
+    this.fences = fences;
+    this.marks = marks;
+    this.thread = thread;
+    this.layout = layout;
+    this.pool = pool;
+    this.files = files;
+  }
+
+  public static void requireDistinct(List<FenceRequest> requests) {
+    Set<SegmentId> seen = new HashSet<>();
+    for (FenceRequest request : requests) {
+      if (!seen.add(request.spec().id())) {
+        throw new IllegalArgumentException(
+            "segment " + request.spec().id() + " appears twice in one fence call");
+      }
+    }
+  }
+
+  /// Stops the tails that are there, on the caller's thread, without waiting for the maintenance
+  /// thread.
+  public void stop(List<FenceRequest> requests) {
+    for (FenceRequest request : requests) {
+      SegmentTail tail = held.tail(request.spec().id());
+      if (tail != null) {
+        tail.fence(new Fence(request.spec().id(), request.attempt()));
+      }
+    }
+  }
+
+  public List<FenceAnswer> fence(List<FenceRequest> requests, StoreIncarnation incarnation)
+      throws StoreException {
+    thread.throwIfFailed();
+    try {
+      List<FenceAnswer.@Nullable Refused> refusals = new ArrayList<>();
+      for (FenceRequest request : requests) {
+        refusals.add(refusal(request));
+      }
+      for (int i = 0; i < requests.size(); i++) {
+        if (refusals.get(i) == null) {
+          note(requests.get(i));
+        }
+      }
+      for (int i = 0; i < requests.size(); i++) {
+        SegmentTail tail = held.tail(requests.get(i).spec().id());
+        if (refusals.get(i) == null && tail != null) {
+          tail.awaitSettled();
+        }
+      }
+      save();
+      List<FenceAnswer> answers = new ArrayList<>();
+      for (int i = 0; i < requests.size(); i++) {
+        FenceAnswer.Refused refused = refusals.get(i);
+        answers.add(refused != null ? refused : fenced(requests.get(i), incarnation));
+      }
+      return answers;
+    } catch (StoreException e) {
+      if (e.category() != StoreException.Category.NO_SPACE && thread.failure() == null) {
+        thread.fail(
+            new StoreException(
+                StoreException.Category.FAILED, "cannot write a fence: " + e.getMessage(), e));
+      }
+      throw e;
+    }
+  }
+
+  private FenceAnswer.@Nullable Refused refusal(FenceRequest request) {
+    SegmentId id = request.spec().id();
+    StoredSegment stored = held.stored(id);
+    if (stored != null && stored.isSealed()) {
+      return new FenceAnswer.Refused(id, FenceAnswer.Refused.Reason.SEALED, 0);
+    }
+    Fence known = fences.of(id);
+    if (known != null && known.attempt() > request.attempt()) {
+      return new FenceAnswer.Refused(
+          id, FenceAnswer.Refused.Reason.HIGHER_ATTEMPT, known.attempt());
+    }
+    return null;
+  }
+
+  /// Brings the fence into memory; makes the segment if it is not here.
+  private void note(FenceRequest request) {
+    SegmentId id = request.spec().id();
+    if (held.stored(id) == null) {
+      StoredSegment stored = new StoredSegment(id, layout.log(id), new TailCache(pool));
+      // If an OPEN was faster, its tail is fenced instead.
+      held.add(RecoveredTail.empty(request.spec(), request.producerStateAtBase(), stored));
+    }
+    Fence known = fences.of(id);
+    if (known == null || known.attempt() < request.attempt()) {
+      fences.put(entry(request));
+      LOG.atInfo()
+          .addKeyValue("segment", id)
+          .addKeyValue("attempt", request.attempt())
+          .log("segment fenced");
+    }
+    SegmentTail tail = held.tail(id);
+    if (tail != null) {
+      tail.fence(new Fence(id, request.attempt()));
+    }
+  }
+
+  /// A segment without bytes may have no file: then the entry is all that the next opening finds.
+  private StoreFences.Entry entry(FenceRequest request) {
+    SegmentTail tail = held.tail(request.spec().id());
+    RecoveredTail recovered = held.recovered(request.spec().id());
+    byte @Nullable [] table = tail == null ? null : tail.producerStateAtBase();
+    if (recovered != null && !recovered.isRecorded()) {
+      table = recovered.segment().producerStateAtBase();
+    }
+    SegmentSpec spec = request.spec();
+    if (tail != null) {
+      spec = tail.spec();
+    } else if (recovered != null) {
+      spec = recovered.segment().spec();
+    }
+    return new StoreFences.Entry(spec, request.attempt(), table == null ? new byte[0] : table);
+  }
+
+  /// A fence must not fail for want of space while there are files that only wait to be used again.
+  private void save() throws StoreException {
+    while (true) {
+      try {
+        fences.save();
+        return;
+      } catch (StoreException e) {
+        if (e.category() != StoreException.Category.NO_SPACE || !files.freeOldest()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private FenceAnswer fenced(FenceRequest request, StoreIncarnation incarnation)
+      throws StoreException {
+    ReplicaStatus status = status(request.spec().id());
+    if (status == null) {
+      throw new StoreException(
+          StoreException.Category.IO, "segment " + request.spec().id() + " went away");
+    }
+    return new FenceAnswer.Fenced(
+        request.spec().id(),
+        request.attempt(),
+        incarnation,
+        status.durableEnd(),
+        status.digest(),
+        status.inDoubt(),
+        status.damaged());
+  }
+
+  /// Any thread.
+  public @Nullable ReplicaStatus status(SegmentId id) {
+    SegmentTail tail = held.tail(id);
+    RecoveredTail recovered = held.recovered(id);
+    if (tail == null && recovered == null) {
+      // Between the two look-ups it may have been resumed.
+      tail = held.tail(id);
+    }
+    StoreMarks.Marks marked = marks.of(id);
+    if (tail != null) {
+      SegmentEnd durable = tail.durable();
+      Fence fence = tail.fence();
+      return new ReplicaStatus(
+          tail.spec(),
+          durable.offset(),
+          durable.digest(),
+          marked.inDoubt().behind(durable.offset()),
+          marked.damaged(),
+          fence,
+          true);
+    }
+    if (recovered == null) {
+      return null;
+    }
+    RecoveredSegment segment = recovered.segment();
+    return new ReplicaStatus(
+        segment.spec(),
+        segment.endOffset(),
+        segment.digest(),
+        segment.inDoubt(),
+        segment.damaged(),
+        fences.of(id),
+        false);
+  }
+}

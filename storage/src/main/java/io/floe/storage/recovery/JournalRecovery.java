@@ -1,0 +1,131 @@
+package io.floe.storage.recovery;
+
+import io.floe.storage.StoreException;
+import io.floe.storage.format.StoreLayout;
+import io.floe.storage.format.TailJournal;
+import io.floe.storage.format.TailJournalReader;
+import io.floe.storage.io.AlignedMemory;
+import io.floe.storage.io.StorageFile;
+import io.floe.storage.io.StorageIo;
+import io.floe.storage.write.Disk;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.util.List;
+
+/// Reads the two files of the tail journal at startup and makes them ready for its next generation.
+///
+/// Thread-safety: the thread that opens the store.
+public final class JournalRecovery {
+  private final StoreLayout layout;
+  private final Disk disk;
+  private final long incarnation;
+  private final StorageFile[] files;
+  private final ByteBuffer[] contents;
+  private final TailJournalReader journal;
+
+  /// Writes the empty journal of a new store. The caller syncs the directory.
+  public static void create(StoreLayout layout, Disk disk, long sizeBytes) throws StoreException {
+    for (int i = 0; i < 2; i++) {
+      StorageFile file = disk.openBlocks(layout.journal(i), StorageIo.Mode.CREATE);
+      try {
+        disk.prewrite(file, 0, AlignedMemory.roundUp(sizeBytes, Disk.BLOCK_BYTES));
+        disk.sync(file);
+      } finally {
+        disk.io().close(file);
+      }
+    }
+  }
+
+  /// Opens, syncs and reads both files.
+  public JournalRecovery(StoreLayout layout, Disk disk, long incarnation)
+      throws StoreException, IOException {
+    this.layout = layout;
+    this.disk = disk;
+    this.incarnation = incarnation;
+    files = new StorageFile[] {openJournal(0), openJournal(1)};
+    // A killed process may have left its last frame unsynced. What recovery reads must survive a
+    // power loss, or a segment could later end before the end that this store reported.
+    disk.sync(files[0]);
+    disk.sync(files[1]);
+    contents = new ByteBuffer[] {readWhole(files[0]), readWhole(files[1])};
+    journal = TailJournalReader.read(incarnation, contents);
+  }
+
+  public TailJournalReader records() {
+    return journal;
+  }
+
+  private StorageFile openJournal(int number) throws StoreException {
+    return disk.openBlocks(layout.journal(number), StorageIo.Mode.CREATE);
+  }
+
+  private ByteBuffer readWhole(StorageFile file) throws StoreException, IOException {
+    long sizeBytes = AlignedMemory.roundDown(Files.size(file.path()), Disk.BLOCK_BYTES);
+    if (sizeBytes == 0) {
+      return ByteBuffer.allocate(0);
+    }
+    MemorySegment memory = AlignedMemory.allocate(Arena.ofAuto(), sizeBytes);
+    disk.read(file, 0, memory);
+    return memory.asByteBuffer();
+  }
+
+  /// Zeroes the blocks that a crash tore, so that a later generation that ends before them does not
+  /// take them for its own. Call it once the marks are durable. A damaged journal keeps these
+  /// blocks as evidence.
+  public void eraseTornBlocks() throws StoreException {
+    if (journal.isDamaged()) {
+      return;
+    }
+    for (int i = 0; i < files.length; i++) {
+      List<Long> positions = journal.garbage(i);
+      for (long position : positions) {
+        disk.write(files[i], position, Disk.zeros(TailJournal.BLOCK_BYTES));
+      }
+      if (!positions.isEmpty()) {
+        disk.sync(files[i]);
+      }
+    }
+  }
+
+  /// Returns the writer of the next generation, with files of at least `sizeBytes` if they fit.
+  public TailJournal nextGeneration(long sizeBytes) throws StoreException, IOException {
+    return new TailJournal(
+        incarnation,
+        files,
+        1 - journal.currentFile(),
+        journal.generation() + 1,
+        journal.lastGroup() + 1,
+        grow(sizeBytes));
+  }
+
+  /// Extends a file that is missing or short. On a full disk the size that both have is enough,
+  /// because the last run had no more.
+  private long grow(long sizeBytes) throws StoreException, IOException {
+    long capacity =
+        Math.max(
+            AlignedMemory.roundUp(sizeBytes, Disk.BLOCK_BYTES),
+            Math.max(contents[0].capacity(), contents[1].capacity()));
+    try {
+      for (int i = 0; i < 2; i++) {
+        if (contents[i].capacity() < capacity) {
+          disk.prewrite(files[i], contents[i].capacity(), capacity);
+          disk.sync(files[i]);
+          disk.syncDirectory(layout.directory());
+        }
+      }
+      return capacity;
+    } catch (StoreException e) {
+      int both = Math.min(contents[0].capacity(), contents[1].capacity());
+      if (e.category() != StoreException.Category.NO_SPACE || both == 0) {
+        throw e;
+      }
+      for (int i = 0; i < 2; i++) {
+        Disk.truncate(files[i].path(), contents[i].capacity());
+      }
+      return both;
+    }
+  }
+}

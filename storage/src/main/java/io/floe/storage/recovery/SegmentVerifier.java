@@ -1,0 +1,579 @@
+package io.floe.storage.recovery;
+
+import io.floe.model.SegmentId;
+import io.floe.model.batch.ChainDigest;
+import io.floe.storage.OffsetRange;
+import io.floe.storage.SegmentSpec;
+import io.floe.storage.StoreException;
+import io.floe.storage.format.ByteWindow;
+import io.floe.storage.format.SegmentDescriptor;
+import io.floe.storage.format.SegmentScan;
+import io.floe.storage.format.SparseIndex;
+import io.floe.storage.format.StoreCheckpoint;
+import io.floe.storage.format.StoreLayout;
+import io.floe.storage.format.StoreMarks;
+import io.floe.storage.format.TailJournalReader;
+import io.floe.storage.format.TailRecord;
+import io.floe.storage.io.AlignedMemory;
+import io.floe.storage.io.StorageFile;
+import io.floe.storage.io.StorageIo;
+import io.floe.storage.write.Disk;
+import io.floe.storage.write.SegmentTail;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Checks each unsealed segment against its last record in the tail journal, and decides where it
+/// ends and which ranges are damaged or in doubt. It reads from the last checkpoint on, bypasses
+/// the page cache, and changes nothing.
+///
+/// Thread-safety: the thread that opens the store; it uses a pool of its own for many segments.
+final class SegmentVerifier {
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentVerifier.class);
+
+  /// Segments that are verified in parallel. Each holds a window in memory, and a large one also
+  /// its read-ahead buffers.
+  private static final int THREADS = 8;
+
+  /// Up to this many segments, threads would cost more than they save.
+  private static final int SEQUENTIAL_MAX = 64;
+
+  private static final int READ_TRIES = 4;
+  private static final long READ_PAUSE_NANOS = 500_000_000;
+  private static final OffsetRange NOTHING = new OffsetRange(0, 0);
+
+  /// What the verification of one segment found.
+  ///
+  /// @param repairs blocks whose image in the journal is better than the file
+  record Verdict(
+      SegmentSpec spec,
+      @SuppressWarnings("ArrayRecordComponent") byte[] producerState,
+      long end,
+      long position,
+      long digest,
+      OffsetRange inDoubt,
+      List<OffsetRange> damaged,
+      SparseIndex index,
+      boolean isRecorded,
+      boolean isLost,
+      List<ByteWindow.Overlay> repairs) {}
+
+  private final StoreLayout layout;
+  private final Disk disk;
+  private final TailJournalReader journal;
+  private final StoreMarks oldMarks;
+  private final Set<Long> descriptors;
+  private final Set<Long> logs;
+  private final boolean wasMachineDown;
+  private final StoreCheckpoint checkpoint;
+  private final int indexIntervalBytes;
+
+  /// The idle ones; each serves one file at a time.
+  private final Queue<ReadAhead> readAheads = new ConcurrentLinkedQueue<>();
+
+  /// @param descriptors the segments that have a descriptor file
+  /// @param logs the segments that have a data file
+  /// @param wasMachineDown whether unsynced writes may have been lost
+  SegmentVerifier(
+      StoreLayout layout,
+      Disk disk,
+      TailJournalReader journal,
+      StoreMarks oldMarks,
+      Set<Long> descriptors,
+      Set<Long> logs,
+      boolean wasMachineDown,
+      StoreCheckpoint checkpoint,
+      int indexIntervalBytes) {
+    this.layout = layout;
+    this.disk = disk;
+    this.journal = journal;
+    this.oldMarks = oldMarks;
+    this.descriptors = descriptors;
+    this.logs = logs;
+    this.wasMachineDown = wasMachineDown;
+    this.checkpoint = checkpoint;
+    this.indexIntervalBytes = indexIntervalBytes;
+  }
+
+  /// Returns the verdicts in the order of the ids. A small segment mostly waits for the disk, so
+  /// many are verified in parallel.
+  List<Verdict> verifyAll(List<Long> ids) throws StoreException, IOException {
+    List<Verdict> verdicts = new ArrayList<>();
+    if (ids.size() <= SEQUENTIAL_MAX) {
+      for (long id : ids) {
+        addIfPresent(verdicts, verify(id));
+      }
+      return verdicts;
+    }
+    try (ExecutorService threads =
+        Executors.newFixedThreadPool(
+            THREADS, Thread.ofPlatform().name("floe-store-recovery-", 0).daemon().factory())) {
+      List<Future<@Nullable Verdict>> pending = new ArrayList<>();
+      ids.forEach(id -> pending.add(threads.submit(() -> verify(id))));
+      try {
+        for (Future<@Nullable Verdict> each : pending) {
+          addIfPresent(verdicts, each.get());
+        }
+      } catch (ExecutionException e) {
+        switch (e.getCause()) {
+          case StoreException cause -> throw cause;
+          case IOException cause -> throw cause;
+          case null, default -> throw new IllegalStateException(e.getCause());
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new StoreException(StoreException.Category.IO, "interrupted", e);
+      } finally {
+        threads.shutdownNow();
+      }
+    }
+    return verdicts;
+  }
+
+  private static void addIfPresent(List<Verdict> verdicts, @Nullable Verdict verdict) {
+    if (verdict != null) {
+      verdicts.add(verdict);
+    }
+  }
+
+  private @Nullable Verdict verify(long number) throws StoreException, IOException {
+    SegmentId id = new SegmentId(number);
+    List<TailRecord> records = journal.records(number);
+    TailRecord last = records.isEmpty() ? null : records.getLast();
+    SegmentDescriptor descriptor = null;
+    String lost = null;
+    if (descriptors.contains(number)) {
+      try {
+        descriptor = SegmentDescriptor.decode(Files.readAllBytes(layout.open(id)), layout.open(id));
+      } catch (StoreException e) {
+        if (e.category() == StoreException.Category.WRONG_IDENTITY) {
+          throw e;
+        }
+        lost = e.getMessage();
+      }
+    } else {
+      lost = layout.open(id) + " is missing";
+    }
+    if (descriptor == null && last == null) {
+      // Both exist before the first acknowledgement, so nothing was acknowledged unless the journal
+      // itself is damaged.
+      if (journal.isDamaged() || journal.isAmbiguous()) {
+        throw new StoreException(
+            StoreException.Category.DAMAGED,
+            lost
+                + " and the tail journal is damaged: what segment "
+                + id
+                + " held is unknown; move the file away to go on without it");
+      }
+      LOG.atWarn()
+          .addKeyValue("segment", id)
+          .addKeyValue("cause", lost)
+          .log("discarding a segment whose creation did not finish");
+      return null;
+    }
+    if (descriptor == null || !logs.contains(number)) {
+      if (last == null) {
+        return descriptor == null ? null : empty(descriptor);
+      }
+      String cause = lost != null ? lost : layout.log(id) + " is missing";
+      LOG.atError()
+          .addKeyValue("segment", id)
+          .addKeyValue("cause", cause)
+          .log("segment is damaged");
+      return new Verdict(
+          last.spec(),
+          descriptor == null ? new byte[0] : descriptor.producerState(),
+          last.end(),
+          last.position(),
+          last.digest(),
+          NOTHING,
+          List.of(new OffsetRange(last.spec().baseOffset(), last.end())),
+          new SparseIndex(),
+          true,
+          true,
+          List.of());
+    }
+    SparseIndex known = last == null ? null : known(last);
+    if (known != null) {
+      try (OpenLog log = new OpenLog(disk, readAheads, layout.log(id))) {
+        Verification verification = new Verification(descriptor, records, log, known);
+        if (verification.matchesCheckpoint()) {
+          return verification.run();
+        }
+      }
+      LOG.atWarn()
+          .addKeyValue("segment", id)
+          .log("segment does not match the checkpoint; reading all of it");
+    }
+    try (OpenLog log = new OpenLog(disk, readAheads, layout.log(id))) {
+      return new Verification(descriptor, records, log, new SparseIndex()).run();
+    }
+  }
+
+  /// The checkpoint's index of the blocks before the last group, or null to read everything. A
+  /// damaged journal may lack the segment's end, and a damaged segment needs every index entry.
+  private @Nullable SparseIndex known(TailRecord last) {
+    SegmentId id = last.spec().id();
+    SparseIndex index = checkpoint.index(id.value());
+    StoreMarks.Marks marked = oldMarks.bySegment().get(id);
+    if (index == null
+        || journal.isDamaged()
+        || journal.isAmbiguous()
+        || (marked != null && !marked.damaged().isEmpty())) {
+      return null;
+    }
+    SparseIndex before =
+        index.below(AlignedMemory.roundDown(last.fromPosition(), Disk.BLOCK_BYTES));
+    return before.size() == 0 ? null : before;
+  }
+
+  private static Verdict empty(SegmentDescriptor descriptor) {
+    SegmentSpec spec = descriptor.spec();
+    return new Verdict(
+        spec,
+        descriptor.producerState(),
+        spec.baseOffset(),
+        0,
+        ChainDigest.start(spec.id().value()),
+        NOTHING,
+        List.of(),
+        new SparseIndex(),
+        false,
+        false,
+        List.of());
+  }
+
+  /// A data file, open for reading past the page cache.
+  private static final class OpenLog implements AutoCloseable {
+    private final Disk disk;
+    private final Queue<ReadAhead> idle;
+    private final StorageFile file;
+    private @Nullable ReadAhead readAhead;
+    private boolean hasUnreadable;
+
+    OpenLog(Disk disk, Queue<ReadAhead> idle, Path path) throws StoreException {
+      this.disk = disk;
+      this.idle = idle;
+      this.file = disk.openBlocks(path, StorageIo.Mode.WRITE);
+    }
+
+    /// A source for reading [from, to) in order.
+    ByteWindow.Source source(long from, long to) {
+      ByteWindow.Source whole = whole(from, to);
+      return (position, target) -> {
+        try {
+          return whole.read(position, target);
+        } catch (StoreException e) {
+          if (e.category() != StoreException.Category.IO) {
+            throw e;
+          }
+          return readAgain(position, target, e);
+        }
+      };
+    }
+
+    /// Retries, so that a transient error does not mark good records as damaged. A bad sector
+    /// finally reads as zeros, which are no batch, so that it cannot keep the store closed. A disk
+    /// that reads nothing at all has already failed on the journal.
+    private long readAgain(long position, MemorySegment target, StoreException first)
+        throws StoreException {
+      LOG.atWarn().addKeyValue("cause", first.getMessage()).log("read failed; retrying");
+      for (int i = 1; i < READ_TRIES; i++) {
+        LockSupport.parkNanos(READ_PAUSE_NANOS);
+        try {
+          return disk.read(file, position, target);
+        } catch (StoreException e) {
+          if (e.category() != StoreException.Category.IO) {
+            throw e;
+          }
+        }
+      }
+      hasUnreadable = true;
+      return disk.readAround(file, position, target);
+    }
+
+    /// Whether anything of the file could not be read.
+    boolean hasUnreadable() {
+      return hasUnreadable;
+    }
+
+    private ByteWindow.Source whole(long from, long to) {
+      if (to - from <= SegmentScan.WINDOW_BYTES) {
+        return (position, target) -> disk.read(file, position, target);
+      }
+      ReadAhead taken = idle.poll();
+      ReadAhead own = taken != null ? taken : new ReadAhead(disk);
+      readAhead = own;
+      return (position, target) -> own.read(file, position, target, to);
+    }
+
+    @Override
+    public void close() {
+      ReadAhead own = readAhead;
+      if (own != null) {
+        own.end();
+        idle.add(own);
+      }
+      disk.io().close(file);
+    }
+  }
+
+  /// The verification of one segment against its last record.
+  private final class Verification {
+    private final SegmentDescriptor descriptor;
+    private final SegmentSpec spec;
+    private final @Nullable TailRecord last;
+    private final OpenLog log;
+    private final ByteWindow window;
+    private final SegmentScan scan;
+    private final long fileBytes;
+
+    /// The index of the bytes that the checkpoint covers.
+    private final SparseIndex known;
+
+    private final List<OffsetRange> damaged = new ArrayList<>();
+    private OffsetRange inDoubt = NOTHING;
+    private boolean isChainWhole = true;
+
+    Verification(
+        SegmentDescriptor descriptor, List<TailRecord> records, OpenLog log, SparseIndex known)
+        throws IOException {
+      this.known = known;
+      this.log = log;
+      this.descriptor = descriptor;
+      this.spec = descriptor.spec();
+      this.last = records.isEmpty() ? null : records.getLast();
+      List<ByteWindow.Overlay> overlays = new ArrayList<>();
+      for (TailRecord record : records) {
+        if (record.image().length > 0) {
+          overlays.add(
+              new ByteWindow.Overlay(record.position() - record.image().length, record.image()));
+        }
+      }
+      this.fileBytes = Files.size(log.file.path());
+      long from =
+          known.size() == 0 ? 0 : AlignedMemory.roundDown(lastKnown().position(), Disk.BLOCK_BYTES);
+      long to = Math.max(from, wantedEnd());
+      this.window = new ByteWindow(log.source(from, to), windowBytes(to - from), overlays);
+      this.scan =
+          new SegmentScan(
+              window,
+              last == null ? 0 : last.position(),
+              spec.baseOffset(),
+              spec.epoch(),
+              ChainDigest.start(spec.id().value()),
+              indexIntervalBytes);
+    }
+
+    /// The position up to which the file is read.
+    private long wantedEnd() {
+      TailRecord record = last;
+      boolean isOpenEnded = journal.isDamaged() || journal.isAmbiguous();
+      return record == null || isOpenEnded ? fileBytes : Math.min(fileBytes, record.position());
+    }
+
+    /// No larger than needed, because there may be thousands of small segments.
+    private static int windowBytes(long wantedBytes) {
+      return Math.clamp(
+          AlignedMemory.roundUp(wantedBytes, Disk.BLOCK_BYTES),
+          Disk.BLOCK_BYTES,
+          SegmentScan.WINDOW_BYTES);
+    }
+
+    Verdict run() throws IOException, StoreException {
+      long end = spec.baseOffset();
+      long position = 0;
+      long digest = scan.digest();
+      if (last != null) {
+        scanEarlierGroups(last);
+        scanLastGroup(last);
+        boolean isCut = inDoubt.to() > inDoubt.from();
+        end = isCut ? inDoubt.from() : last.end();
+        position = isCut ? scan.position() : last.position();
+        digest = isCut ? scan.digest() : last.digest();
+      }
+      if (journal.isDamaged() || journal.isAmbiguous()) {
+        // What lies beyond the record may have been acknowledged by a group whose frame is lost.
+        if (inDoubt.to() == inDoubt.from()) {
+          SegmentScan beyond = scanBeyond(position, end, digest);
+          if (beyond.offset() > end && journal.isDamaged()) {
+            damaged.add(new OffsetRange(end, beyond.offset()));
+            end = beyond.offset();
+            position = beyond.position();
+            digest = beyond.digest();
+          } else if (beyond.offset() > end) {
+            inDoubt = new OffsetRange(end, beyond.offset());
+          }
+        }
+      }
+      if (isUnsyncedLost()) {
+        doubtWhatFollows(end);
+      }
+      return new Verdict(
+          spec,
+          descriptor.producerState(),
+          end,
+          position,
+          digest,
+          inDoubt,
+          damaged,
+          scan.index(),
+          last != null || end > spec.baseOffset(),
+          false,
+          window.restored());
+    }
+
+    private SparseIndex.Entry lastKnown() {
+      return known.get(known.size() - 1);
+    }
+
+    /// Verifies the bytes between the checkpoint and the last recorded group. The digest at their
+    /// end depends on every earlier batch, so a mismatch invalidates the checkpoint.
+    boolean matchesCheckpoint() throws IOException, StoreException {
+      TailRecord record = last;
+      if (record == null) {
+        return false;
+      }
+      scan.resume(known, lastKnown());
+      scan.limit(record.fromPosition());
+      while (!scan.isAtLimit() && scan.next() == SegmentScan.Finding.VALID) {
+        // Counts what is there.
+      }
+      return scan.position() == record.fromPosition()
+          && scan.offset() == record.fromEnd()
+          && scan.digest() == record.fromDigest();
+    }
+
+    private boolean isUnsyncedLost() {
+      return wasMachineDown && spec.isSyncedLater();
+    }
+
+    /// Records past the journal's last one may have been acknowledged, but only a bounded number:
+    /// the store syncs before it acknowledges more.
+    private void doubtWhatFollows(long end) {
+      long recorded = Math.max(end, last == null ? end : last.end());
+      inDoubt = new OffsetRange(end, recorded + SegmentTail.UNSYNCED_RECORDS_MAX);
+      LOG.atWarn()
+          .addKeyValue("segment", spec.id())
+          .addKeyValue("offset", end)
+          .log("the machine crashed with unsynced records; the end of the segment is in doubt");
+    }
+
+    /// Scans everything before the last recorded group. An invalid batch there is damage.
+    private void scanEarlierGroups(TailRecord record) throws IOException, StoreException {
+      scan.limit(record.fromPosition());
+      while (!scan.isAtLimit()) {
+        SegmentScan.Finding finding = scan.next();
+        if (finding != SegmentScan.Finding.VALID) {
+          addDamage(finding, record.fromEnd(), record.fromPosition(), record.fromDigest());
+        }
+      }
+      boolean agrees =
+          scan.offset() == record.fromEnd()
+              && scan.position() == record.fromPosition()
+              && (!isChainWhole || scan.digest() == record.fromDigest());
+      if (!agrees) {
+        // Every batch is well formed, but they are not those that were written.
+        LOG.atError()
+            .addKeyValue("segment", spec.id())
+            .log("digest mismatch; the file holds stale bytes");
+        damaged.clear();
+        damaged.add(new OffsetRange(spec.baseOffset(), record.fromEnd()));
+      }
+      scan.jump(record.fromPosition(), record.fromEnd(), record.fromDigest());
+    }
+
+    /// Scans the last recorded group and the unsynced bytes before it. The group can be torn only
+    /// if it is the last of the whole journal, or if the machine crashed before its sync. A carried
+    /// record describes bytes that were already durable.
+    private void scanLastGroup(TailRecord record) throws IOException, StoreException {
+      boolean isLast = record.group() == journal.lastGroup() && !journal.isAmbiguous();
+      boolean mayBeInDoubt =
+          !record.isCarried() && (isLast || isUnsyncedLost() || wasInDoubt(record));
+      scan.limit(record.position());
+      while (!scan.isAtLimit()) {
+        SegmentScan.Finding finding = scan.next();
+        if (finding == SegmentScan.Finding.VALID) {
+          continue;
+        }
+        // Unreadable bytes may have been complete and acknowledged, so they are damage.
+        if (mayBeInDoubt && !log.hasUnreadable()) {
+          inDoubt = new OffsetRange(scan.offset(), record.end());
+          LOG.atWarn()
+              .addKeyValue("segment", spec.id())
+              .addKeyValue("offset", scan.offset())
+              .addKeyValue("cause", finding)
+              .log("the last commit group is incomplete; its records are in doubt");
+          return;
+        }
+        addDamage(finding, record.end(), record.position(), record.digest());
+      }
+      boolean isWhole = scan.offset() == record.end() && scan.digest() == record.digest();
+      if (!isWhole && (damaged.isEmpty() || damaged.getLast().to() <= record.fromEnd())) {
+        LOG.atError()
+            .addKeyValue("segment", spec.id())
+            .log("digest mismatch in the last commit group; the file holds stale bytes");
+        if (mayBeInDoubt) {
+          inDoubt = new OffsetRange(record.fromEnd(), record.end());
+          scan.jump(record.fromPosition(), record.fromEnd(), record.fromDigest());
+        } else {
+          damaged.add(new OffsetRange(record.fromEnd(), record.end()));
+        }
+      }
+    }
+
+    /// Whether an earlier recovery found this group torn. The next frame then belongs to the run
+    /// after that recovery and proves nothing about the group. A mark is cleared as soon as its
+    /// range is rewritten and durable.
+    private boolean wasInDoubt(TailRecord record) {
+      StoreMarks.Marks known = oldMarks.bySegment().get(spec.id());
+      return known != null
+          && !known.inDoubt().isEmpty()
+          && known.inDoubt().from() >= record.fromEnd()
+          && (spec.isSyncedLater()
+              ? known.inDoubt().to() >= record.end()
+              : known.inDoubt().to() == record.end());
+    }
+
+    private void addDamage(SegmentScan.Finding finding, long end, long position, long digest)
+        throws IOException, StoreException {
+      long from = scan.offset();
+      long at = scan.position();
+      isChainWhole = false;
+      if (!scan.skipDamage(end - 1)) {
+        scan.jump(position, end, digest);
+      }
+      damaged.add(new OffsetRange(from, scan.offset()));
+      LOG.atError()
+          .addKeyValue("segment", spec.id())
+          .addKeyValue("offset", from)
+          .addKeyValue("position", at)
+          .addKeyValue("cause", finding)
+          .log("damaged up to offset {}", scan.offset());
+    }
+
+    private SegmentScan scanBeyond(long position, long end, long digest)
+        throws IOException, StoreException {
+      scan.limit(fileBytes);
+      scan.jump(position, end, digest);
+      while (!scan.isAtLimit() && scan.next() == SegmentScan.Finding.VALID) {
+        // Counts what is there.
+      }
+      return scan;
+    }
+  }
+}

@@ -1,0 +1,444 @@
+package io.floe.storage.recovery;
+
+import io.floe.model.SegmentId;
+import io.floe.storage.OffsetRange;
+import io.floe.storage.RecoveredSegment;
+import io.floe.storage.StoreException;
+import io.floe.storage.format.ByteWindow;
+import io.floe.storage.format.SegmentFooter;
+import io.floe.storage.format.StoreCheckpoint;
+import io.floe.storage.format.StoreLayout;
+import io.floe.storage.format.StoreMarks;
+import io.floe.storage.format.TailJournalReader;
+import io.floe.storage.inspect.SegmentInspection;
+import io.floe.storage.io.AlignedMemory;
+import io.floe.storage.io.StorageFile;
+import io.floe.storage.io.StorageIo;
+import io.floe.storage.read.ChunkPool;
+import io.floe.storage.read.StoredSegment;
+import io.floe.storage.read.TailCache;
+import io.floe.storage.recovery.SegmentVerifier.Verdict;
+import io.floe.storage.write.Disk;
+import io.floe.storage.write.RecoveredTail;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Brings the segment files into a consistent, durable state at startup.
+///
+/// 1. *List* the segment directories. A segment with a footer is sealed and is not opened.
+/// 2. *Verify* the unsealed segments ([SegmentVerifier]).
+/// 3. *Mark* damaged and in-doubt ranges durably, before changing anything that could hide them.
+/// 4. *Repair* the blocks whose image in the journal is better than the file.
+/// 5. *Sync* the files that count from now on, then their directories.
+///
+/// Until the first frame of the journal's next generation is written, nothing here changes what a
+/// second run would find. A crash at any point therefore leads to the same result.
+///
+/// Thread-safety: the thread that opens the store.
+public final class StoreRecovery {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreRecovery.class);
+
+  /// Files that are synced at the same time.
+  private static final int SYNCS_IN_FLIGHT = 64;
+
+  private static final OffsetRange NOTHING = new OffsetRange(0, 0);
+
+  private final StoreLayout layout;
+  private final Disk disk;
+  private final ChunkPool pool;
+  private final TailJournalReader journal;
+  private final StoreMarks oldMarks;
+
+  private final SortedSet<Long> logs = new TreeSet<>();
+  private final SortedSet<Long> descriptors = new TreeSet<>();
+  private final SortedSet<Long> footers = new TreeSet<>();
+  private final SortedSet<Long> deleted = new TreeSet<>();
+  private final SortedSet<Long> copies = new TreeSet<>();
+  private final SortedSet<Long> copied = new TreeSet<>();
+  private final List<Path> temporaries = new ArrayList<>();
+  private final Set<Path> toSync = new HashSet<>();
+
+  private final SortedMap<SegmentId, StoredSegment> sealed = new TreeMap<>();
+  private final List<RecoveredTail> recovered = new ArrayList<>();
+  private final SortedMap<SegmentId, StoreMarks.Marks> marks = new TreeMap<>();
+
+  public StoreRecovery(
+      StoreLayout layout,
+      Disk disk,
+      ChunkPool pool,
+      TailJournalReader journal,
+      StoreMarks oldMarks) {
+    this.layout = layout;
+    this.disk = disk;
+    this.pool = pool;
+    this.journal = journal;
+    this.oldMarks = oldMarks;
+  }
+
+  public SortedMap<SegmentId, StoredSegment> sealed() {
+    return sealed;
+  }
+
+  public List<RecoveredTail> recovered() {
+    return recovered;
+  }
+
+  public StoreMarks marks() {
+    return new StoreMarks(marks);
+  }
+
+  /// Runs all steps.
+  ///
+  /// @param wasMachineDown whether unsynced writes may have been lost
+  public void run(boolean wasMachineDown, StoreCheckpoint checkpoint, int indexIntervalBytes)
+      throws StoreException, IOException {
+    list();
+    for (long id : List.copyOf(copied)) {
+      finishCopy(new SegmentId(id));
+    }
+    keepOrphans();
+    for (long id : footers) {
+      StoredSegment stored = stored(new SegmentId(id));
+      stored.becomeSealed();
+      StoreMarks.Marks known = oldMarks.bySegment().get(stored.id);
+      if (known != null && !known.damaged().isEmpty() && !copied.contains(id)) {
+        stored.damaged(known.damaged());
+        marks.put(stored.id, new StoreMarks.Marks(NOTHING, known.damaged()));
+      }
+      sealed.put(stored.id, stored);
+    }
+    List<Verdict> verdicts =
+        new SegmentVerifier(
+                layout,
+                disk,
+                journal,
+                oldMarks,
+                descriptors,
+                logs,
+                wasMachineDown,
+                checkpoint,
+                indexIntervalBytes)
+            .verifyAll(List.copyOf(unsealed()));
+    saveMarks(verdicts);
+    finishCopies();
+    for (int from = 0; from < verdicts.size(); from += SYNCS_IN_FLIGHT) {
+      repairAndSync(verdicts.subList(from, Math.min(verdicts.size(), from + SYNCS_IN_FLIGHT)));
+    }
+    verdicts.forEach(this::publish);
+    removeLeftovers();
+    for (Path directory : toSync) {
+      disk.syncDirectory(directory);
+    }
+  }
+
+  private void list() throws IOException {
+    if (!Files.isDirectory(layout.segments())) {
+      return;
+    }
+    try (Stream<Path> directories = Files.list(layout.segments())) {
+      for (Path directory : directories.filter(Files::isDirectory).toList()) {
+        try (Stream<Path> files = Files.list(directory)) {
+          files.forEach(this::note);
+        }
+      }
+    }
+  }
+
+  private void note(Path file) {
+    String name = file.getFileName().toString();
+    if (name.endsWith(StoreLayout.TEMPORARY)) {
+      temporaries.add(file);
+    }
+    noteIf(name, StoreLayout.LOG, logs);
+    noteIf(name, StoreLayout.OPEN, descriptors);
+    noteIf(name, StoreLayout.FOOTER, footers);
+    noteIf(name, StoreLayout.DELETED, deleted);
+    noteIf(name, StoreLayout.COPY, copies);
+    noteIf(name, StoreLayout.COPIED, copied);
+  }
+
+  private static void noteIf(String name, String suffix, Set<Long> into) {
+    OptionalLong number = StoreLayout.number(name, suffix);
+    if (number.isPresent()) {
+      into.add(number.getAsLong());
+    }
+  }
+
+  /// Finishes installing a copied replica whose footer is durable. It supersedes the old replica
+  /// and that replica's marks.
+  private void finishCopy(SegmentId id) throws StoreException, IOException {
+    boolean isDataMoved = !copies.contains(id.value());
+    boolean isReadable = true;
+    try {
+      SegmentFooter.decode(Files.readAllBytes(layout.copied(id)), layout.copied(id));
+    } catch (StoreException e) {
+      if (e.category() == StoreException.Category.WRONG_IDENTITY) {
+        throw e;
+      }
+      isReadable = false;
+      LOG.atError()
+          .addKeyValue("segment", id)
+          .addKeyValue("cause", e.getMessage())
+          .log(
+              isDataMoved
+                  ? "the footer of a copied replica is lost; keeping its data"
+                  : "cannot read the footer of a copied replica; keeping the old replica");
+    }
+    if (!isReadable && !isDataMoved) {
+      // Nothing was replaced yet.
+      disk.delete(layout.copied(id));
+      copied.remove(id.value());
+      return;
+    }
+    LOG.atInfo().addKeyValue("segment", id).log("finished installing a copied replica");
+    if (!isDataMoved) {
+      disk.rename(layout.copy(id), layout.log(id));
+      disk.syncDirectory(layout.segmentDirectory(id));
+      copies.remove(id.value());
+    }
+    logs.add(id.value());
+    footers.add(id.value());
+  }
+
+  /// Renames the footers of copied replicas, once the old marks are gone. An unreadable footer is
+  /// renamed too: the segment is sealed, and the first read rebuilds the footer from the data.
+  private void finishCopies() throws StoreException {
+    for (long number : copied) {
+      SegmentId id = new SegmentId(number);
+      disk.rename(layout.copied(id), layout.footer(id));
+      toSync.add(layout.segmentDirectory(id));
+    }
+  }
+
+  /// A data file without descriptor, journal record or deletion marker has lost its footer. It is
+  /// kept as a sealed segment, and the first read rebuilds the footer.
+  private void keepOrphans() throws IOException {
+    SortedSet<Long> orphans = new TreeSet<>(logs);
+    orphans.removeAll(footers);
+    orphans.removeAll(descriptors);
+    orphans.removeAll(deleted);
+    orphans.removeAll(journal.segments());
+    for (long number : orphans) {
+      SegmentId id = new SegmentId(number);
+      if (SegmentInspection.beginsWithBatch(layout.log(id))) {
+        LOG.atError()
+            .addKeyValue("segment", id)
+            .log("footer and descriptor are lost; keeping the data");
+        footers.add(number);
+      }
+    }
+  }
+
+  /// Segments that need a verdict: those with a descriptor, and those with a journal record whose
+  /// files are gone.
+  private SortedSet<Long> unsealed() {
+    SortedSet<Long> ids = new TreeSet<>(descriptors);
+    ids.addAll(journal.segments());
+    ids.removeAll(footers);
+    ids.removeAll(deleted);
+    // Released without a footer: an interrupted deletion, which removeLeftovers finishes.
+    ids.removeIf(journal::isReleased);
+    return ids;
+  }
+
+  /// Makes the marks durable, old and new.
+  private void saveMarks(List<Verdict> verdicts) throws StoreException, IOException {
+    for (Verdict verdict : verdicts) {
+      StoreMarks.Marks now = new StoreMarks.Marks(verdict.inDoubt(), verdict.damaged());
+      StoreMarks.Marks merged = merge(oldMarks.bySegment().get(verdict.spec().id()), now);
+      if (!merged.isEmpty()) {
+        marks.put(verdict.spec().id(), merged);
+      }
+    }
+    if (!marks.equals(oldMarks.bySegment())) {
+      writeMarks(new StoreMarks(marks).encode());
+      disk.syncDirectory(layout.directory());
+    }
+  }
+
+  /// On a full disk, deletes the checkpoint and pooled files to make space.
+  private void writeMarks(byte[] bytes) throws StoreException, IOException {
+    while (true) {
+      try {
+        disk.replace(layout.marks(), bytes);
+        return;
+      } catch (StoreException e) {
+        if (e.category() != StoreException.Category.NO_SPACE || !freeSpare()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private boolean freeSpare() throws StoreException, IOException {
+    for (Path hint : List.of(StoreLayout.temporary(layout.checkpoint()), layout.checkpoint())) {
+      if (Files.exists(hint)) {
+        disk.delete(hint);
+        return true;
+      }
+    }
+    if (!Files.isDirectory(layout.pool())) {
+      return false;
+    }
+    try (Stream<Path> files = Files.list(layout.pool())) {
+      Optional<Path> unused = files.findAny();
+      if (unused.isEmpty()) {
+        return false;
+      }
+      disk.delete(unused.get());
+      return true;
+    }
+  }
+
+  /// Keeps old marks: an earlier recovery may have removed the evidence for them.
+  private static StoreMarks.Marks merge(StoreMarks.@Nullable Marks old, StoreMarks.Marks now) {
+    if (old == null) {
+      return now;
+    }
+    OffsetRange inDoubt = now.inDoubt();
+    if (old.inDoubt().to() > old.inDoubt().from()) {
+      boolean both = inDoubt.to() > inDoubt.from();
+      long from = both ? Math.min(inDoubt.from(), old.inDoubt().from()) : old.inDoubt().from();
+      inDoubt = new OffsetRange(from, Math.max(inDoubt.to(), old.inDoubt().to()));
+    }
+    List<OffsetRange> damaged = new ArrayList<>(now.damaged());
+    for (OffsetRange range : old.damaged()) {
+      if (damaged.stream().noneMatch(d -> d.from() <= range.from() && d.to() >= range.to())) {
+        damaged.add(range);
+      }
+    }
+    damaged.sort((a, b) -> Long.compare(a.from(), b.from()));
+    return new StoreMarks.Marks(inDoubt, damaged);
+  }
+
+  private void repairAndSync(List<Verdict> verdicts) throws StoreException {
+    List<Disk.Pending> syncs = new ArrayList<>();
+    try {
+      for (Verdict verdict : verdicts) {
+        SegmentId id = verdict.spec().id();
+        if (!logs.contains(id.value()) || !verdict.isRecorded()) {
+          continue;
+        }
+        StorageFile file = disk.openBlocks(layout.log(id), StorageIo.Mode.WRITE);
+        for (ByteWindow.Overlay image : verdict.repairs()) {
+          repair(file, image);
+        }
+        syncs.add(new Disk.Pending(file, 0, disk.startSync(file)));
+        toSync.add(layout.segmentDirectory(id));
+      }
+    } finally {
+      StoreException problem = null;
+      for (Disk.Pending sync : syncs) {
+        try {
+          Disk.check("sync", sync.file(), 0, Disk.await(sync.done()));
+        } catch (StoreException e) {
+          problem = e;
+        }
+        disk.io().close(sync.file());
+      }
+      throwIfPresent(problem);
+    }
+  }
+
+  private static void throwIfPresent(@Nullable StoreException problem) throws StoreException {
+    if (problem != null) {
+      throw problem;
+    }
+  }
+
+  private void publish(Verdict verdict) {
+    SegmentId id = verdict.spec().id();
+    StoreMarks.Marks marked = marks.getOrDefault(id, new StoreMarks.Marks(NOTHING, List.of()));
+    StoredSegment stored = stored(id);
+    stored.show(verdict.spec().baseOffset(), verdict.end(), verdict.position(), verdict.index());
+    stored.damaged(marked.damaged());
+    stored.becameIdle();
+    recovered.add(
+        new RecoveredTail(
+            new RecoveredSegment(
+                verdict.spec(),
+                verdict.end(),
+                verdict.digest(),
+                // What has been rewritten and is now verified is no longer in doubt.
+                marked.inDoubt().behind(verdict.end()),
+                marked.damaged(),
+                verdict.producerState()),
+            stored,
+            verdict.index(),
+            verdict.position(),
+            verdict.isRecorded(),
+            verdict.isLost()));
+  }
+
+  private void repair(StorageFile file, ByteWindow.Overlay image) throws StoreException {
+    LOG.atDebug()
+        .addKeyValue("path", file.path())
+        .addKeyValue("position", image.position())
+        .log("last block restored from the tail journal");
+    MemorySegment block = AlignedMemory.allocate(Arena.ofAuto(), Disk.BLOCK_BYTES);
+    // The bytes after the image do not matter, so a read error is ignored.
+    disk.readAround(file, image.position(), block);
+    ByteBuffer bytes = block.asByteBuffer();
+    bytes.put(0, image.bytes());
+    disk.write(file, image.position(), block);
+  }
+
+  private StoredSegment stored(SegmentId id) {
+    return new StoredSegment(id, layout.log(id), new TailCache(pool));
+  }
+
+  /// Files that a crash left half made or half deleted. None of them can hold acknowledged bytes: a
+  /// descriptor's name is durable before the first report, and is taken away only after the
+  /// footer's name is durable or the journal released the segment.
+  private void removeLeftovers() throws StoreException, IOException {
+    Set<Long> kept = new HashSet<>(footers);
+    for (RecoveredTail tail : recovered) {
+      kept.add(tail.segment().spec().id().value());
+    }
+    kept.removeAll(deleted);
+    for (long id : logs) {
+      if (!kept.contains(id)) {
+        remove(layout.log(new SegmentId(id)));
+        toSync.add(layout.segmentDirectory(new SegmentId(id)));
+      }
+    }
+    for (long id : descriptors) {
+      if (footers.contains(id) || !kept.contains(id)) {
+        remove(layout.open(new SegmentId(id)));
+        toSync.add(layout.segmentDirectory(new SegmentId(id)));
+      }
+    }
+    for (long id : deleted) {
+      remove(layout.deleted(new SegmentId(id)));
+    }
+    for (long id : copies) {
+      remove(layout.copy(new SegmentId(id)));
+    }
+    for (Path file : temporaries) {
+      remove(file);
+    }
+  }
+
+  private void remove(Path file) throws StoreException {
+    LOG.atInfo().addKeyValue("path", file).log("deleting a file left over from a crash");
+    disk.delete(file);
+  }
+}

@@ -1,0 +1,428 @@
+package io.floe.storage.write;
+
+import io.floe.storage.StoreException;
+import io.floe.storage.format.TailJournal;
+import io.floe.storage.format.TailRecord;
+import io.floe.storage.io.ResubmittingTransfers;
+import io.floe.storage.io.StorageFile;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the appends of all segments durable together, one commit group at a time.
+///
+/// 1. *Drain.* Every segment with new bytes records how far the group takes it.
+/// 2. *Write*, in parallel, the touched blocks of each segment and one frame of the tail journal
+///    with a record for each segment. A block that appends still change is written from a copy
+///    ([WriteStaging]).
+/// 3. *Sync*, once all writes have completed, the journal and each touched file that the journal's
+///    sync does not cover ([StorageFile#flushDomain()]).
+/// 4. *Publish*, once all syncs have completed, each segment's new end to its listener.
+///
+/// A group may put off some writes, or its sync: see [DeferredSync].
+///
+/// Groups never overlap. When a frame is written, every earlier group is written, and synced up to
+/// the last sync. Recovery relies on this: only the last group, and after a machine crash the
+/// unsynced ones, can be incomplete. It also keeps at most one write per block in flight. Appends
+/// that arrive meanwhile form the next group, so groups grow with the load.
+///
+/// Thread-safety: the first group of methods any thread; the rest the store thread.
+final class GroupCommit {
+  /// Set in the number of every operation that a group submits.
+  static final long OPERATION_FLAG = 1L << 62;
+
+  private static final long GATHER_NANOS_MAX = 100_000;
+  private static final long GATHER_SHARE = 4;
+
+  private enum Phase {
+    IDLE,
+    WRITING,
+    SYNCING
+  }
+
+  private record Write(StorageFile file, long position, MemorySegment source) {}
+
+  private record Release(long segment, CompletableFuture<Void> done) {}
+
+  private final ResubmittingTransfers device;
+  private final DeferredSync deferred;
+  private final Consumer<StoreException> failStore;
+  private final long inflightBytesMax;
+  private final WriteStaging staging = new WriteStaging();
+
+  private final ManyToOneConcurrentLinkedQueue<SegmentTail> dirty =
+      new ManyToOneConcurrentLinkedQueue<>();
+  private final ManyToOneConcurrentLinkedQueue<SegmentTail> throttled =
+      new ManyToOneConcurrentLinkedQueue<>();
+  private final ManyToOneConcurrentLinkedQueue<Release> releases =
+      new ManyToOneConcurrentLinkedQueue<>();
+  private final AtomicLong inflightBytes = new AtomicLong();
+  private volatile long committedBytes;
+
+  private @Nullable TailJournal journal;
+  private Iterable<? extends Journaled> unsealed = List.of();
+
+  private Phase phase = Phase.IDLE;
+  private final List<SegmentTail> group = new ArrayList<>();
+  private final List<Release> groupReleases = new ArrayList<>();
+  private final List<Write> groupWrites = new ArrayList<>();
+  private final List<StorageFile> groupFiles = new ArrayList<>();
+  private long groupRecordBytes;
+  private boolean isGroupSynced;
+
+  /// Whether the running sync is for earlier groups only.
+  private boolean isSettling;
+
+  private int submitted;
+  private int inFlight;
+  private long frameBytes;
+  private long groupStartNanos;
+  private long gatherUntilNanos = System.nanoTime();
+  private long lastGroupBytes;
+
+  GroupCommit(
+      ResubmittingTransfers device,
+      DeferredSync deferred,
+      long inflightBytesMax,
+      Consumer<StoreException> failStore) {
+    this.device = device;
+    this.deferred = deferred;
+    this.inflightBytesMax = inflightBytesMax;
+    this.failStore = failStore;
+  }
+
+  // Any thread.
+
+  void offer(SegmentTail tail) {
+    dirty.offer(tail);
+  }
+
+  void offerRelease(long segment, CompletableFuture<Void> done) {
+    releases.offer(new Release(segment, done));
+  }
+
+  void appended(int sizeBytes) {
+    inflightBytes.addAndGet(sizeBytes);
+  }
+
+  boolean admits(int sizeBytes) {
+    long now = inflightBytes.get();
+    return now == 0 || now + sizeBytes <= inflightBytesMax;
+  }
+
+  void awaitInflight(SegmentTail tail) {
+    throttled.offer(tail);
+  }
+
+  long committedBytes() {
+    return committedBytes;
+  }
+
+  // The store thread.
+
+  void adopt(TailJournal journal, Iterable<? extends Journaled> unsealed) {
+    this.journal = journal;
+    this.unsealed = unsealed;
+  }
+
+  boolean isIdle() {
+    return phase == Phase.IDLE;
+  }
+
+  boolean canStart() {
+    return phase == Phase.IDLE && journal != null;
+  }
+
+  int inFlight() {
+    return inFlight;
+  }
+
+  /// Whether there is something to commit or to sync now.
+  boolean hasWork(boolean isStopping) {
+    return !dirty.isEmpty()
+        || !releases.isEmpty()
+        || isDrained()
+        || deferred.isSyncDue(isStopping)
+        || deferred.isWriteDue(isStopping);
+  }
+
+  /// Whether a group has been taken from the queues. While idle, such a group waits for a sync.
+  private boolean isDrained() {
+    return !group.isEmpty() || !groupReleases.isEmpty();
+  }
+
+  /// Forms the next group, or starts a deferred sync that is due. No group may be running.
+  void start(boolean isStopping) {
+    TailJournal journal = this.journal;
+    if (journal == null || !hasWork(isStopping)) {
+      return;
+    }
+    if (!isDrained() && deferred.isWriteDue(isStopping)) {
+      deferred.queueWrites(dirty, isStopping);
+    }
+    if (!isDrained() && (!dirty.isEmpty() || !releases.isEmpty())) {
+      gather();
+      drain();
+    }
+    if (!isDrained()) {
+      if (deferred.isSyncDue(isStopping)) {
+        startSettling(journal);
+      }
+      return;
+    }
+    if (!journal.fits(groupRecordBytes)) {
+      if (!deferred.unsynced().isEmpty()) {
+        // The next file carries only last blocks, so blocks that unsynced writes may tear go first.
+        startSettling(journal);
+        return;
+      }
+      journal.switchFiles();
+    }
+    isGroupSynced = mustSync(journal, isStopping);
+    startWriting(journal);
+  }
+
+  private void startWriting(TailJournal journal) {
+    ByteBuffer records = journal.begin(groupRecordBytes);
+    if (journal.isFirst()) {
+      for (Journaled each : unsealed) {
+        records = journal.room(each.carriedBytesMax() + groupRecordBytes);
+        each.putCarried(records);
+      }
+    }
+    for (Release each : groupReleases) {
+      TailRecord.putReleased(records, each.segment);
+    }
+    StorageFile journalFile = journal.activeFile();
+    for (SegmentTail each : group) {
+      each.putRecord(records);
+      each.addWrites(this);
+      if (isGroupSynced && !deferred.unsynced().contains(each)) {
+        addSync(each, journalFile);
+      }
+    }
+    if (isGroupSynced) {
+      beginSync(journalFile);
+    }
+    MemorySegment frame = journal.seal();
+    frameBytes = frame.byteSize();
+    addWrite(journalFile, journal.framePosition(), frame);
+    submitted = 0;
+    phase = Phase.WRITING;
+  }
+
+  /// Waits, at most a quarter of the last group's duration, for as many bytes as that group had.
+  /// Writers that wait for their acknowledgements all return just after a group. Otherwise the
+  /// first would get a group of its own, and the others would wait for two.
+  @SuppressWarnings("ThreadPriorityCheck") // Only a hint is needed: the writers need a core.
+  private void gather() {
+    while (inflightBytes.get() < lastGroupBytes && System.nanoTime() - gatherUntilNanos < 0) {
+      Thread.yield();
+    }
+  }
+
+  private void drain() {
+    groupStartNanos = System.nanoTime();
+    groupRecordBytes = 0;
+    SegmentTail tail;
+    while ((tail = dirty.poll()) != null) {
+      group.add(tail);
+    }
+    // After the queue is drained: from here on appends queue a segment again, for the next group.
+    group.removeIf(each -> !each.beginGroup(deferred.mayDeferWrites()));
+    for (SegmentTail each : group) {
+      groupRecordBytes += each.recordBytes();
+    }
+    Release release;
+    while ((release = releases.poll()) != null) {
+      groupReleases.add(release);
+      groupRecordBytes += TailRecord.RELEASED_BYTES;
+    }
+  }
+
+  /// The first frame of a journal file replaces all earlier frames, and a release replaces a
+  /// segment's records, so both must be synced.
+  private boolean mustSync(TailJournal journal, boolean isStopping) {
+    if (journal.isFirst() || !groupReleases.isEmpty() || deferred.isSyncDue(isStopping)) {
+      return true;
+    }
+    for (SegmentTail each : group) {
+      if (!each.mayBeSyncedLater()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void addSync(SegmentTail tail, StorageFile journalFile) {
+    if (tail.mustSyncApartFrom(journalFile)) {
+      groupFiles.add(tail.file());
+    }
+  }
+
+  /// Adds the files that earlier groups left unsynced, and the journal.
+  private void beginSync(StorageFile journalFile) {
+    for (SegmentTail each : deferred.unsynced()) {
+      addSync(each, journalFile);
+    }
+    groupFiles.add(journalFile);
+    deferred.beginSync();
+  }
+
+  private void startSettling(TailJournal journal) {
+    isSettling = true;
+    beginSync(journal.activeFile());
+    submitted = 0;
+    phase = Phase.SYNCING;
+  }
+
+  /// Adds a segment's bytes to the group.
+  ///
+  /// @param position at a block boundary
+  /// @param bytes may end inside a block that the writer goes on filling
+  void addSegmentWrite(StorageFile file, long position, MemorySegment bytes) {
+    long inPlaceBytes = bytes.byteSize() - staging.bytesToCopy(bytes.byteSize());
+    if (inPlaceBytes > 0) {
+      addWrite(file, position, bytes.asSlice(0, inPlaceBytes));
+    }
+    if (inPlaceBytes < bytes.byteSize()) {
+      addWrite(file, position + inPlaceBytes, staging.copyOf(bytes.asSlice(inPlaceBytes)));
+    }
+  }
+
+  private void addWrite(StorageFile file, long position, MemorySegment source) {
+    groupWrites.add(new Write(file, position, source));
+  }
+
+  /// Submits the operations of the current phase until `inFlightMax` of them run.
+  void submit(int inFlightMax) {
+    if (phase == Phase.WRITING) {
+      while (submitted < groupWrites.size() && inFlight < inFlightMax) {
+        Write write = groupWrites.get(submitted);
+        device.write(write.file, write.position, write.source, OPERATION_FLAG | submitted);
+        submitted++;
+        inFlight++;
+      }
+    } else if (phase == Phase.SYNCING) {
+      while (submitted < groupFiles.size() && inFlight < inFlightMax) {
+        device.sync(groupFiles.get(submitted), OPERATION_FLAG | submitted);
+        submitted++;
+        inFlight++;
+      }
+    }
+  }
+
+  void onComplete(long operation, int result) {
+    inFlight--;
+    int number = (int) operation;
+    if (phase == Phase.SYNCING) {
+      if (result < 0) {
+        failStore.accept(StoreThread.fatal("sync", groupFiles.get(number), 0, result));
+      }
+      return;
+    }
+    Write write = groupWrites.get(number);
+    if (result != write.source.byteSize()) {
+      failStore.accept(StoreThread.fatal("write", write.file, write.position, result));
+    }
+  }
+
+  /// Enters the next phase if every operation of this one has completed.
+  void advance(boolean hasFailed, int inFlightMax) {
+    if (phase == Phase.IDLE || inFlight > 0) {
+      return;
+    }
+    if (hasFailed) {
+      reset();
+    } else if (phase == Phase.WRITING && submitted == groupWrites.size()) {
+      if (isGroupSynced) {
+        phase = Phase.SYNCING;
+        submitted = 0;
+        submit(inFlightMax);
+      } else {
+        finishGroup();
+      }
+    } else if (phase == Phase.SYNCING && submitted == groupFiles.size()) {
+      if (isSettling) {
+        finishSettling();
+      } else {
+        finishGroup();
+      }
+    }
+  }
+
+  private void endSync() {
+    if (journal != null) {
+      journal.synced();
+    }
+    deferred.endSync();
+  }
+
+  private void finishSettling() {
+    isSettling = false;
+    endSync();
+    groupFiles.clear();
+    phase = Phase.IDLE;
+  }
+
+  private void finishGroup() {
+    if (journal != null) {
+      journal.written(frameBytes);
+    }
+    if (isGroupSynced) {
+      endSync();
+    } else {
+      deferred.deferSync(group);
+    }
+    long durableBytes = 0;
+    for (SegmentTail tail : group) {
+      deferred.trackWrite(tail);
+      durableBytes += tail.endGroup(isGroupSynced);
+    }
+    inflightBytes.addAndGet(-durableBytes);
+    long committed = committedBytes;
+    committedBytes = committed + durableBytes;
+    lastGroupBytes = durableBytes;
+    long now = System.nanoTime();
+    gatherUntilNanos = now + Math.min((now - groupStartNanos) / GATHER_SHARE, GATHER_NANOS_MAX);
+    for (Release release : groupReleases) {
+      release.done.complete(null);
+    }
+    groupReleases.clear();
+    reset();
+    // Not before half is free, or a throttled writer would be woken for each single batch.
+    if (inflightBytes.get() <= inflightBytesMax / 2) {
+      SegmentTail tail;
+      while ((tail = throttled.poll()) != null) {
+        tail.notifySpace();
+      }
+    }
+  }
+
+  private void reset() {
+    group.clear();
+    groupWrites.clear();
+    staging.reset();
+    groupFiles.clear();
+    phase = Phase.IDLE;
+  }
+
+  void failReleases(StoreException cause) {
+    groupReleases.forEach(each -> each.done.completeExceptionally(cause));
+    groupReleases.clear();
+    drainQueued(each -> each.completeExceptionally(cause));
+  }
+
+  void drainQueued(Consumer<CompletableFuture<?>> target) {
+    Release release;
+    while ((release = releases.poll()) != null) {
+      target.accept(release.done);
+    }
+  }
+}

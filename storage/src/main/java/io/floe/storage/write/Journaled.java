@@ -1,0 +1,19 @@
+package io.floe.storage.write;
+
+import io.floe.storage.SegmentSpec;
+import io.floe.storage.format.SparseIndex;
+import java.nio.ByteBuffer;
+
+/// An unsealed segment. The tail journal carries its last record over into each new generation.
+public interface Journaled {
+  SegmentSpec spec();
+
+  /// A copy of the index of the synced bytes; empty if the segment is damaged.
+  SparseIndex syncedIndex();
+
+  /// An upper bound for the size of the carried record.
+  int carriedBytesMax();
+
+  /// Puts the record of the durable end, or nothing if no byte is durable yet.
+  void putCarried(ByteBuffer target);
+}

@@ -1,0 +1,73 @@
+package io.floe.storage.format;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.storage.io.StorageFile;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Test;
+
+/// Which frames a loss of power may take.
+class TailJournalReaderTest {
+  private static final int FILE_BYTES = 64 << 10;
+  private static final long STORE = 7;
+
+  private final ByteBuffer[] files = {
+    ByteBuffer.allocate(FILE_BYTES), ByteBuffer.allocate(FILE_BYTES)
+  };
+  private final TailJournal journal =
+      new TailJournal(STORE, new StorageFile[2], 0, 1, 1, FILE_BYTES);
+
+  /// Writes a frame and returns its place.
+  private int write(boolean isSynced) {
+    journal.begin(0);
+    MemorySegment frame = journal.seal();
+    int position = (int) journal.framePosition();
+    files[0].put(position, frame.asByteBuffer(), 0, (int) frame.byteSize());
+    journal.written(frame.byteSize());
+    if (isSynced) {
+      journal.synced();
+    }
+    return position;
+  }
+
+  private void lose(int position) {
+    files[0].put(position, new byte[TailJournal.BLOCK_BYTES]);
+  }
+
+  private boolean isDamaged() {
+    return TailJournalReader.read(STORE, files).isDamaged();
+  }
+
+  @Test
+  void oneThatWasNotSyncedMayBeMissingBeforeAnother() {
+    write(true);
+    int lost = write(false);
+    write(false);
+    lose(lost);
+    assertThat(isDamaged()).isFalse();
+  }
+
+  @Test
+  void oneThatWasSyncedMayNot() {
+    write(true);
+    int lost = write(true);
+    write(false);
+    write(false);
+    lose(lost);
+    assertThat(isDamaged()).isTrue();
+  }
+
+  @Test
+  void aLaterSyncCoversTheEarlierOnes() {
+    write(true);
+    int lost = write(false);
+    write(false);
+    write(true);
+    assertThat(isDamaged()).isFalse();
+    lose(lost);
+    assertThat(isDamaged()).as("synced, and nothing says so yet").isFalse();
+    write(false);
+    assertThat(isDamaged()).isTrue();
+  }
+}

@@ -1,0 +1,79 @@
+package io.floe.storage.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.storage.write.Disk;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// How the memory for recent bytes is shared among segments.
+class ChunkPoolTest {
+  private static final int BUDGET_BYTES = 16 << 20;
+  private static final int LARGEST_BYTES = 1 << 20;
+
+  /// Far into its file, where chunks are the largest.
+  private static final long POSITION = 64L << 20;
+
+  private final ChunkPool pool = new ChunkPool(BUDGET_BYTES);
+
+  @Test
+  void manySegmentsThatAreAppendedToKeepTheBudget() {
+    List<TailCache> caches = new ArrayList<>();
+    int segments = 500;
+    for (int i = 0; i < segments; i++) {
+      TailCache cache = new TailCache(pool);
+      caches.add(cache);
+      assertThat(cache.chunkToWrite(POSITION, 3_000).sizeBytes()).isGreaterThan(3_000);
+    }
+    // No segment can do with less than a block.
+    assertThat(pool.usedBytes())
+        .isBetween(BUDGET_BYTES / 2L, BUDGET_BYTES + (long) segments * Disk.BLOCK_BYTES);
+    caches.forEach(TailCache::clear);
+    assertThat(pool.usedBytes()).isZero();
+    assertThat(new TailCache(pool).chunkToWrite(POSITION, 3_000).sizeBytes())
+        .isEqualTo(LARGEST_BYTES);
+  }
+
+  @Test
+  void whatCanBeEvictedDoesNotMakeNewChunksSmall() {
+    TailCache cache = new TailCache(pool);
+    for (long position = POSITION; position < 2 * POSITION; position += LARGEST_BYTES) {
+      assertThat(cache.chunkToWrite(position, 3_000).sizeBytes()).isEqualTo(LARGEST_BYTES);
+      cache.becameDurable(position, position + LARGEST_BYTES);
+    }
+    assertThat(pool.usedBytes()).isEqualTo(BUDGET_BYTES);
+  }
+
+  @Test
+  void theNextTopicGetsTheMemoryOfADeletedOne() {
+    for (int topic = 0; topic < 5; topic++) {
+      TailCache cache = new TailCache(pool);
+      for (long position = POSITION; position < 2 * POSITION; position += LARGEST_BYTES) {
+        cache.chunkToWrite(position, 3_000);
+        cache.becameDurable(position, position + LARGEST_BYTES);
+      }
+      cache.clear();
+    }
+    assertThat(pool.allocatedBytes()).isBetween((long) BUDGET_BYTES, BUDGET_BYTES * 5L / 4);
+  }
+
+  @Test
+  void freeChunksOfOneSizeMakeRoomForAnother() {
+    TailCache large = new TailCache(pool);
+    for (long position = POSITION; position < 2 * POSITION; position += LARGEST_BYTES) {
+      large.chunkToWrite(position, 3_000);
+      large.becameDurable(position, position + LARGEST_BYTES);
+    }
+    large.clear();
+    List<TailCache> small = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      TailCache cache = new TailCache(pool);
+      cache.chunkToWrite(0, 3_000);
+      small.add(cache);
+    }
+    assertThat(pool.heldBytes()).isLessThanOrEqualTo(BUDGET_BYTES * 5L / 4);
+    small.forEach(TailCache::clear);
+    assertThat(pool.heldBytes()).isLessThanOrEqualTo(BUDGET_BYTES * 5L / 4);
+  }
+}

@@ -1,0 +1,513 @@
+package io.floe.storage.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.floe.model.LogSlice;
+import io.floe.model.SegmentId;
+import io.floe.model.batch.BatchHeader;
+import io.floe.storage.FenceRequest;
+import io.floe.storage.MemoryDirectory;
+import io.floe.storage.OffsetRange;
+import io.floe.storage.OpenSegment;
+import io.floe.storage.RecoveredSegment;
+import io.floe.storage.SegmentSpec;
+import io.floe.storage.SegmentStore;
+import io.floe.storage.StoreException;
+import io.floe.storage.StoreSettings;
+import io.floe.storage.StoreTuning;
+import io.floe.storage.TestLog;
+import io.floe.storage.TestLogging;
+import io.floe.storage.engine.SegmentStores;
+import io.floe.storage.format.StoreMarks;
+import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.disk.FaultyIo;
+import io.floe.testsupport.disk.ForwardingIo;
+import io.floe.testsupport.disk.PowerLoss;
+import io.floe.testsupport.disk.Transfer;
+import io.floe.testsupport.disk.UnsyncedWrite;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Segments whose batches are reported when they are written: what a killed process and what a loss
+/// of power leave of them, beside segments that are synced first.
+///
+/// Rerun one history with `-Dfloe.test.seed=<seed>`; what a seed repeats is said in
+/// `PowerLossTest`.
+class SyncedLaterTest {
+  private static final StoreTuning TUNING = new StoreTuning(48 << 10, 2_000_000L, 64);
+  private static final int HISTORIES = Integer.getInteger("floe.test.histories", 60);
+
+  @TempDir(factory = MemoryDirectory.class)
+  Path directory;
+
+  @BeforeAll
+  static void quiet() {
+    TestLogging.quiet();
+  }
+
+  private static SegmentSpec spec(long id, boolean isSyncedLater) {
+    SegmentSpec spec = TestLog.spec(id);
+    return new SegmentSpec(
+        spec.id(), spec.partition(), spec.baseOffset(), spec.epoch(), false, isSyncedLater);
+  }
+
+  private SegmentStore open(FaultyIo io) throws StoreException {
+    return open(directory.resolve("store"), io);
+  }
+
+  private static SegmentStore open(Path store, FaultyIo io) throws StoreException {
+    return SegmentStores.open(StoreSettings.of(store), TUNING, () -> io);
+  }
+
+  private FaultyIo faulty() {
+    return FaultyIo.around(FileChannelIo.create(64), directory.resolve("attic"), 1);
+  }
+
+  private static AtomicInteger countSyncs(FaultyIo io) {
+    AtomicInteger syncs = new AtomicInteger();
+    io.add(
+        transfer -> {
+          if (transfer.kind() == Transfer.Kind.SYNC) {
+            syncs.incrementAndGet();
+          }
+          return OptionalInt.empty();
+        });
+    return syncs;
+  }
+
+  private static void appendOne(TestLog log) throws Exception {
+    log.append(TestLog.batch(100, log.segment().endOffset(), 5));
+    log.awaitDurable();
+  }
+
+  @Test
+  void reportsWithoutASyncAndSyncsWithinASecond() throws Exception {
+    FaultyIo io = faulty();
+    try (SegmentStore store = open(io)) {
+      TestLog log = TestLog.open(store, spec(1, true));
+      appendOne(log); // With the first frame of the journal: that one is synced.
+      AtomicInteger syncs = countSyncs(io);
+      for (int i = 0; i < 20; i++) {
+        appendOne(log);
+      }
+      int before = syncs.get();
+      assertThat(before).as("syncs for 20 batches").isLessThan(10);
+      long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+      while (io.unsyncedWrites() > 0 && System.nanoTime() < untilNanos) {
+        Thread.sleep(20);
+      }
+      assertThat(io.unsyncedWrites()).isZero();
+    }
+  }
+
+  @Test
+  void onlyASyncCoversWhatAFenceReports() throws Exception {
+    FaultyIo io = faulty();
+    try (SegmentStore store = open(io)) {
+      SegmentSpec spec = spec(1, true);
+      TestLog log = TestLog.open(store, spec);
+      appendOne(log);
+      appendOne(log);
+      store
+          .fence(List.of(new FenceRequest(spec, 1, TestLog.TABLE)))
+          .toCompletableFuture()
+          .get(20, TimeUnit.SECONDS);
+      assertThat(io.unsyncedWrites()).as("after the fence").isZero();
+      assertThat(log.appendRecovery(1, TestLog.batch(100, 1, 5))).isTrue();
+      log.awaitDurable();
+      assertThat(io.unsyncedWrites()).as("after a recovery write").isZero();
+    }
+  }
+
+  @Test
+  void aFailedSyncStopsTheStoreThoughNobodyWaitedForIt() throws Exception {
+    FaultyIo io = faulty();
+    io.bootId("the same");
+    try (SegmentStore store = open(io)) {
+      TestLog log = TestLog.open(store, spec(1, true));
+      appendOne(log);
+      io.add(
+          transfer ->
+              transfer.kind() == Transfer.Kind.SYNC ? OptionalInt.of(-5) : OptionalInt.empty());
+      appendOne(log);
+      long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+      while (log.segment().reserve(100) != OpenSegment.Space.FAILED
+          && System.nanoTime() < untilNanos) {
+        Thread.sleep(20);
+      }
+      assertThat(log.segment().reserve(100)).isEqualTo(OpenSegment.Space.FAILED);
+    }
+    // The kernel may have dropped what the sync was for, though the machine still runs.
+    FaultyIo again = faulty();
+    again.bootId("the same");
+    try (SegmentStore store = open(again)) {
+      assertThat(store.recovered().getFirst().inDoubt().isEmpty()).isFalse();
+    }
+  }
+
+  @Test
+  void aMachineThatWasShutDownInGoodOrderLeavesNoDoubt() throws Exception {
+    try (SegmentStore store = open(faulty())) {
+      appendOne(TestLog.open(store, spec(1, true)));
+    }
+    try (SegmentStore store = open(faulty())) {
+      RecoveredSegment found = store.recovered().getFirst();
+      assertThat(found.endOffset()).isEqualTo(101);
+      assertThat(found.inDoubt().isEmpty()).isTrue();
+    }
+  }
+
+  @Test
+  void doubtsThatSealsEndLeaveTheFileTogether() throws Exception {
+    Path marks = directory.resolve("store/marks");
+    SortedMap<SegmentId, StoreMarks.Marks> doubts = new TreeMap<>();
+    try (SegmentStore store = open(faulty())) {
+      for (int id = 1; id <= 5; id++) {
+        appendOne(TestLog.open(store, spec(id, true)));
+        doubts.put(new SegmentId(id), new StoreMarks.Marks(new OffsetRange(101, 1_000), List.of()));
+      }
+    }
+    Files.write(marks, new StoreMarks(doubts).encode());
+    CompletableFuture<Void> areAllAsked = new CompletableFuture<>();
+    List<Path> written = new CopyOnWriteArrayList<>();
+    SegmentStores.IoFactory io =
+        () ->
+            new ForwardingIo(FileChannelIo.create(64)) {
+              @Override
+              public void rename(Path from, Path to) throws IOException {
+                if (to.toString().endsWith(".footer")) {
+                  areAllAsked.join();
+                }
+                written.add(to);
+                super.rename(from, to);
+              }
+            };
+    try (SegmentStore store =
+        SegmentStores.open(StoreSettings.of(directory.resolve("store")), TUNING, io)) {
+      assertThat(store.recovered()).noneMatch(each -> each.inDoubt().isEmpty());
+      List<CompletionStage<Void>> seals = new ArrayList<>();
+      for (SegmentId id : doubts.keySet()) {
+        seals.add(store.seal(id, 101, new byte[0]));
+      }
+      areAllAsked.complete(null);
+      for (CompletionStage<Void> seal : seals) {
+        seal.toCompletableFuture().join();
+      }
+    }
+    assertThat(written).containsOnlyOnce(marks);
+    assertThat(StoreMarks.decode(Files.readAllBytes(marks), marks).bySegment()).isEmpty();
+  }
+
+  /// What a loss of power leaves: everything but some writes.
+  private static PowerLoss sparing(PowerLoss.Fate fate, Predicate<UnsyncedWrite> hit) {
+    return new PowerLoss() {
+      @Override
+      public Fate fateOf(UnsyncedWrite write) {
+        return hit.test(write) ? fate : Fate.KEPT;
+      }
+
+      @Override
+      public int namesKept(int unsynced) {
+        return unsynced;
+      }
+
+      @Override
+      public RandomGenerator random() {
+        return new Random(1);
+      }
+    };
+  }
+
+  private static boolean isJournal(Path file) {
+    return file.toString().endsWith(".journal");
+  }
+
+  /// A block with synced batches that is written again may be spoilt, also when the journal begins
+  /// its next file, which does not have its image. Where 256 groups take longer than a second, a
+  /// sync comes before, and this shows nothing.
+  @Test
+  void syncedBatchesOutliveTheJournalsChangeOfFiles() throws Exception {
+    FaultyIo io = faulty();
+    StoreTuning neverIdle = new StoreTuning(48 << 10, 30_000_000_000L, 64);
+    SegmentStore store =
+        SegmentStores.open(StoreSettings.of(directory.resolve("store")), neverIdle, () -> io);
+    TestLog log = TestLog.open(store, spec(1, true));
+    appendOne(log);
+    // Else its file grows meanwhile, with a sync. The deletion waits until it has grown.
+    assertThat(log.reserve(4_000_000)).isEqualTo(OpenSegment.Space.READY);
+    log.segment().giveBack();
+    store.delete(new SegmentId(99)).toCompletableFuture().get(20, TimeUnit.SECONDS);
+    log.segment().settle().toCompletableFuture().get(20, TimeUnit.SECONDS);
+    io.add(
+        transfer -> {
+          if (transfer.kind() == Transfer.Kind.SYNC && isJournal(transfer.path())) {
+            io.cutPower();
+          }
+          return OptionalInt.empty();
+        });
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; i < 500; i++) {
+                log.append(TestLog.batch(4_000, i, 5));
+                log.awaitDurable();
+              }
+            })
+        .isInstanceOf(IllegalStateException.class);
+    store.close();
+    io.applyPowerLoss(
+        sparing(
+            PowerLoss.Fate.DESTROYED, write -> !isJournal(write.path()) && write.position() == 0));
+    try (SegmentStore again = open(faulty())) {
+      RecoveredSegment found = again.recovered().getFirst();
+      assertThat(found.damaged()).isEmpty();
+      assertThat(found.endOffset()).isGreaterThanOrEqualTo(101);
+    }
+  }
+
+  @Test
+  void losesNothingByAKilledProcessAndDoubtsWhatALossOfPowerMayHaveTaken() throws Exception {
+    Long one = Long.getLong("floe.test.seed");
+    long first = one != null ? one : System.nanoTime();
+    int count = one != null ? 1 : HISTORIES;
+    for (long seed = first; seed < first + count; seed++) {
+      run(seed, true);
+    }
+  }
+
+  /// The checker notices a store that does not know of the loss of power.
+  @Test
+  void aForgottenMarkIsNoticed() {
+    assertThatThrownBy(
+            () -> {
+              for (long seed = 1; seed <= 200; seed++) {
+                run(seed, false);
+              }
+            })
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("vouched for");
+  }
+
+  private void run(long seed, boolean isLossKnown) throws Exception {
+    Path root = directory.resolve("h" + seed + isLossKnown);
+    Files.createDirectories(root);
+    TestLogging.forget();
+    try {
+      new History(root, seed, isLossKnown).run();
+    } catch (AssertionError | Exception e) {
+      throw new AssertionError(
+          "history failed; rerun with -Dfloe.test.seed="
+              + seed
+              + ": "
+              + e.getMessage()
+              + TestLogging.logged(),
+          e);
+    }
+  }
+
+  /// What a test knows of one segment.
+  private static final class Model {
+    final SegmentSpec spec;
+    final List<ByteBuffer> batches = new ArrayList<>();
+    @Nullable TestLog log;
+    long reported;
+
+    /// What was synced when somebody waited for it.
+    long settled;
+
+    Model(SegmentSpec spec) {
+      this.spec = spec;
+      this.reported = spec.baseOffset();
+      this.settled = spec.baseOffset();
+    }
+
+    byte[] bytesUpTo(long endOffset) {
+      ByteBuffer all = ByteBuffer.allocate(1 << 20);
+      for (ByteBuffer batch : batches) {
+        if (BatchHeader.nextOffset(batch, 0) <= endOffset) {
+          all.put(batch.duplicate());
+        }
+      }
+      byte[] bytes = new byte[all.position()];
+      all.get(0, bytes);
+      return bytes;
+    }
+  }
+
+  private static final class History {
+    private final Path root;
+    private final Random random;
+    private final boolean isLossKnown;
+
+    /// Segments that are synced first make every group with them a synced one.
+    private final boolean isMixed;
+
+    private final Map<Long, Model> models = new TreeMap<>();
+    private int boot;
+    private int round;
+
+    History(Path root, long seed, boolean isLossKnown) {
+      this.root = root;
+      this.random = new Random(seed);
+      this.isLossKnown = isLossKnown;
+      this.isMixed = random.nextInt(3) == 0;
+    }
+
+    void run() throws Exception {
+      int rounds = 2 + random.nextInt(4);
+      for (round = 0; round < rounds; round++) {
+        work();
+      }
+    }
+
+    private void work() throws Exception {
+      FaultyIo io =
+          FaultyIo.around(
+              FileChannelIo.create(64), root.resolve("attic" + round), random.nextLong());
+      io.bootId("boot " + boot);
+      io.reorderCompletions(random.nextBoolean());
+      if (random.nextBoolean()) {
+        io.shareSyncs();
+      }
+      SegmentStore store = open(root.resolve("store"), io);
+      check(store);
+      for (RecoveredSegment found : store.recovered()) {
+        Model model = model(found.spec().id());
+        if (random.nextInt(3) > 0) {
+          model.log = TestLog.resume(store, model.spec);
+        }
+      }
+      int steps = random.nextInt(80);
+      for (int i = 0; i < steps; i++) {
+        step(store);
+      }
+      io.cutPower();
+      store.close();
+      for (Model model : models.values()) {
+        TestLog log = model.log;
+        if (log != null) {
+          model.reported = Math.max(model.reported, log.reported());
+        }
+        model.log = null;
+      }
+      // Without a loss of power everything stays: the process was killed, not the machine.
+      if (random.nextInt(3) > 0) {
+        boot += isLossKnown ? 1 : 0;
+        isPowerLost = true;
+        io.applyPowerLoss(policy());
+      }
+    }
+
+    /// A disk may be writing from its cache what was reaped long ago.
+    private PowerLoss policy() {
+      return switch (random.nextInt(4)) {
+        case 0 -> PowerLoss.everythingUnsynced();
+        case 1 -> PowerLoss.seededWithGarbage(random.nextLong());
+        default ->
+            PowerLoss.of(
+                random.nextLong(),
+                List.of(
+                    PowerLoss.Fate.KEPT,
+                    PowerLoss.Fate.KEPT,
+                    PowerLoss.Fate.DROPPED,
+                    PowerLoss.Fate.DESTROYED),
+                true);
+      };
+    }
+
+    private boolean isPowerLost;
+
+    private Model model(SegmentId id) {
+      return java.util.Objects.requireNonNull(models.get(id.value()));
+    }
+
+    private void step(SegmentStore store) throws Exception {
+      List<Model> open = models.values().stream().filter(m -> m.log != null).toList();
+      int choice = random.nextInt(20);
+      if (open.isEmpty() || (choice == 0 && models.size() < 5)) {
+        Model model = new Model(spec(models.size() + 1, !isMixed || random.nextInt(3) > 0));
+        model.log = TestLog.open(store, model.spec);
+        models.put(model.spec.id().value(), model);
+        return;
+      }
+      Model model = open.get(random.nextInt(open.size()));
+      TestLog log = java.util.Objects.requireNonNull(model.log);
+      switch (choice) {
+        case 1, 2, 3, 4, 5 -> log.awaitDurable();
+        case 6 -> {
+          long durable = log.segment().durableEnd();
+          log.segment().settle().toCompletableFuture().get(20, TimeUnit.SECONDS);
+          model.settled = Math.max(model.settled, durable);
+        }
+        case 7 -> {
+          log.awaitDurable();
+          Thread.sleep(3); // It may be put away meanwhile.
+        }
+        default -> {
+          int size = random.nextInt(5) == 0 ? random.nextInt(9_000) : random.nextInt(700);
+          ByteBuffer batch = TestLog.batch(size, random.nextLong(), 5);
+          long base = log.append(batch);
+          model.batches.add(TestLog.stamped(batch, base));
+        }
+      }
+    }
+
+    private void check(SegmentStore store) throws Exception {
+      for (Model model : models.values()) {
+        SegmentId id = model.spec.id();
+        String name = "segment " + id + " in round " + round;
+        RecoveredSegment found =
+            store.recovered().stream()
+                .filter(each -> each.spec().id().equals(id))
+                .findFirst()
+                .orElse(null);
+        if (found == null) {
+          assertThat(model.reported).as(name + " is gone").isEqualTo(model.spec.baseOffset());
+          continue;
+        }
+        assertThat(found.spec()).isEqualTo(model.spec);
+        assertThat(found.damaged()).as(name + " damaged").isEmpty();
+        long end = found.endOffset();
+        boolean mayLose = model.spec.isSyncedLater() && isPowerLost;
+        if (mayLose) {
+          assertThat(end).as(name + " synced").isGreaterThanOrEqualTo(model.settled);
+          // It must not say of a record that was acknowledged that it never was here.
+          long vouched = found.inDoubt().isEmpty() ? end : Math.max(end, found.inDoubt().to());
+          assertThat(vouched).as(name + " vouched for").isGreaterThanOrEqualTo(model.reported);
+        } else {
+          assertThat(end).as(name + " end").isGreaterThanOrEqualTo(model.reported);
+        }
+        try (LogSlice slice =
+            store.reads().read(id, model.spec.baseOffset(), end, Integer.MAX_VALUE)) {
+          byte[] bytes = new byte[slice.sizeBytes()];
+          slice.asBuffer().get(bytes);
+          assertThat(bytes).as(name + " bytes").isEqualTo(model.bytesUpTo(end));
+        }
+        model.reported = end;
+        model.settled = end;
+        model.batches.removeIf(batch -> BatchHeader.nextOffset(batch, 0) > end);
+      }
+      isPowerLost = false;
+    }
+  }
+}
