@@ -4,12 +4,12 @@ import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.quorum.Bootstrap;
 import io.floe.consensus.metadata.quorum.MembershipChanges;
 import io.floe.consensus.metadata.quorum.QuorumMessage;
-import io.floe.consensus.raft.core.MalformedRaft;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.core.RaftCodec;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.bytes.MalformedBytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -234,7 +234,7 @@ public final class RaftSerializer extends SerializerWithStringManifest {
           : message;
     } catch (NotSerializableException e) {
       throw e;
-    } catch (IOException | IllegalArgumentException | MalformedRaft e) {
+    } catch (IOException | IllegalArgumentException | MalformedBytes e) {
       var malformed = new NotSerializableException("malformed " + manifest + ": " + e);
       malformed.initCause(e);
       throw malformed;

@@ -9,12 +9,12 @@ import io.floe.consensus.metadata.quorum.MembershipChanges;
 import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
-import io.floe.consensus.raft.core.MalformedRaft;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.bytes.MalformedBytes;
 import java.io.NotSerializableException;
 import java.util.Arrays;
 import java.util.List;
@@ -112,7 +112,7 @@ class RaftSerializerTest {
     assertThat(((RaftBatch) serializer.fromBinary(bytes, "batch")).events())
         .isEqualTo(batch.events());
     assertThatThrownBy(() -> serializer.fromBinary(Arrays.copyOf(bytes, bytes.length - 1), "batch"))
-        .isInstanceOf(MalformedRaft.class);
+        .isInstanceOf(MalformedBytes.class);
     DurableState state = new DurableState();
     DurableState.founding(Membership.ofVoters(List.of(MEMBER))).forEach(state::apply);
     Object read = serializer.fromBinary(serializer.toBinary(new RaftLogState(state)), "log");

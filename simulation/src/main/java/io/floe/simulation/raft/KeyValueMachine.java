@@ -1,11 +1,11 @@
 package io.floe.simulation.raft;
 
 import io.floe.consensus.raft.core.Payload;
-import io.floe.consensus.raft.core.RaftReader;
-import io.floe.consensus.raft.core.RaftWriter;
 import io.floe.consensus.raft.sessions.SessionCommand;
 import io.floe.consensus.raft.sessions.SessionResult;
 import io.floe.consensus.raft.sessions.SessionTable;
+import io.floe.model.bytes.ByteReader;
+import io.floe.model.bytes.ByteWriter;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ final class KeyValueMachine {
   }
 
   static Payload command(Operation.Action action, int key, long argument, long expected) {
-    RaftWriter out = new RaftWriter(24).u8(code(action)).var(key).i64(argument).i64(expected);
+    ByteWriter out = new ByteWriter(24).u8(code(action)).var(key).i64(argument).i64(expected);
     return Payload.of(out.toBytes());
   }
 
@@ -49,7 +49,7 @@ final class KeyValueMachine {
   }
 
   private Payload execute(Payload command) {
-    RaftReader in = new RaftReader(command.bytes());
+    ByteReader in = new ByteReader(command.bytes());
     int code = in.u8();
     int key = in.varInt();
     long argument = in.i64();
@@ -64,11 +64,11 @@ final class KeyValueMachine {
     Operation operation = new Operation(key, action, argument, expected, null, 0, Operation.NEVER);
     long before = read(key);
     registers.put(key, operation.after(before));
-    return Payload.of(new RaftWriter(8).i64(operation.answer(before)).toBytes());
+    return Payload.of(new ByteWriter(8).i64(operation.answer(before)).toBytes());
   }
 
   static long number(Payload result) {
-    return new RaftReader(result.bytes()).i64();
+    return new ByteReader(result.bytes()).i64();
   }
 
   /// The whole state; the same bytes for the same state.
@@ -77,7 +77,7 @@ final class KeyValueMachine {
     if (bug == RaftBug.SNAPSHOT_FORGETS_ENTRIES && !kept.isEmpty()) {
       kept.pollLastEntry();
     }
-    RaftWriter out = new RaftWriter(1_024).var(kept.size());
+    ByteWriter out = new ByteWriter(1_024).var(kept.size());
     for (Map.Entry<Integer, Long> register : kept.entrySet()) {
       out.var(register.getKey()).i64(register.getValue());
     }
@@ -85,7 +85,7 @@ final class KeyValueMachine {
         bug == RaftBug.SNAPSHOT_FORGETS_SESSIONS
             ? new SessionTable(SESSIONS_MAX, ANSWERS_MAX)
             : sessions;
-    return Payload.of(out.bytes(table.encode()).toBytes());
+    return Payload.of(out.varBytes(table.encode().bytes()).toBytes());
   }
 
   /// Becomes what [#snapshot()] said; no bytes are the beginning.
@@ -95,12 +95,12 @@ final class KeyValueMachine {
     if (snapshot.sizeBytes() == 0) {
       return;
     }
-    RaftReader in = new RaftReader(snapshot.bytes());
+    ByteReader in = new ByteReader(snapshot.bytes());
     int count = in.varInt();
     for (int i = 0; i < count; i++) {
       registers.put(in.varInt(), in.i64());
     }
-    sessions.restore(in.bytes());
+    sessions.restore(Payload.of(in.varBytes()));
     in.end();
   }
 }

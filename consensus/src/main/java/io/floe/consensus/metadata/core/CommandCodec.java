@@ -1,6 +1,5 @@
 package io.floe.consensus.metadata.core;
 
-import static io.floe.consensus.metadata.core.MetadataCodec.readBoolean;
 import static io.floe.consensus.metadata.core.MetadataCodec.readChanges;
 import static io.floe.consensus.metadata.core.MetadataCodec.readConfigs;
 import static io.floe.consensus.metadata.core.MetadataCodec.readNode;
@@ -44,6 +43,9 @@ import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.bytes.ByteReader;
+import io.floe.model.bytes.ByteWriter;
+import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.WriterId;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,7 +100,7 @@ import java.util.List;
 ///
 /// The other forms, and the codes of reasons, are those of [MetadataCodec].
 ///
-/// Thread-safety: stateless. Errors: [MalformedMetadata].
+/// Thread-safety: stateless. Errors: [MalformedBytes].
 public final class CommandCodec {
   private static final int SPREAD = 2;
   private static final int ITEM_BYTES_MIN = 20 + 8 + 8 + 8 + 8 + 1 + 2 + 1 + 12 + 2 + 2;
@@ -221,7 +223,7 @@ public final class CommandCodec {
   private static Placing readPlacing(ByteReader in) {
     int rule = in.u8();
     if (rule != SPREAD) {
-      throw new MalformedMetadata("unknown rule " + rule + " of placement");
+      throw new MalformedBytes("unknown rule " + rule + " of placement");
     }
     int count = in.u16();
     List<NodeId> avoid = new ArrayList<>();
@@ -249,7 +251,7 @@ public final class CommandCodec {
       in.end();
       return command;
     } catch (IllegalArgumentException invalid) {
-      throw new MalformedMetadata("metadata command: " + invalid.getMessage(), invalid);
+      throw new MalformedBytes("metadata command: " + invalid.getMessage(), invalid);
     }
   }
 
@@ -283,7 +285,7 @@ public final class CommandCodec {
               readOptionalReplica(in),
               readOptionalReplica(in));
       case 15 -> new ForceSeal(readItem(in), in.i64(), in.text());
-      case 16 -> new SetDraining(new NodeId(in.i32()), readBoolean(in));
+      case 16 -> new SetDraining(new NodeId(in.i32()), in.flag());
       case 17 -> readTrim(in);
       case 18 -> new RegisterNode(readNode(in), new StoreIncarnation(in.i64()));
       case 19 -> new AlterGroupConfigs(in.text(), readChanges(in));
@@ -295,7 +297,7 @@ public final class CommandCodec {
               readReplicas(in),
               in.text());
       case 21 -> new AlterTopicConfigs(readTopicId(in), in.i64(), readChanges(in), in.i32());
-      default -> throw new MalformedMetadata("unknown type " + type + " of a metadata command");
+      default -> throw new MalformedBytes("unknown type " + type + " of a metadata command");
     };
   }
 
@@ -318,8 +320,8 @@ public final class CommandCodec {
               readPartition(in),
               in.i64(),
               in.i64(),
-              readBoolean(in)
-                  ? new OpenFact(new SegmentId(in.i64()), readBoolean(in), readProducers(in))
+              in.flag()
+                  ? new OpenFact(new SegmentId(in.i64()), in.flag(), readProducers(in))
                   : null));
     }
     return new TrimPartitions(items);
@@ -341,9 +343,9 @@ public final class CommandCodec {
         in.i64(),
         in.i64(),
         in.i64(),
-        readBoolean(in),
+        in.flag(),
         readReplicas(in),
-        readBoolean(in),
+        in.flag(),
         new WriterId(new NodeId(in.i32()), new ProcessIncarnation(in.i64())),
         readReplicas(in),
         in.u16());

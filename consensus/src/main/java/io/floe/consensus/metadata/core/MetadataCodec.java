@@ -29,6 +29,9 @@ import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.bytes.ByteReader;
+import io.floe.model.bytes.ByteWriter;
+import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
@@ -104,7 +107,7 @@ import org.pcollections.TreePMap;
 /// stay readable. What version 1 can say is written in version 1, so that older programs read it
 /// until the cluster does something that they do not know.
 ///
-/// Thread-safety: stateless. Errors: [MalformedMetadata]; no length in the bytes makes a decoder
+/// Thread-safety: stateless. Errors: [MalformedBytes]; no length in the bytes makes a decoder
 /// allocate more than a small multiple of the bytes that are there.
 public final class MetadataCodec {
   /// The oldest version, and the newest.
@@ -242,14 +245,14 @@ public final class MetadataCodec {
       return event;
     } catch (IllegalArgumentException invalid) {
       // A record's own constructor refused what the bytes say.
-      throw new MalformedMetadata("metadata event: " + invalid.getMessage(), invalid);
+      throw new MalformedBytes("metadata event: " + invalid.getMessage(), invalid);
     }
   }
 
   static void checkVersion(ByteReader in) {
     int version = in.readVersion();
     if (version < VERSION_1 || version > VERSION_6) {
-      throw new MalformedMetadata(
+      throw new MalformedBytes(
           "metadata of format version " + version + "; this program reads versions 1 to 6");
     }
   }
@@ -278,12 +281,12 @@ public final class MetadataCodec {
               readOptionalReplica(in),
               readOptionalReplica(in));
       case 13 -> new SegmentForceSealed(readSealedAndOpenedItem(in), readGap(in));
-      case 14 -> new NodeDrainingSet(new NodeId(in.i32()), readBoolean(in));
+      case 14 -> new NodeDrainingSet(new NodeId(in.i32()), in.flag());
       case 15 -> readTrimmed(in);
       case 16 -> new GroupConfigsAltered(in.text(), readChanges(in));
       case 17 -> new SegmentsGivenUp(readPartition(in), new SegmentId(in.i64()), readGap(in));
       case 18 -> new TopicConfigsAltered(readTopicId(in), readChanges(in), in.u16());
-      default -> throw new MalformedMetadata("unknown type " + type + " of a metadata event");
+      default -> throw new MalformedBytes("unknown type " + type + " of a metadata event");
     };
   }
 
@@ -324,7 +327,7 @@ public final class MetadataCodec {
   }
 
   static @Nullable StoredProducers readProducers(ByteReader in) {
-    return readBoolean(in) ? StoredProducers.of(in.bytes()) : null;
+    return in.flag() ? StoredProducers.of(in.bytes()) : null;
   }
 
   private static SegmentSealsBegun readSealsBegun(ByteReader in) {
@@ -341,7 +344,7 @@ public final class MetadataCodec {
     int count = in.count(3);
     List<ConfigChange> changes = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      changes.add(new ConfigChange(in.text(), readBoolean(in) ? in.text() : null));
+      changes.add(new ConfigChange(in.text(), in.flag() ? in.text() : null));
     }
     return changes;
   }
@@ -387,7 +390,7 @@ public final class MetadataCodec {
   }
 
   static @Nullable ReplicaId readOptionalReplica(ByteReader in) {
-    return readBoolean(in) ? readReplica(in) : null;
+    return in.flag() ? readReplica(in) : null;
   }
 
   private static ReplicaId readReplica(ByteReader in) {
@@ -416,10 +419,10 @@ public final class MetadataCodec {
         new ProcessIncarnation(in.i64()),
         in.text(),
         in.u16(),
-        readBoolean(in) ? in.text() : null,
+        in.flag() ? in.text() : null,
         isVersion2 ? in.text() : "",
         isVersion2 ? in.u16() : 0,
-        isVersion2 && readBoolean(in));
+        isVersion2 && in.flag());
   }
 
   static void writeTopicId(ByteWriter out, TopicId id) {
@@ -507,7 +510,7 @@ public final class MetadataCodec {
       case 0 -> new SegmentState.Open();
       case 1 -> new SegmentState.Sealing(in.i64(), new NodeId(in.i32()));
       case 2 -> readSealed(in);
-      default -> throw new MalformedMetadata("unknown state " + state + " of a segment");
+      default -> throw new MalformedBytes("unknown state " + state + " of a segment");
     };
   }
 
@@ -518,7 +521,7 @@ public final class MetadataCodec {
   }
 
   private static SegmentState.Sealed readSealed(ByteReader in) {
-    return new SegmentState.Sealed(in.i64(), in.i64(), readReplicas(in), readBoolean(in));
+    return new SegmentState.Sealed(in.i64(), in.i64(), readReplicas(in), in.flag());
   }
 
   static void writeReplicas(ByteWriter out, List<ReplicaId> replicas) {
@@ -535,14 +538,6 @@ public final class MetadataCodec {
       replicas.add(readReplica(in));
     }
     return replicas;
-  }
-
-  static boolean readBoolean(ByteReader in) {
-    int value = in.u8();
-    if (value > 1) {
-      throw new MalformedMetadata(value + " is neither 0 nor 1");
-    }
-    return value == 1;
   }
 
   /// Written out, so that a reordered enum does not change what is stored.
@@ -572,6 +567,6 @@ public final class MetadataCodec {
         return reason;
       }
     }
-    throw new MalformedMetadata("unknown refusal " + code);
+    throw new MalformedBytes("unknown refusal " + code);
   }
 }

@@ -2,6 +2,9 @@ package io.floe.consensus.metadata.core;
 
 import io.floe.consensus.BrokenInvariant;
 import io.floe.model.TopicId;
+import io.floe.model.bytes.ByteReader;
+import io.floe.model.bytes.ByteWriter;
+import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.MetadataState.Draft;
@@ -153,7 +156,7 @@ public final class MetadataSnapshot {
 
   /// Puts a state together from its chunks, in order.
   ///
-  /// Thread-safety: none. Errors: [MalformedMetadata]; throw the assembler away then.
+  /// Thread-safety: none. Errors: [MalformedBytes]; throw the assembler away then.
   public static final class Assembler {
     private final Draft draft = new Draft();
 
@@ -177,27 +180,27 @@ public final class MetadataSnapshot {
           readPiece(in, in.u8());
         }
       } catch (IllegalArgumentException invalid) {
-        throw new MalformedMetadata("metadata snapshot: " + invalid.getMessage(), invalid);
+        throw new MalformedBytes("metadata snapshot: " + invalid.getMessage(), invalid);
       }
     }
 
     /// The state; every chunk must have come.
     public MetadataState done() {
       if (!hasEnd) {
-        throw new MalformedMetadata("metadata snapshot has no end: a chunk is missing");
+        throw new MalformedBytes("metadata snapshot has no end: a chunk is missing");
       }
       MetadataState state = draft.done();
       try {
         MetadataInvariants.checkState(state);
       } catch (BrokenInvariant broken) {
-        throw new MalformedMetadata("metadata snapshot: " + broken.getMessage(), broken);
+        throw new MalformedBytes("metadata snapshot: " + broken.getMessage(), broken);
       }
       return state;
     }
 
     private void readPiece(ByteReader in, int kind) {
       if (hasEnd || hasHead == (kind == HEAD)) {
-        throw new MalformedMetadata("metadata snapshot: piece " + kind + " is out of place");
+        throw new MalformedBytes("metadata snapshot: piece " + kind + " is out of place");
       }
       switch (kind) {
         case HEAD -> readHead(in);
@@ -220,7 +223,7 @@ public final class MetadataSnapshot {
         case GAP -> openTopic().addGap(MetadataCodec.readGap(in));
         case PRODUCERS -> openTopic().addProducers(StoredProducers.of(in.bytes()));
         case END -> readEnd(in);
-        default -> throw new MalformedMetadata("metadata snapshot: unknown piece " + kind);
+        default -> throw new MalformedBytes("metadata snapshot: unknown piece " + kind);
       }
     }
 
@@ -265,14 +268,14 @@ public final class MetadataSnapshot {
       if (in.i32() != state.topicCount()
           || in.i32() != state.partitionCount()
           || in.i32() != state.segmentCount()) {
-        throw new MalformedMetadata("metadata snapshot: counts differ, a chunk is missing");
+        throw new MalformedBytes("metadata snapshot: counts differ, a chunk is missing");
       }
       in.end();
     }
 
     private OpenTopic openTopic() {
       if (topic == null) {
-        throw new MalformedMetadata("metadata snapshot: a partition without a topic");
+        throw new MalformedBytes("metadata snapshot: a partition without a topic");
       }
       return topic;
     }
@@ -281,7 +284,7 @@ public final class MetadataSnapshot {
       if (topic != null) {
         TopicRecord record = topic.done();
         if (draft.topic(record.id()) != null) {
-          throw new MalformedMetadata("metadata snapshot: topic " + record.id() + " comes twice");
+          throw new MalformedBytes("metadata snapshot: topic " + record.id() + " comes twice");
         }
         draft.addTopic(record);
         topic = null;
@@ -324,21 +327,21 @@ public final class MetadataSnapshot {
 
     void addSegment(SegmentRecord segment) {
       if (!hasPartition) {
-        throw new MalformedMetadata("metadata snapshot: a segment without a partition");
+        throw new MalformedBytes("metadata snapshot: a segment without a partition");
       }
       chain = chain.plus(segment);
     }
 
     void addGap(ForcedGap gap) {
       if (!hasPartition) {
-        throw new MalformedMetadata("metadata snapshot: a gap without a partition");
+        throw new MalformedBytes("metadata snapshot: a gap without a partition");
       }
       gaps = gaps.plus(gap);
     }
 
     void addProducers(StoredProducers stored) {
       if (!hasPartition) {
-        throw new MalformedMetadata("metadata snapshot: producers without a partition");
+        throw new MalformedBytes("metadata snapshot: producers without a partition");
       }
       producers = stored;
     }

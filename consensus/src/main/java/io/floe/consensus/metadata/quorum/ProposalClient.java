@@ -1,13 +1,13 @@
 package io.floe.consensus.metadata.quorum;
 
 import io.floe.consensus.raft.core.Entry;
-import io.floe.consensus.raft.core.MalformedRaft;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Outcome;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.core.RaftEvent;
 import io.floe.consensus.raft.sessions.SessionCommand;
 import io.floe.consensus.raft.sessions.SessionResult;
+import io.floe.model.bytes.MalformedBytes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -213,7 +213,7 @@ public final class ProposalClient<A> {
   private static @Nullable SessionCommand decode(Payload payload) {
     try {
       return SessionCommand.decode(payload);
-    } catch (MalformedRaft unreadable) {
+    } catch (MalformedBytes unreadable) {
       return null;
     }
   }

@@ -1,7 +1,6 @@
 package io.floe.consensus.metadata.quorum;
 
 import io.floe.consensus.raft.core.DurableState;
-import io.floe.consensus.raft.core.MalformedRaft;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.core.RaftCodec;
@@ -9,6 +8,7 @@ import io.floe.consensus.raft.core.RaftCore;
 import io.floe.consensus.raft.core.RaftEffect;
 import io.floe.consensus.raft.core.RaftEvent;
 import io.floe.consensus.raft.core.RaftMessage;
+import io.floe.model.bytes.MalformedBytes;
 import java.util.List;
 import java.util.UUID;
 
@@ -114,7 +114,7 @@ public final class QuorumMember<A> {
     RaftMessage message;
     try {
       message = RaftCodec.decodeMessage(bytes.bytes());
-    } catch (MalformedRaft malformed) {
+    } catch (MalformedBytes malformed) {
       host.dropped(from, String.valueOf(malformed.getMessage()));
       return;
     }

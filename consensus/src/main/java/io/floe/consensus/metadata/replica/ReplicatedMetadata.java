@@ -4,19 +4,18 @@ import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
-import io.floe.consensus.metadata.core.MalformedMetadata;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.MetadataSnapshot;
 import io.floe.consensus.raft.core.Entry;
-import io.floe.consensus.raft.core.MalformedRaft;
 import io.floe.consensus.raft.core.Payload;
-import io.floe.consensus.raft.core.RaftReader;
-import io.floe.consensus.raft.core.RaftWriter;
 import io.floe.consensus.raft.core.Snapshot;
 import io.floe.consensus.raft.sessions.SessionCommand;
 import io.floe.consensus.raft.sessions.SessionResult;
 import io.floe.consensus.raft.sessions.SessionTable;
+import io.floe.model.bytes.ByteReader;
+import io.floe.model.bytes.ByteWriter;
+import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.MetadataState;
 import java.util.Arrays;
 import java.util.List;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: none. Errors: a command of the log that cannot be read is a [BrokenInvariant]: a
 /// newer program wrote it, and a member that skips it is no copy of the others any more.
 public final class ReplicatedMetadata {
-  /// Sessions kept: one for each life of a node, and the tools'.
+  /// Sessions kept: one for each process incarnation of a node, and the tools'.
   static final int SESSIONS_MAX = 1_000;
 
   /// Commands of a session that were applied and whose answer its owner did not confirm.
@@ -125,14 +124,14 @@ public final class ReplicatedMetadata {
   /// The state machine at a place of the log.
   public record Frozen(long index, Payload sessions, MetadataState state) {
     public Payload encode() {
-      RaftWriter out = new RaftWriter(HEAD_BYTES + sessions.sizeBytes());
-      out.u8(VERSION).bytes(sessions);
-      MetadataSnapshot.write(state, chunk -> out.var(chunk.length).bytes(deflated(chunk)));
+      ByteWriter out = new ByteWriter(HEAD_BYTES + sessions.sizeBytes());
+      out.u8(VERSION).varBytes(sessions.bytes());
+      MetadataSnapshot.write(state, chunk -> out.var(chunk.length).varBytes(deflated(chunk)));
       return Payload.of(out.var(0).toBytes());
     }
 
     /// Segments are much alike, and those of a large cluster must fit in one write of the journal.
-    private static Payload deflated(byte[] chunk) {
+    private static byte[] deflated(byte[] chunk) {
       Deflater deflater = new Deflater(Deflater.BEST_SPEED);
       try {
         deflater.setInput(chunk);
@@ -145,7 +144,7 @@ public final class ReplicatedMetadata {
           }
           size += deflater.deflate(out, size, out.length - size);
         }
-        return Payload.of(Arrays.copyOf(out, size));
+        return Arrays.copyOf(out, size);
       } finally {
         deflater.end();
       }
@@ -161,24 +160,24 @@ public final class ReplicatedMetadata {
       return;
     }
     try {
-      read(new RaftReader(snapshot.data().bytes()));
-    } catch (MalformedRaft | MalformedMetadata malformed) {
+      read(new ByteReader(snapshot.data().bytes()));
+    } catch (MalformedBytes malformed) {
       throw new BrokenInvariant(
           "replicated metadata", "a snapshot cannot be read: " + malformed.getMessage());
     }
   }
 
-  private void read(RaftReader in) {
+  private void read(ByteReader in) {
     int version = in.u8();
     if (version != VERSION) {
       throw new BrokenInvariant(
           "replicated metadata",
           "snapshot of version " + version + ", this program knows " + VERSION);
     }
-    sessions.restore(in.bytes());
+    sessions.restore(Payload.of(in.varBytes()));
     MetadataSnapshot.Assembler assembler = new MetadataSnapshot.Assembler();
     for (int sizeBytes = in.varInt(); sizeBytes > 0; sizeBytes = in.varInt()) {
-      assembler.add(inflated(sizeBytes, in.bytes().bytes()));
+      assembler.add(inflated(sizeBytes, in.varBytes()));
     }
     in.end();
     state = assembler.done();
@@ -190,11 +189,11 @@ public final class ReplicatedMetadata {
     try {
       inflater.setInput(deflated);
       if (inflater.inflate(chunk) < sizeBytes) {
-        throw new MalformedRaft("a chunk is shorter than " + sizeBytes + " bytes");
+        throw new MalformedBytes("a chunk is shorter than " + sizeBytes + " bytes");
       }
       return chunk;
     } catch (DataFormatException e) {
-      throw new MalformedRaft("a chunk cannot be inflated: " + e.getMessage());
+      throw new MalformedBytes("a chunk cannot be inflated: " + e.getMessage());
     } finally {
       inflater.end();
     }

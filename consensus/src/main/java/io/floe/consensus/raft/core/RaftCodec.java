@@ -1,7 +1,13 @@
 package io.floe.consensus.raft.core;
 
+import io.floe.model.NodeId;
+import io.floe.model.StoreIncarnation;
+import io.floe.model.bytes.ByteReader;
+import io.floe.model.bytes.ByteWriter;
+import io.floe.model.bytes.MalformedBytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// (v): 7 bits a byte, lowest first, 1 to 9 bytes; others big-endian
 /// ```
 ///
-/// Thread-safety: stateless. Errors: [MalformedRaft] from every `decode…` for bytes that no
+/// Thread-safety: stateless. Errors: [MalformedBytes] from every `decode…` for bytes that no
 /// `encode…` of this version wrote.
 public final class RaftCodec {
   /// What an entry takes in a message besides its payload, at most: term, kind, length.
@@ -28,6 +34,8 @@ public final class RaftCodec {
 
   private static final int VERSION = 1;
   private static final int HEAD_BYTES = 96;
+  private static final int MEMBER_BYTES_MIN = 9;
+  private static final int ENTRY_BYTES_MIN = 3;
 
   private static final int REQUEST_VOTE = 1;
   private static final int VOTE = 2;
@@ -52,7 +60,7 @@ public final class RaftCodec {
   // ---- messages
 
   public static byte[] encodeMessage(RaftMessage message) {
-    RaftWriter out = new RaftWriter(HEAD_BYTES + payloadBytes(message)).u8(VERSION);
+    ByteWriter out = new ByteWriter(HEAD_BYTES + payloadBytes(message)).u8(VERSION);
     switch (message) {
       case RaftMessage.RequestVote m ->
           head(out, REQUEST_VOTE, m)
@@ -61,12 +69,10 @@ public final class RaftCodec {
               .var(m.lastIndex())
               .var(m.lastTerm());
       case RaftMessage.Vote m -> head(out, VOTE, m).flag(m.isPreVote()).flag(m.isGranted());
-      case RaftMessage.AppendEntries m ->
-          head(out, APPEND_ENTRIES, m)
-              .var(m.prevIndex())
-              .var(m.prevTerm())
-              .var(m.commitIndex())
-              .entries(m.entries());
+      case RaftMessage.AppendEntries m -> {
+        head(out, APPEND_ENTRIES, m).var(m.prevIndex()).var(m.prevTerm()).var(m.commitIndex());
+        entries(out, m.entries());
+      }
       case RaftMessage.AppendAck m -> head(out, APPEND_ACK, m).var(m.matchIndex());
       case RaftMessage.AppendReject m ->
           head(out, APPEND_REJECT, m)
@@ -75,15 +81,14 @@ public final class RaftCodec {
               .var(m.conflictIndex());
       case RaftMessage.Heartbeat m -> head(out, HEARTBEAT, m).var(m.commitIndex()).var(m.round());
       case RaftMessage.HeartbeatAck m -> head(out, HEARTBEAT_ACK, m).var(m.round());
-      case RaftMessage.InstallSnapshot m ->
-          head(out, INSTALL_SNAPSHOT, m)
-              .var(m.lastIndex())
-              .var(m.lastTerm())
-              .membership(m.membership())
-              .var(m.snapshotBytes())
-              .i32(m.checksum())
-              .var(m.offset())
-              .bytes(m.chunk());
+      case RaftMessage.InstallSnapshot m -> {
+        head(out, INSTALL_SNAPSHOT, m).var(m.lastIndex()).var(m.lastTerm());
+        membership(out, m.membership())
+            .var(m.snapshotBytes())
+            .i32(m.checksum())
+            .var(m.offset())
+            .varBytes(m.chunk().bytes());
+      }
       case RaftMessage.SnapshotProgress m ->
           head(out, SNAPSHOT_PROGRESS, m).var(m.lastIndex()).var(m.nextOffset());
       case RaftMessage.TimeoutNow m -> head(out, TIMEOUT_NOW, m);
@@ -102,23 +107,24 @@ public final class RaftCodec {
     };
   }
 
-  private static RaftWriter head(RaftWriter out, int type, RaftMessage message) {
+  private static ByteWriter head(ByteWriter out, int type, RaftMessage message) {
     RaftMessage.Header header = message.header();
-    return out.u8(type)
-        .uuid(header.group().value())
-        .member(header.from())
-        .member(header.to())
-        .var(header.term());
+    UUID group = header.group().value();
+    out.u8(type).i64(group.getMostSignificantBits()).i64(group.getLeastSignificantBits());
+    member(out, header.from());
+    member(out, header.to());
+    return out.var(header.term());
   }
 
   public static RaftMessage decodeMessage(byte[] bytes) {
     return decode(bytes, RaftCodec::message);
   }
 
-  private static RaftMessage message(RaftReader in) {
+  private static RaftMessage message(ByteReader in) {
     int type = in.u8();
     RaftMessage.Header header =
-        new RaftMessage.Header(new GroupId(in.uuid()), in.member(), in.member(), in.var());
+        new RaftMessage.Header(
+            new GroupId(new UUID(in.i64(), in.i64())), member(in), member(in), in.var());
     return switch (type) {
       case REQUEST_VOTE ->
           new RaftMessage.RequestVote(header, in.flag(), in.flag(), in.var(), in.var());
@@ -126,7 +132,7 @@ public final class RaftCodec {
       case APPEND_ENTRIES -> {
         long prevIndex = in.var();
         yield new RaftMessage.AppendEntries(
-            header, prevIndex, in.var(), in.var(), in.entries(prevIndex));
+            header, prevIndex, in.var(), in.var(), entries(in, prevIndex));
       }
       case APPEND_ACK -> new RaftMessage.AppendAck(header, in.var());
       case APPEND_REJECT -> new RaftMessage.AppendReject(header, in.var(), in.var(), in.var());
@@ -137,16 +143,16 @@ public final class RaftCodec {
               header,
               in.var(),
               in.var(),
-              in.membership(),
+              membership(in),
               in.varInt(),
               in.i32(),
               in.varInt(),
-              in.bytes());
+              Payload.of(in.varBytes()));
       case SNAPSHOT_PROGRESS -> new RaftMessage.SnapshotProgress(header, in.var(), in.varInt());
       case TIMEOUT_NOW -> new RaftMessage.TimeoutNow(header);
       case READ_REQUEST -> new RaftMessage.ReadRequest(header, in.i64());
       case READ_REPLY -> new RaftMessage.ReadReply(header, in.i64(), in.var());
-      default -> throw new MalformedRaft("unknown message type " + type);
+      default -> throw new MalformedBytes("unknown message type " + type);
     };
   }
 
@@ -154,14 +160,14 @@ public final class RaftCodec {
 
   /// The events of one [RaftEffect.Persist].
   public static byte[] encodeBatch(List<DurableEvent> events) {
-    RaftWriter out = new RaftWriter(HEAD_BYTES).u8(VERSION).var(events.size());
+    ByteWriter out = new ByteWriter(HEAD_BYTES).u8(VERSION).var(events.size());
     for (DurableEvent event : events) {
       switch (event) {
         case DurableEvent.HardState e -> vote(out.u8(HARD_STATE).var(e.term()), e.votedFor());
-        case DurableEvent.Appended e -> out.u8(APPENDED).var(e.prevIndex()).entries(e.entries());
-        case DurableEvent.SnapshotInstalled e -> out.u8(SNAPSHOT_INSTALLED).snapshot(e.snapshot());
+        case DurableEvent.Appended e -> entries(out.u8(APPENDED).var(e.prevIndex()), e.entries());
+        case DurableEvent.SnapshotInstalled e -> snapshot(out.u8(SNAPSHOT_INSTALLED), e.snapshot());
         case DurableEvent.Compacted e ->
-            out.u8(COMPACTED).snapshot(e.snapshot()).var(e.baseIndex());
+            snapshot(out.u8(COMPACTED), e.snapshot()).var(e.baseIndex());
       }
     }
     return out.toBytes();
@@ -180,34 +186,31 @@ public final class RaftCodec {
         });
   }
 
-  private static DurableEvent durableEvent(RaftReader in) {
+  private static DurableEvent durableEvent(ByteReader in) {
     int type = in.u8();
     return switch (type) {
-      case HARD_STATE -> new DurableEvent.HardState(in.var(), in.flag() ? in.member() : null);
+      case HARD_STATE -> new DurableEvent.HardState(in.var(), in.flag() ? member(in) : null);
       case APPENDED -> {
         long prevIndex = in.var();
-        yield new DurableEvent.Appended(prevIndex, in.entries(prevIndex));
+        yield new DurableEvent.Appended(prevIndex, entries(in, prevIndex));
       }
-      case SNAPSHOT_INSTALLED -> new DurableEvent.SnapshotInstalled(in.snapshot());
-      case COMPACTED -> new DurableEvent.Compacted(in.snapshot(), in.var());
-      default -> throw new MalformedRaft("unknown persisted event " + type);
+      case SNAPSHOT_INSTALLED -> new DurableEvent.SnapshotInstalled(snapshot(in));
+      case COMPACTED -> new DurableEvent.Compacted(snapshot(in), in.var());
+      default -> throw new MalformedBytes("unknown persisted event " + type);
     };
   }
 
-  private static RaftWriter vote(RaftWriter out, @Nullable MemberId votedFor) {
+  private static ByteWriter vote(ByteWriter out, @Nullable MemberId votedFor) {
     out.flag(votedFor != null);
-    return votedFor == null ? out : out.member(votedFor);
+    return votedFor == null ? out : member(out, votedFor);
   }
 
   /// A whole durable state, for a host whose log takes snapshots of itself.
   public static byte[] encodeState(DurableState state) {
-    RaftWriter out = new RaftWriter(HEAD_BYTES).u8(VERSION).var(state.term());
-    return vote(out, state.votedFor())
-        .snapshot(state.snapshot())
-        .var(state.baseIndex())
-        .var(state.baseTerm())
-        .entries(state.entries())
-        .toBytes();
+    ByteWriter out = new ByteWriter(HEAD_BYTES).u8(VERSION).var(state.term());
+    vote(out, state.votedFor());
+    snapshot(out, state.snapshot()).var(state.baseIndex()).var(state.baseTerm());
+    return entries(out, state.entries()).toBytes();
   }
 
   public static DurableState decodeState(byte[] bytes) {
@@ -215,35 +218,109 @@ public final class RaftCodec {
         bytes,
         in -> {
           long term = in.var();
-          MemberId votedFor = in.flag() ? in.member() : null;
-          Snapshot snapshot = in.snapshot();
+          MemberId votedFor = in.flag() ? member(in) : null;
+          Snapshot snapshot = snapshot(in);
           long baseIndex = in.var();
           return new DurableState(
-              term, votedFor, snapshot, baseIndex, in.var(), in.entries(baseIndex));
+              term, votedFor, snapshot, baseIndex, in.var(), entries(in, baseIndex));
         });
   }
 
   /// The payload of a [Entry.Kind#CONFIG] entry.
   public static Payload encodeMembership(Membership membership) {
-    return Payload.of(new RaftWriter(HEAD_BYTES).u8(VERSION).membership(membership).toBytes());
+    return Payload.of(membership(new ByteWriter(HEAD_BYTES).u8(VERSION), membership).toBytes());
   }
 
   public static Membership decodeMembership(Payload payload) {
-    return decode(payload.bytes(), RaftReader::membership);
+    return decode(payload.bytes(), RaftCodec::membership);
   }
 
-  private static <T> T decode(byte[] bytes, Function<RaftReader, T> body) {
+  // ---- fields
+
+  private static ByteWriter member(ByteWriter out, MemberId member) {
+    return out.var(member.node().value()).i64(member.incarnation().value());
+  }
+
+  private static MemberId member(ByteReader in) {
+    return new MemberId(new NodeId(in.varInt()), new StoreIncarnation(in.i64()));
+  }
+
+  private static ByteWriter membership(ByteWriter out, Membership membership) {
+    for (List<MemberId> members : List.of(membership.voters(), membership.observers())) {
+      out.var(members.size());
+      members.forEach(member -> member(out, member));
+    }
+    return out;
+  }
+
+  private static Membership membership(ByteReader in) {
+    return new Membership(members(in), members(in));
+  }
+
+  private static List<MemberId> members(ByteReader in) {
+    List<MemberId> members = new ArrayList<>();
+    for (int left = in.varCount(MEMBER_BYTES_MIN); left > 0; left--) {
+      members.add(member(in));
+    }
+    return members;
+  }
+
+  private static ByteWriter snapshot(ByteWriter out, Snapshot snapshot) {
+    out.var(snapshot.lastIndex()).var(snapshot.lastTerm());
+    return membership(out, snapshot.membership()).varBytes(snapshot.data().bytes());
+  }
+
+  private static Snapshot snapshot(ByteReader in) {
+    return new Snapshot(in.var(), in.var(), membership(in), Payload.of(in.varBytes()));
+  }
+
+  private static ByteWriter entries(ByteWriter out, List<Entry> entries) {
+    out.var(entries.size());
+    for (Entry entry : entries) {
+      int kind =
+          switch (entry.kind()) {
+            case NOOP -> 0;
+            case CONFIG -> 1;
+            case COMMAND -> 2;
+          };
+      out.var(entry.term()).u8(kind).varBytes(entry.payload().bytes());
+    }
+    return out;
+  }
+
+  /// @param prevIndex the index of the entry before the first one
+  private static List<Entry> entries(ByteReader in, long prevIndex) {
+    int count = in.varCount(ENTRY_BYTES_MIN);
+    List<Entry> entries = new ArrayList<>(count);
+    for (int i = 1; i <= count; i++) {
+      entries.add(
+          new Entry(
+              Math.addExact(prevIndex, i), in.var(), kind(in.u8()), Payload.of(in.varBytes())));
+    }
+    return entries;
+  }
+
+  private static Entry.Kind kind(int code) {
+    return switch (code) {
+      case 0 -> Entry.Kind.NOOP;
+      case 1 -> Entry.Kind.CONFIG;
+      case 2 -> Entry.Kind.COMMAND;
+      default -> throw new MalformedBytes("unknown entry kind " + code);
+    };
+  }
+
+  private static <T> T decode(byte[] bytes, Function<ByteReader, T> body) {
     try {
-      RaftReader in = new RaftReader(bytes);
+      ByteReader in = new ByteReader(bytes);
       int version = in.u8();
       if (version != VERSION) {
-        throw new MalformedRaft("version " + version + " is not known, only " + VERSION);
+        throw new MalformedBytes("version " + version + " is not known, only " + VERSION);
       }
       T decoded = body.apply(in);
       in.end();
       return decoded;
     } catch (IllegalArgumentException | ArithmeticException impossible) {
-      throw new MalformedRaft("impossible value: " + impossible.getMessage(), impossible);
+      throw new MalformedBytes("impossible value: " + impossible.getMessage(), impossible);
     }
   }
 }

@@ -1,9 +1,9 @@
 package io.floe.consensus.raft.sessions;
 
-import io.floe.consensus.raft.core.MalformedRaft;
 import io.floe.consensus.raft.core.Payload;
-import io.floe.consensus.raft.core.RaftReader;
-import io.floe.consensus.raft.core.RaftWriter;
+import io.floe.model.bytes.ByteReader;
+import io.floe.model.bytes.ByteWriter;
+import io.floe.model.bytes.MalformedBytes;
 
 /// A command of the log, as the state machine's host proposes it.
 ///
@@ -36,7 +36,7 @@ public sealed interface SessionCommand {
 
   /// The payload of the log entry.
   default Payload encode() {
-    RaftWriter out = new RaftWriter(40).u8(1);
+    ByteWriter out = new ByteWriter(40).u8(1);
     switch (this) {
       case Open open -> out.u8(1);
       case Execute execute ->
@@ -44,28 +44,30 @@ public sealed interface SessionCommand {
               .var(execute.session())
               .var(execute.sequence())
               .var(execute.answeredBelow())
-              .bytes(execute.command());
+              .varBytes(execute.command().bytes());
     }
     return Payload.of(out.toBytes());
   }
 
   /// Reads what [#encode()] wrote.
   ///
-  /// Errors: [MalformedRaft] for anything else.
+  /// Errors: [MalformedBytes] for anything else.
   static SessionCommand decode(Payload payload) {
-    RaftReader in = new RaftReader(payload.bytes());
+    ByteReader in = new ByteReader(payload.bytes());
     int version = in.u8();
     int type = in.u8();
     if (version != 1 || type < 1 || type > 2) {
-      throw new MalformedRaft("session command of version " + version + ", type " + type);
+      throw new MalformedBytes("session command of version " + version + ", type " + type);
     }
     try {
       SessionCommand command =
-          type == 1 ? new Open() : new Execute(in.var(), in.var(), in.var(), in.bytes());
+          type == 1
+              ? new Open()
+              : new Execute(in.var(), in.var(), in.var(), Payload.of(in.varBytes()));
       in.end();
       return command;
     } catch (IllegalArgumentException impossible) {
-      throw new MalformedRaft("session command: " + impossible.getMessage(), impossible);
+      throw new MalformedBytes("session command: " + impossible.getMessage(), impossible);
     }
   }
 }

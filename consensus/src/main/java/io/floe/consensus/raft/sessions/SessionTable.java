@@ -1,10 +1,10 @@
 package io.floe.consensus.raft.sessions;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.raft.core.MalformedRaft;
 import io.floe.consensus.raft.core.Payload;
-import io.floe.consensus.raft.core.RaftReader;
-import io.floe.consensus.raft.core.RaftWriter;
+import io.floe.model.bytes.ByteReader;
+import io.floe.model.bytes.ByteWriter;
+import io.floe.model.bytes.MalformedBytes;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -109,12 +109,12 @@ public final class SessionTable {
 
   /// The stored form. Equal tables have equal bytes.
   public Payload encode() {
-    RaftWriter out = new RaftWriter(1_024).u8(VERSION).var(sessions.size());
+    ByteWriter out = new ByteWriter(1_024).u8(VERSION).var(sessions.size());
     for (Map.Entry<Long, Session> entry : sessions.entrySet()) {
       Session session = entry.getValue();
       out.var(entry.getKey()).var(session.lastUsed).var(session.answeredBelow);
       out.var(session.answers.size());
-      session.answers.forEach((sequence, result) -> out.var(sequence).bytes(result));
+      session.answers.forEach((sequence, result) -> out.var(sequence).varBytes(result.bytes()));
     }
     return Payload.of(out.toBytes());
   }
@@ -122,13 +122,13 @@ public final class SessionTable {
   /// Becomes what [#encode()] wrote. With smaller bounds than the writer's the surplus goes by the
   /// same rule.
   ///
-  /// Errors: [MalformedRaft] for anything else; the table is then empty.
+  /// Errors: [MalformedBytes] for anything else; the table is then empty.
   public void restore(Payload encoded) {
     sessions.clear();
     byLastUse.clear();
     try {
-      read(new RaftReader(encoded.bytes()));
-    } catch (MalformedRaft malformed) {
+      read(new ByteReader(encoded.bytes()));
+    } catch (MalformedBytes malformed) {
       sessions.clear();
       byLastUse.clear();
       throw malformed;
@@ -138,10 +138,10 @@ public final class SessionTable {
     }
   }
 
-  private void read(RaftReader in) {
+  private void read(ByteReader in) {
     int version = in.u8();
     if (version != VERSION) {
-      throw new MalformedRaft("session table of version " + version);
+      throw new MalformedBytes("session table of version " + version);
     }
     int count = in.varInt();
     for (int i = 0; i < count; i++) {
@@ -150,10 +150,10 @@ public final class SessionTable {
       session.answeredBelow = in.var();
       int answers = in.varInt();
       for (int j = 0; j < answers; j++) {
-        session.answers.put(in.var(), in.bytes());
+        session.answers.put(in.var(), Payload.of(in.varBytes()));
       }
       if (sessions.put(id, session) != null || byLastUse.put(session.lastUsed, id) != null) {
-        throw new MalformedRaft("session " + id + " is there twice");
+        throw new MalformedBytes("session " + id + " is there twice");
       }
     }
     in.end();

@@ -10,6 +10,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -482,15 +483,15 @@ class MetadataCodecTest {
   @Test
   void refusesWhatANewerProgramWrote() {
     assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {7, 1, 0, 0}))
-        .isInstanceOf(MalformedMetadata.class)
+        .isInstanceOf(MalformedBytes.class)
         .hasMessage("metadata of format version 7; this program reads versions 1 to 6");
     assertThatThrownBy(() -> CommandCodec.decode(new byte[] {0, 1, 0, 0}))
-        .isInstanceOf(MalformedMetadata.class);
+        .isInstanceOf(MalformedBytes.class);
     assertThatThrownBy(() -> new MetadataSnapshot.Assembler().add(new byte[] {7, 1}))
-        .isInstanceOf(MalformedMetadata.class)
+        .isInstanceOf(MalformedBytes.class)
         .hasMessageContaining("version 7");
     assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {1, 77}))
-        .isInstanceOf(MalformedMetadata.class)
+        .isInstanceOf(MalformedBytes.class)
         .hasMessageContaining("unknown type 77");
   }
 
@@ -498,15 +499,15 @@ class MetadataCodecTest {
   void refusesHostileLengths() {
     byte[] hugeCount = HexFormat.of().parseHex("0105" + TOPIC + "00000002" + "7fffffff" + "00");
     assertThatThrownBy(() -> MetadataCodec.decode(hugeCount))
-        .isInstanceOf(MalformedMetadata.class)
+        .isInstanceOf(MalformedBytes.class)
         .hasMessageContaining("2147483647 elements");
     byte[] negative = HexFormat.of().parseHex("0105" + TOPIC + "00000002" + "ffffffff" + "00");
-    assertThatThrownBy(() -> MetadataCodec.decode(negative)).isInstanceOf(MalformedMetadata.class);
+    assertThatThrownBy(() -> MetadataCodec.decode(negative)).isInstanceOf(MalformedBytes.class);
     byte[] longText = HexFormat.of().parseHex("0101" + "ffff" + "61");
-    assertThatThrownBy(() -> MetadataCodec.decode(longText)).isInstanceOf(MalformedMetadata.class);
+    assertThatThrownBy(() -> MetadataCodec.decode(longText)).isInstanceOf(MalformedBytes.class);
     byte[] notUtf8 = HexFormat.of().parseHex("0101" + "0001" + "ff");
-    assertThatThrownBy(() -> MetadataCodec.decode(notUtf8)).isInstanceOf(MalformedMetadata.class);
+    assertThatThrownBy(() -> MetadataCodec.decode(notUtf8)).isInstanceOf(MalformedBytes.class);
     byte[] tooMuch = HexFormat.of().parseHex("0101" + "0001" + "61" + "00");
-    assertThatThrownBy(() -> MetadataCodec.decode(tooMuch)).isInstanceOf(MalformedMetadata.class);
+    assertThatThrownBy(() -> MetadataCodec.decode(tooMuch)).isInstanceOf(MalformedBytes.class);
   }
 }

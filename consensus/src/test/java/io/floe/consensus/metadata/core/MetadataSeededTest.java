@@ -4,6 +4,7 @@ import static io.floe.consensus.metadata.core.MetadataFixture.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.MetadataState;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -105,7 +106,7 @@ class MetadataSeededTest {
       bad[random.nextInt(bad.length)] = (byte) random.nextInt(256);
       try {
         MetadataCodec.decode(bad);
-      } catch (MalformedMetadata expected) {
+      } catch (MalformedBytes expected) {
         refused++;
       }
     }
@@ -125,7 +126,7 @@ class MetadataSeededTest {
       bad[random.nextInt(bad.length)] = (byte) random.nextInt(256);
       try {
         CommandCodec.decode(bad);
-      } catch (MalformedMetadata expected) {
+      } catch (MalformedBytes expected) {
         refused++;
       }
     }
@@ -137,7 +138,7 @@ class MetadataSeededTest {
       assertThat(CommandCodec.decodeResult(CommandCodec.encodeResult(result))).isEqualTo(result);
     }
     assertThatThrownBy(() -> CommandCodec.decodeResult(new byte[] {1, 99}))
-        .isInstanceOf(MalformedMetadata.class);
+        .isInstanceOf(MalformedBytes.class);
   }
 
   @Test
@@ -153,10 +154,10 @@ class MetadataSeededTest {
     for (int missing = 0; missing < chunks.size(); missing++) {
       List<byte[]> less = new ArrayList<>(chunks);
       less.remove(missing);
-      assertThatThrownBy(() -> assemble(less)).isInstanceOf(MalformedMetadata.class);
+      assertThatThrownBy(() -> assemble(less)).isInstanceOf(MalformedBytes.class);
       List<byte[]> more = new ArrayList<>(chunks);
       more.add(missing, chunks.get(missing));
-      assertThatThrownBy(() -> assemble(more)).isInstanceOf(MalformedMetadata.class);
+      assertThatThrownBy(() -> assemble(more)).isInstanceOf(MalformedBytes.class);
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.bytes.MalformedBytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -179,7 +180,7 @@ class RaftCodecTest {
         } else {
           RaftCodec.decodeBatch(damaged);
         }
-      } catch (MalformedRaft malformed) {
+      } catch (MalformedBytes malformed) {
         refused++;
       } catch (RuntimeException | OutOfMemoryError other) {
         throw new AssertionError("seed " + seed, other);
@@ -207,7 +208,7 @@ class RaftCodecTest {
     byte[] bytes = RaftCodec.encodeBatch(List.of(new DurableEvent.HardState(1, null)));
     bytes[0] = 2;
     assertThatThrownBy(() -> RaftCodec.decodeBatch(bytes))
-        .isInstanceOf(MalformedRaft.class)
+        .isInstanceOf(MalformedBytes.class)
         .hasMessageContaining("version 2");
   }
 
@@ -215,7 +216,7 @@ class RaftCodecTest {
   void refusesACountThatTheBytesCannotHold() {
     byte[] bytes = HexFormat.of().parseHex("0101" + "02" + "00" + "ffffffff07");
     assertThatThrownBy(() -> RaftCodec.decodeBatch(bytes))
-        .isInstanceOf(MalformedRaft.class)
+        .isInstanceOf(MalformedBytes.class)
         .hasMessageContaining("cannot be in the 0 bytes");
   }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.raft.core.MalformedRaft;
 import io.floe.consensus.raft.core.Payload;
+import io.floe.model.bytes.MalformedBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,10 +134,11 @@ class SessionTableTest {
     assertThat(SessionCommand.decode(new SessionCommand.Open().encode()))
         .isEqualTo(new SessionCommand.Open());
     for (String bad : List.of("", "\1", "\1\3", "\2\1", "\1\2\1\1\2\0", "\1\1\1")) {
-      assertThatThrownBy(() -> SessionCommand.decode(bytes(bad))).isInstanceOf(MalformedRaft.class);
+      assertThatThrownBy(() -> SessionCommand.decode(bytes(bad)))
+          .isInstanceOf(MalformedBytes.class);
     }
     assertThatThrownBy(() -> table.restore(bytes("\1\2\5\5\0\0\5\6\0\0")))
-        .isInstanceOf(MalformedRaft.class);
+        .isInstanceOf(MalformedBytes.class);
     assertThat(table.size()).isZero();
   }
 }
