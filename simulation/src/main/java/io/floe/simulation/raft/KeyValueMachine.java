@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The replicated state machine of a simulation: registers with client sessions around them.
 final class KeyValueMachine {
-  private static final int SESSIONS_MAX = 5;
+  private static final int SESSIONS_MAX = 4;
   static final int ANSWERS_MAX = 8;
 
   private final @Nullable RaftBug bug;

@@ -36,7 +36,9 @@ final class SimulatedOperator {
       case 2, 3, 4 -> {
         MemberId target = any(membership.members());
         // Only the leader is asked: a forwarded request could arrive when it is no longer harmless.
-        if (isAlive(target) && keepsQuorumWithout(membership, target)) {
+        if (isAlive(target)
+            && keepsQuorumWithout(membership, target)
+            && (!target.equals(leader.id()) || survivesLossOf(membership, target))) {
           leader.change(Kind.REMOVE_NODE, target.node(), this::tell);
         }
       }
@@ -78,6 +80,11 @@ final class SimulatedOperator {
 
   /// Replaces the disk of a member, when no change is pending and the quorum survives.
   void wipeOne() {
+    if (members.stream()
+        .map(SimulatedMember::core)
+        .noneMatch(core -> core != null && core.commitIndex() > 1)) {
+      return; // The founder may have the only copy of the first membership.
+    }
     SimulatedMember victim = any(members);
     for (SimulatedMember member : members) {
       RaftCore core = member.core();
@@ -86,12 +93,16 @@ final class SimulatedOperator {
       }
       // A removed member may not know it yet, so its outdated membership must survive too.
       if (!core.membership().members().isEmpty()
-          && !(core.isMembershipCommitted()
-              && hasQuorum(core.membership(), id -> isAlive(id) && !id.equals(victim.id())))) {
+          && !(core.isMembershipCommitted() && survivesLossOf(core.membership(), victim.id()))) {
         return;
       }
     }
     victim.wipe();
+  }
+
+  /// A leader must not remove itself otherwise: see the limit in `docs/internals/raft.md`.
+  private boolean survivesLossOf(Membership membership, MemberId lost) {
+    return hasQuorum(membership, id -> isAlive(id) && !id.equals(lost));
   }
 
   /// Dead observers count as voters, because the leader may promote one before it notices.

@@ -39,7 +39,8 @@ class PlantedRaftBugsSimulationTest {
     return switch (bug) {
       case VOTE_NOT_PERSISTED, ACK_BEFORE_SYNC, ACKS_MORE_THAN_IT_HAS -> List.of("R9");
       case FAILED_PERSIST_IGNORED -> List.of("R9", "durable log");
-      case TWO_VOTES_IN_A_TERM -> List.of("R3");
+      // R9 sees the second vote when the disk names another candidate.
+      case TWO_VOTES_IN_A_TERM -> List.of("R3", "R9");
       case VOTES_FOR_A_LOG_THAT_IS_BEHIND -> List.of("R5");
       case COMMITS_AN_OLDER_TERM_BY_COUNTING -> List.of("R5", "R6");
       case LATE_MESSAGE_CUTS_OFF_COMMITTED_ENTRIES -> List.of("R5", "R7", "R9");

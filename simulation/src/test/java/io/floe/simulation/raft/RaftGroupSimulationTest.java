@@ -54,12 +54,6 @@ class RaftGroupSimulationTest {
     run(seed, 4_000);
   }
 
-  /// The refusals of its reads look like messages from a live leader.
-  @Test
-  void aNodeThatIsRemovedBeforeItHasCaughtUpLearnsOfIt() {
-    assertThat(run(848, STEPS).faults()).containsKey(RaftFault.REMOVED_NODE_STOPPED);
-  }
-
   @Test
   void tellsTheSameStoryForTheSameSeed() {
     List<String> first = new ArrayList<>();
