@@ -34,7 +34,7 @@ final class AeronTransport implements Transport {
     this.runner =
         new AgentRunner(
             agent.idle(),
-            e -> LOG.atError().setCause(e).log("An error of the transport's thread"),
+            e -> LOG.atError().setCause(e).log("Error on the transport thread"),
             null,
             agent);
   }
@@ -149,7 +149,7 @@ final class AeronTransport implements Transport {
     try {
       task.run();
     } catch (RuntimeException e) {
-      LOG.atError().setCause(e).log("A task of whenWritable failed");
+      LOG.atError().setCause(e).log("A whenWritable task failed");
     }
   }
 

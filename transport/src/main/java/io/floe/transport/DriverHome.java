@@ -183,7 +183,7 @@ final class DriverHome implements AutoCloseable {
     try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, PREFIX + "*")) {
       for (Path path : found) {
         if (!OURS.contains(path) && isLeftOver(path)) {
-          LOG.atInfo().log("Removing {}, which a process left that is gone", path);
+          LOG.atInfo().log("Removing {}, left by a process that has ended", path);
           delete(path);
         }
       }
@@ -257,7 +257,7 @@ final class DriverHome implements AutoCloseable {
           });
     } catch (NoSuchFileException e) {
       // Somebody else removed it at the same time.
-      LOG.trace("{} is gone already", directory);
+      LOG.trace("{} is already deleted", directory);
     } catch (IOException e) {
       LOG.atWarn().setCause(e).log("Deleting {} failed", directory);
     }

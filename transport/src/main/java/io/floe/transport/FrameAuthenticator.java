@@ -100,7 +100,7 @@ abstract sealed class FrameAuthenticator {
     private final SecretKeySpec key;
     private final Cipher cipher;
     private final byte[] nonce = new byte[12];
-    private long sealed;
+    private long encrypted;
 
     Gcm(byte[] key) {
       this.key = new SecretKeySpec(key, "AES");
@@ -124,9 +124,9 @@ abstract sealed class FrameAuthenticator {
     /// Puts the nonce into the header, and header, sealed payload and tag into the target.
     ///
     /// @param first part of the payload; position and limit stay as they are
-    void seal(byte[] header, ByteBuffer first, ByteBuffer[] parts, byte[] target) {
+    void encrypt(byte[] header, ByteBuffer first, ByteBuffer[] parts, byte[] target) {
       try {
-        putNonce(header, ++sealed);
+        putNonce(header, ++encrypted);
         System.arraycopy(header, 0, target, 0, FrameHeader.BYTES);
         begin(Cipher.ENCRYPT_MODE, header);
         ByteBuffer out =
@@ -137,14 +137,14 @@ abstract sealed class FrameAuthenticator {
         }
         cipher.doFinal(ByteBuffer.allocate(0), out);
       } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("a frame could not be sealed", e);
+        throw new IllegalStateException("a frame could not be encrypted", e);
       }
     }
 
     /// Opens `length` bytes, the tag included.
     ///
     /// @return whether they are authentic; if not, the target's bytes mean nothing
-    boolean open(
+    boolean decrypt(
         byte[] header, byte[] source, int offset, int length, byte[] target, int position) {
       try {
         begin(Cipher.DECRYPT_MODE, header);
@@ -153,7 +153,7 @@ abstract sealed class FrameAuthenticator {
       } catch (AEADBadTagException e) {
         return false;
       } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("a frame could not be opened", e);
+        throw new IllegalStateException("a frame could not be decrypted", e);
       }
     }
 

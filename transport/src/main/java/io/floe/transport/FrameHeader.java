@@ -15,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 ///    +-------+-------+-------+-------+-------+-------+-------+-------+
 /// 16 |   cluster: first 8 bytes of SHA-256 of the cluster id         |
 ///    +-------+-------+-------+-------+-------+-------+-------+-------+
-/// 24 |   session id (0 in a greeting)                                |
+/// 24 |   session id (0 in a handshake)                                |
 ///    +-------+-------+-------+-------+-------+-------+-------+-------+
 /// 32 |   sequence: of the sender, in this session and lane           |
 ///    +-------+-------+-------+-------+-------+-------+-------+-------+

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// 64 length of the cluster id (1) | 65 cluster id
 /// ```
 ///
-/// Little-endian. A greeting that echoes our nonce was made for us and just now.
+/// Little-endian. A handshake that echoes our nonce was made for us and just now.
 ///
 /// @param toNode whom the sender believes to speak to
 /// @param incarnation the sender's process
 /// @param toIncarnation newest process of the receiver that the sender heard of; 0: none
 /// @param messageBytesMax longest message that the sender takes
 /// @param nonce 16 random bytes, for one session
-/// @param echo the nonce of the receiver's latest greeting; zeros before there was one
+/// @param echo the nonce of the receiver's latest handshake; zeros before there was one
 /// @param session id of the session with the receiver that is up at the sender; 0: none, so that
 ///   the sender wants one
 record Handshake(
@@ -45,7 +45,7 @@ record Handshake(
     return out.put((byte) id.length).put(id).array();
   }
 
-  /// Reads a greeting; null if the bytes are none.
+  /// Reads a handshake; null if the bytes are none.
   static @Nullable Handshake decode(byte[] bytes, int length) {
     ByteBuffer in = ByteBuffer.wrap(bytes, 0, length).order(ByteOrder.LITTLE_ENDIAN);
     try {

@@ -9,7 +9,7 @@ public enum HandshakeRefusal {
   WRONG_CLUSTER,
   /// It authenticates in another way, or not at all.
   WRONG_AUTHENTICATION,
-  /// Its greeting is not sealed with our key: it has another key, or somebody forges.
+  /// Its handshake is not sealed with our key: it has another key, or somebody forges.
   WRONG_KEY,
   /// It believes that this node is another one: an address is wrong.
   WRONG_NODE,
@@ -21,6 +21,6 @@ public enum HandshakeRefusal {
   OLD_INCARNATION,
   /// It knows a newer process of this very node: this one should not run any more.
   NEWER_SELF,
-  /// Its greeting makes no sense: a fault of the program at the other end.
+  /// Its handshake makes no sense: a fault of the program at the other end.
   MALFORMED
 }

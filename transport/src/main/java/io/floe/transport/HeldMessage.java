@@ -80,7 +80,7 @@ final class HeldMessage implements Received {
       budget.giveBack(charge);
       pool.give(array);
     } else if (state.get() == State.RELEASED) {
-      throw new IllegalStateException("the message was released before");
+      throw new IllegalStateException("the message is already released");
     }
   }
 

@@ -24,7 +24,7 @@ final class Inbound implements ControlledFragmentHandler {
 
     void onHandshake(FrameHeader header, byte[] payload, int length, byte[] tag);
 
-    /// A greeting with a header that rules out everything else.
+    /// A handshake with a header that rules out everything else.
     void onAlien(FrameHeader header, HandshakeRefusal reason, String detail);
 
     void onFrameRefused();
@@ -330,12 +330,12 @@ final class Inbound implements ControlledFragmentHandler {
       case FrameAuthenticator.Hmac hmac ->
           hmac.matches(header.bytes(), target, position, length, tag);
       case FrameAuthenticator.Gcm gcm -> {
-        int sealed = length + FrameAuthenticator.TAG_BYTES;
+        int encrypted = length + FrameAuthenticator.TAG_BYTES;
         if (isOfMessage) {
-          yield gcm.open(header.bytes(), scratch, 0, sealed, target, position);
+          yield gcm.decrypt(header.bytes(), scratch, 0, encrypted, target, position);
         }
         byte[] plain = new byte[length];
-        boolean isOpen = gcm.open(header.bytes(), scratch, 0, sealed, plain, 0);
+        boolean isOpen = gcm.decrypt(header.bytes(), scratch, 0, encrypted, plain, 0);
         System.arraycopy(plain, 0, scratch, 0, length);
         yield isOpen;
       }
@@ -373,7 +373,7 @@ final class Inbound implements ControlledFragmentHandler {
       receiver.onFrameRefused();
       frame = Frame.DROPPED;
     } else {
-      spoil("a frame has another length than it says");
+      spoil("the length of a frame differs from its header");
     }
   }
 

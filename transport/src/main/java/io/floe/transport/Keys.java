@@ -8,7 +8,7 @@ import java.security.NoSuchAlgorithmException;
 import javax.crypto.KDF;
 import javax.crypto.spec.HKDFParameterSpec;
 
-/// What is derived from the cluster's key: with HKDF-SHA-256, one key for greetings and one for
+/// What is derived from the cluster's key: with HKDF-SHA-256, one key for handshakes and one for
 /// each session, direction and lane. A session's keys hang on random numbers of both ends, so that
 /// frames of another session never fit, whoever sends them again.
 ///
@@ -34,7 +34,7 @@ final class Keys {
   }
 
   FrameAuthenticator handshake() {
-    // Greetings are not secret: GCM has no nonce yet that is sure to be new.
+    // Handshakes are not secret: GCM has no nonce yet that is sure to be new.
     return mode == Authentication.Mode.NONE
         ? new FrameAuthenticator.None()
         : new FrameAuthenticator.Hmac(
@@ -81,7 +81,7 @@ final class Keys {
       return id == 0 ? 1 : id;
     }
 
-    FrameAuthenticator seal(int senderNode, int lane) {
+    FrameAuthenticator authenticator(int senderNode, int lane) {
       byte[] info =
           ByteBuffer.allocate(8).put(ascii("key")).putInt(senderNode).put((byte) lane).array();
       return FrameAuthenticator.of(mode, derive(transcript, info, FrameAuthenticator.KEY_BYTES));

@@ -5,7 +5,7 @@ final class Lane {
   static final int CONTROL = 0;
   static final int COUNT = 4;
 
-  /// Greetings are small; this is the least that Aeron has.
+  /// Handshakes are small; this is the least that Aeron has.
   static final int CONTROL_TERM_BYTES = 64 << 10;
 
   private static final int STREAM_ID_BASE = 0x466C_0000;

@@ -215,7 +215,7 @@ final class MediaPlane implements AutoCloseable {
               probe.getOption(StandardSocketOptions.SO_RCVBUF),
               probe.getOption(StandardSocketOptions.SO_SNDBUF)));
     } catch (IOException e) {
-      LOG.atWarn().setCause(e).log("The kernel's socket buffers could not be asked for");
+      LOG.atWarn().setCause(e).log("Could not read the kernel's socket buffer sizes");
       return 128 << 10;
     }
   }

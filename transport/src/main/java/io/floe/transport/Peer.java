@@ -19,15 +19,15 @@ import org.slf4j.LoggerFactory;
 ///
 /// # How a session comes about
 ///
-/// 1. While there is none, each end sends greetings on the control lane, every quarter of a second,
-///    with a random number (*nonce*) that it has never used before and with the nonce that it heard
-///    of the other (*echo*).
-/// 2. A greeting that echoes our nonce was made for us and just now: with it both nonces are known,
-///    and from them the session's id and keys. It is answered once, so that the other end gets as
-///    far. One that does not is answered with our own nonce and changes nothing: an old greeting
-///    that somebody sends again cannot end a session, nor bring one back. A greeting also names the
-///    session that its sender has; one from an end that has the same session as this end asks for
-///    nothing.
+/// 1. While there is none, each end sends handshakes on the control lane, every quarter of a
+///    second, with a random number (*nonce*) that it has never used before and with the nonce that
+///    it heard of the other (*echo*).
+/// 2. A handshake that echoes our nonce was made for us and just now: with it both nonces are
+///    known, and from them the session's id and keys. It is answered once, so that the other end
+///    gets as far. One that does not is answered with our own nonce and changes nothing: an old
+///    handshake that somebody sends again cannot end a session, nor bring one back. A handshake
+///    also names the session that its sender has; one from an end that has the same session as this
+///    end asks for nothing.
 /// 3. Behind that answer each end sends `OPEN` on the control lane; who has got the other's knows
 ///    that the session is known there, and sends `OPEN` as the first frame on every other lane. An
 ///    end that has sent all of its own and got all of the other's is *up*: now every lane works in
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /// # How it ends
 ///
 /// A lane without a receiver, an image that is gone, silence, a frame that is not authentic or out
-/// of sequence, a farewell, a fresh greeting of a peer that began anew, another address, a driver
+/// of sequence, a farewell, a fresh handshake of a peer that began anew, another address, a driver
 /// that broke. Whichever end finds out greets, and the other one follows.
 ///
 /// The publications outlive sessions: frames of an old session that are still in them are dropped
@@ -63,7 +63,7 @@ final class Peer {
       TransportSettings settings,
       TransportListener listener,
       Keys keys,
-      FrameAuthenticator handshakeSeal,
+      FrameAuthenticator handshakeAuthenticator,
       long cluster,
       SecureRandom random,
       SessionNumbers numbers,
@@ -92,7 +92,7 @@ final class Peer {
   private @Nullable Session forming;
   private @Nullable Session current;
   private boolean mustAnswer;
-  private long greetedNanos;
+  private long handshakeSentNanos;
   private long aliveNanos;
   private long peerStampNanos;
   private long peerStampHeardNanos;
@@ -114,7 +114,7 @@ final class Peer {
     this.ownNonce = newNonce();
     this.messageBytesMax = shared.settings().messageBytesMax();
     long now = System.nanoTime();
-    this.greetedNanos = now - HANDSHAKE_NANOS;
+    this.handshakeSentNanos = now - HANDSHAKE_NANOS;
     this.aliveNanos = now;
     for (int lane = 0; lane < Lane.COUNT; lane++) {
       send[lane] = new SendLane(lane, shared.settings(), shared.cluster());
@@ -176,7 +176,7 @@ final class Peer {
     return forming != null && forming.id() == id ? forming : null;
   }
 
-  /// One round: publications, signs of life, greetings.
+  /// One round: publications, signs of life, handshakes.
   void tick(MediaPlane plane, long now) {
     preparePublications(plane, now);
     if (current != null) {
@@ -184,10 +184,10 @@ final class Peer {
     }
     boolean isDue =
         mustAnswer
-            ? now - greetedNanos >= ANSWER_NANOS
-            : current == null && now - greetedNanos >= HANDSHAKE_NANOS;
+            ? now - handshakeSentNanos >= ANSWER_NANOS
+            : current == null && now - handshakeSentNanos >= HANDSHAKE_NANOS;
     if (isDue && send[Lane.CONTROL].isConnected()) {
-      greet(now);
+      sendHandshake(now);
     }
     if (forming != null) {
       tickForming(forming, now);
@@ -220,7 +220,7 @@ final class Peer {
       try {
         task.run();
       } catch (RuntimeException e) {
-        LOG.atError().addKeyValue("peer", node).setCause(e).log("A task of whenWritable failed");
+        LOG.atError().addKeyValue("peer", node).setCause(e).log("A whenWritable task failed");
       }
     }
     return count;
@@ -265,7 +265,7 @@ final class Peer {
             .addKeyValue("peer", node)
             .addKeyValue("address", address)
             .addKeyValue("cause", text)
-            .log("The driver cannot send to the peer; tried again every second");
+            .log("The driver cannot send to the peer; retrying every second");
       }
     }
   }
@@ -405,7 +405,7 @@ final class Peer {
     }
   }
 
-  private void greet(long now) {
+  private void sendHandshake(long now) {
     Handshake handshake =
         new Handshake(
             node.value(),
@@ -417,8 +417,11 @@ final class Peer {
             current == null ? 0 : current.id(),
             shared.settings().clusterId());
     if (send[Lane.CONTROL].outside(
-        FrameHeader.HANDSHAKE, shared.handshakeSeal(), 0, ByteBuffer.wrap(handshake.encode()))) {
-      greetedNanos = now;
+        FrameHeader.HANDSHAKE,
+        shared.handshakeAuthenticator(),
+        0,
+        ByteBuffer.wrap(handshake.encode()))) {
+      handshakeSentNanos = now;
       mustAnswer = false;
       if (forming != null) {
         forming.answered();
@@ -426,7 +429,7 @@ final class Peer {
     }
   }
 
-  /// A greeting that is authentic and for this node.
+  /// A handshake that is authentic and for this node.
   void onHandshake(Handshake handshake) {
     newestIncarnation = Math.max(newestIncarnation, handshake.incarnation());
     if (current != null && (current.id() == handshake.session() || current.isMadeBy(handshake))) {
@@ -493,12 +496,15 @@ final class Peer {
   }
 
   void onSpoiled(Session session, String cause) {
-    LOG.atWarn().addKeyValue("peer", node).addKeyValue("cause", cause).log("A lane is spoiled");
+    LOG.atWarn()
+        .addKeyValue("peer", node)
+        .addKeyValue("cause", cause)
+        .log("Rejected a frame; ending the session");
     end(session, cause);
   }
 
   void onImageGone(Session session, int lane) {
-    end(session, "lane " + Lane.name(lane) + " does not come in any more");
+    end(session, "lane " + Lane.name(lane) + " is no longer received");
   }
 
   void onHeard() {
@@ -512,8 +518,11 @@ final class Peer {
       shared.listener().onMessage(node, Lane.kind(lane), message);
     } catch (RuntimeException e) {
       message.abandon();
-      LOG.atError().addKeyValue("peer", node).setCause(e).log("The listener failed with a message");
-      end(session, "the listener failed with a message: " + e);
+      LOG.atError()
+          .addKeyValue("peer", node)
+          .setCause(e)
+          .log("The listener failed to handle a message");
+      end(session, "the listener failed to handle a message: " + e);
     }
   }
 

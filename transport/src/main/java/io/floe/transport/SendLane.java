@@ -50,7 +50,7 @@ final class SendLane {
   // Written under the lock, the publication by the transport's thread only; read by that thread
   // without it, so that it never waits for a copy.
   private volatile @Nullable ExclusivePublication publication;
-  private volatile @Nullable FrameAuthenticator seal;
+  private volatile @Nullable FrameAuthenticator authenticator;
   private volatile boolean isBroken;
 
   /// A long message of which pieces are still to go.
@@ -80,7 +80,7 @@ final class SendLane {
       length += part.remaining();
     }
     synchronized (this) {
-      FrameAuthenticator by = seal;
+      FrameAuthenticator by = authenticator;
       ExclusivePublication to = publication;
       if (length > (by == null ? ownMessageBytesMax : messageBytesMax)) {
         return Offer.TOO_LARGE;
@@ -140,7 +140,7 @@ final class SendLane {
   /// @return whether anything went
   synchronized boolean pump() {
     byte[] message = pieces;
-    FrameAuthenticator by = seal;
+    FrameAuthenticator by = authenticator;
     ExclusivePublication to = publication;
     if (message == null || by == null || to == null || isBroken) {
       return false;
@@ -166,7 +166,7 @@ final class SendLane {
 
   /// Sends a frame of the session itself, with the lane's next sequence.
   synchronized boolean control(int kind, ByteBuffer payload) {
-    FrameAuthenticator by = seal;
+    FrameAuthenticator by = authenticator;
     ExclusivePublication to = publication;
     int length = payload.remaining();
     return by != null
@@ -226,7 +226,7 @@ final class SendLane {
       if (by instanceof FrameAuthenticator.Gcm gcm) {
         int length = FrameHeader.BYTES + payload + FrameAuthenticator.TAG_BYTES;
         byte[] bytes = scratch(length);
-        gcm.seal(header.bytes(), first, parts, bytes);
+        gcm.encrypt(header.bytes(), first, parts, bytes);
         int tries = 0;
         do {
           position = to.offer(scratchBuffer, 0, length);
@@ -340,14 +340,14 @@ final class SendLane {
 
   /// Begins a session whose opening frame, with sequence 0, is in the log already.
   synchronized void attach(FrameAuthenticator by, long toSession, int bytesMax) {
-    seal = by;
+    authenticator = by;
     session = toSession;
     nextSequence = 1;
     messageBytesMax = bytesMax;
   }
 
   synchronized void detach() {
-    seal = null;
+    authenticator = null;
     pieces = null;
   }
 
@@ -357,7 +357,11 @@ final class SendLane {
 
   boolean isWritable() {
     ExclusivePublication to = publication;
-    return seal != null && pieces == null && !isBroken && to != null && to.availableWindow() > 0;
+    return authenticator != null
+        && pieces == null
+        && !isBroken
+        && to != null
+        && to.availableWindow() > 0;
   }
 
   void await(Runnable task) {

@@ -53,12 +53,12 @@ final class Session {
     Keys.Session derived = keys.session(own, other);
     this.id = derived.id();
     for (int lane = 0; lane < Lane.COUNT; lane++) {
-      out[lane] = derived.seal(own.node(), lane);
-      in[lane] = derived.seal(other.node(), lane);
+      out[lane] = derived.authenticator(own.node(), lane);
+      in[lane] = derived.authenticator(other.node(), lane);
     }
   }
 
-  /// Whether a greeting is of the two that made this session.
+  /// Whether a handshake is of the two that made this session.
   boolean isMadeBy(Handshake handshake) {
     return handshake.nonce().equals(peerNonce) && handshake.echo().equals(ownNonce);
   }
@@ -132,7 +132,7 @@ final class Session {
     bound[lane] = inbound;
   }
 
-  /// Whether our greeting went out that lets the peer form this session.
+  /// Whether our handshake went out that lets the peer form this session.
   boolean isAnswered() {
     return isAnswered;
   }

@@ -368,7 +368,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
       lastAeronError = text;
       LOG.atWarn().addKeyValue("cause", text).log("Aeron reports an error");
     }
-    LOG.atDebug().setCause(e).log("Aeron's error");
+    LOG.atDebug().setCause(e).log("Aeron error");
   }
 
   private void unmap() {
@@ -379,9 +379,9 @@ final class TransportAgent implements Agent, Inbound.Receiver {
 
   private void breakPlane(@Nullable RuntimeException cause) {
     long now = System.nanoTime();
-    String what = cause == null ? "the media driver or its client broke" : cause.toString();
-    LOG.atWarn().addKeyValue("cause", what).setCause(cause).log("The media driver is started anew");
-    closePlane("the media driver broke");
+    String what = cause == null ? "the media driver or its client failed" : cause.toString();
+    LOG.atWarn().addKeyValue("cause", what).setCause(cause).log("Restarting the media driver");
+    closePlane("the media driver failed");
     restarts.incrementAndGet();
     brokenNanos = now;
     nextLaunchNanos = now;
@@ -391,7 +391,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
     if (restartNanos.size() > RESTARTS_PER_MINUTE_MAX) {
       fail(
           new IllegalStateException(
-              "the media driver broke " + restartNanos.size() + " times within a minute", cause));
+              "the media driver failed " + restartNanos.size() + " times within a minute", cause));
     }
   }
 
@@ -422,11 +422,11 @@ final class TransportAgent implements Agent, Inbound.Receiver {
     }
     try {
       plane = launchPlane();
-      LOG.atInfo().log("The media driver runs again on {}", address);
+      LOG.atInfo().log("The media driver restarted on {}", address);
     } catch (RuntimeException e) {
       LOG.atWarn()
           .addKeyValue("cause", e.toString())
-          .log("The media driver does not start; tried again");
+          .log("The media driver failed to start; retrying");
       if (now - brokenNanos > RESTART_NANOS_MAX) {
         fail(e);
         return 1;
@@ -455,7 +455,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   @Override
   public void onClose() {
     if (!isClosing) {
-      fail(new IllegalStateException("somebody interrupted the transport's thread"));
+      fail(new IllegalStateException("the transport thread was interrupted"));
     }
     boolean hasLeft = false;
     for (Peer peer : peers.values()) {
@@ -488,15 +488,18 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   @Override
   public void onHandshake(FrameHeader header, byte[] payload, int length, byte[] tag) {
     int sender = header.sender();
-    if (shared.handshakeSeal() instanceof FrameAuthenticator.Hmac hmac
+    if (shared.handshakeAuthenticator() instanceof FrameAuthenticator.Hmac hmac
         && !hmac.matches(header.bytes(), payload, 0, length, tag)) {
       framesRefused.incrementAndGet();
-      refuse(sender, HandshakeRefusal.WRONG_KEY, "its greeting is not sealed with this node's key");
+      refuse(
+          sender,
+          HandshakeRefusal.WRONG_KEY,
+          "its handshake is not authenticated with this node's key");
       return;
     }
     Handshake handshake = Handshake.decode(payload, length);
     if (handshake == null) {
-      refuse(sender, HandshakeRefusal.MALFORMED, "its greeting makes no sense");
+      refuse(sender, HandshakeRefusal.MALFORMED, "its handshake is malformed");
       return;
     }
     if (!MessageDigest.isEqual(
@@ -510,7 +513,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
       refuse(
           sender,
           HandshakeRefusal.WRONG_NODE,
-          "it looks for node " + handshake.toNode() + " at the address of node " + own);
+          "it expects node " + handshake.toNode() + " at the address of node " + own);
       return;
     }
     if (sender == own) {
@@ -530,7 +533,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
     }
     Peer peer = peers.get(sender);
     if (peer == null) {
-      refuse(sender, HandshakeRefusal.UNKNOWN_NODE, "it is no peer of this node");
+      refuse(sender, HandshakeRefusal.UNKNOWN_NODE, "it is not a peer of this node");
       return;
     }
     if (handshake.incarnation() < peer.newestIncarnation()) {

@@ -12,7 +12,7 @@ import java.util.Map;
 /// @param driverRestarts how often the driver was started anew after an error
 /// @param framesOfOtherSessions frames dropped because their session is over or was never here
 /// @param framesRefused frames dropped because they were malformed, forged or of a stranger
-/// @param handshakesRefused greetings refused
+/// @param handshakesRefused handshakes refused
 public record TransportStatistics(
     Map<NodeId, Peer> peers,
     long naksSent,

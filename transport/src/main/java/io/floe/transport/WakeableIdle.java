@@ -23,14 +23,14 @@ import org.agrona.concurrent.IdleStrategy;
 /// Thread-safety: [#wake()] and [#watch] from any thread, the rest from the one that idles.
 final class WakeableIdle implements IdleStrategy, AutoCloseable {
   /// Rounds without work before the thread goes to sleep.
-  private static final int LOOKS = 3;
+  private static final int CHECKS = 3;
 
   private final Selector selector;
   private final long pauseMillisMin;
   private final long pauseMillisMax;
   private final Runnable afterWork;
   private final AtomicBoolean isGoingToSleep = new AtomicBoolean();
-  private int looks;
+  private int checks;
   private long pauseMillis;
 
   /// @param afterWork runs after each round that did something: wakes who may go on now
@@ -46,7 +46,7 @@ final class WakeableIdle implements IdleStrategy, AutoCloseable {
     try {
       this.selector = Selector.open();
     } catch (IOException e) {
-      throw new UncheckedIOException("the kernel gives no selector", e);
+      throw new UncheckedIOException("cannot open a selector", e);
     }
   }
 
@@ -75,8 +75,8 @@ final class WakeableIdle implements IdleStrategy, AutoCloseable {
 
   @Override
   public void idle() {
-    if (looks < LOOKS) {
-      looks++;
+    if (checks < CHECKS) {
+      checks++;
       Thread.onSpinWait();
     } else if (!isGoingToSleep.get()) {
       isGoingToSleep.set(true);
@@ -99,7 +99,7 @@ final class WakeableIdle implements IdleStrategy, AutoCloseable {
 
   @Override
   public void reset() {
-    looks = 0;
+    checks = 0;
     pauseMillis = pauseMillisMin;
     isGoingToSleep.set(false);
   }

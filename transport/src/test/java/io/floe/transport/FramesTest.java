@@ -60,7 +60,7 @@ class FramesTest {
   }
 
   @Test
-  void theGreetingHasTheseBytes() {
+  void theHandshakeHasTheseBytes() {
     Handshake handshake =
         new Handshake(
             3,
@@ -124,7 +124,7 @@ class FramesTest {
     FrameAuthenticator.Gcm seal =
         (FrameAuthenticator.Gcm) FrameAuthenticator.of(Authentication.Mode.AES_GCM, KEY);
     ByteBuffer direct = ByteBuffer.allocateDirect(40).put(payload, 30, 40).flip();
-    seal.seal(header, ByteBuffer.wrap(payload, 0, 30), new ByteBuffer[] {direct}, frame);
+    seal.encrypt(header, ByteBuffer.wrap(payload, 0, 30), new ByteBuffer[] {direct}, frame);
     assertThat(direct.remaining()).isEqualTo(40);
     byte[] sealed = Arrays.copyOfRange(frame, FrameHeader.BYTES, frame.length);
     assertThat(Arrays.copyOf(frame, FrameHeader.BYTES)).isEqualTo(header);
@@ -132,16 +132,16 @@ class FramesTest {
     byte[] opened = new byte[payload.length];
     FrameAuthenticator.Gcm other =
         (FrameAuthenticator.Gcm) FrameAuthenticator.of(Authentication.Mode.AES_GCM, KEY);
-    assertThat(other.open(header, sealed, 0, sealed.length, opened, 0)).isTrue();
+    assertThat(other.decrypt(header, sealed, 0, sealed.length, opened, 0)).isTrue();
     assertThat(opened).isEqualTo(payload);
     for (byte[] part : new byte[][] {header, sealed}) {
       for (int bit = 0; bit < part.length * 8; bit++) {
         part[bit / 8] ^= (byte) (1 << bit % 8);
-        assertThat(other.open(header, sealed, 0, sealed.length, opened, 0)).isFalse();
+        assertThat(other.decrypt(header, sealed, 0, sealed.length, opened, 0)).isFalse();
         part[bit / 8] ^= (byte) (1 << bit % 8);
       }
     }
-    assertThat(other.open(header, sealed, 0, sealed.length, opened, 0)).isTrue();
+    assertThat(other.decrypt(header, sealed, 0, sealed.length, opened, 0)).isTrue();
   }
 
   @Test
@@ -153,7 +153,7 @@ class FramesTest {
     for (int i = 0; i < 1_000; i++) {
       // The same sequence, as after a refused offer.
       byte[] header = header(1).bytes();
-      seal.seal(header, ByteBuffer.allocate(0), new ByteBuffer[0], frame);
+      seal.encrypt(header, ByteBuffer.allocate(0), new ByteBuffer[0], frame);
       nonces.add(HexFormat.of().formatHex(header, FrameHeader.NONCE_POSITION, FrameHeader.BYTES));
     }
     assertThat(nonces).hasSize(1_000);
@@ -168,8 +168,8 @@ class FramesTest {
     Keys.End other = end(2, 1, 2);
     // Both ends derive the same.
     assertThat(keys.session(one, other).id()).isEqualTo(keys.session(other, one).id());
-    assertThat(tag(keys.session(one, other).seal(1, 3)))
-        .isEqualTo(tag(keys.session(other, one).seal(1, 3)));
+    assertThat(tag(keys.session(one, other).authenticator(1, 3)))
+        .isEqualTo(tag(keys.session(other, one).authenticator(1, 3)));
     Keys.Session[] sessions = {
       keys.session(one, other),
       keys.session(end(1, 1, 9), other),
@@ -189,7 +189,7 @@ class FramesTest {
     assertThat(ids).hasSize(sessions.length);
     for (int node = 1; node <= 2; node++) {
       for (int lane = 0; lane < Lane.COUNT; lane++) {
-        tags.add(tag(sessions[0].seal(node, lane)));
+        tags.add(tag(sessions[0].authenticator(node, lane)));
       }
     }
     assertThat(tags).hasSize(2 * Lane.COUNT);

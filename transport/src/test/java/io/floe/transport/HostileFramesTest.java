@@ -92,10 +92,10 @@ class HostileFramesTest {
       b.awaitMessages(2);
       List<byte[]> messages = frames(tape, 1, FrameHeader.MESSAGE);
       List<byte[]> opens = frames(tape, 1, FrameHeader.OPEN);
-      List<byte[]> greetings = frames(tape, 0, FrameHeader.HANDSHAKE);
+      List<byte[]> handshakes = frames(tape, 0, FrameHeader.HANDSHAKE);
       assertThat(messages).hasSizeGreaterThanOrEqualTo(2);
       assertThat(opens).isNotEmpty();
-      assertThat(greetings).isNotEmpty();
+      assertThat(handshakes).isNotEmpty();
 
       // In the same session, over another publication.
       ExclusivePublication data = attacker.to(b.transport.address(), 1);
@@ -106,8 +106,8 @@ class HostileFramesTest {
       int sent = opens.size() + messages.size();
       Station.await(
           "the refusal", () -> b.transport.statistics().framesRefused() >= refused + sent);
-      // Greetings neither end the session nor begin one.
-      greetings.forEach(frame -> Attacker.send(control, frame));
+      // Handshakes neither end the session nor begin one.
+      handshakes.forEach(frame -> Attacker.send(control, frame));
       a.send(b, StreamKind.DATA, new byte[] {7});
       b.awaitMessages(3);
       Thread.sleep(500);
@@ -124,7 +124,7 @@ class HostileFramesTest {
       long others = b.transport.statistics().framesOfOtherSessions();
       opens.forEach(frame -> Attacker.send(data, frame));
       messages.forEach(frame -> Attacker.send(data, frame));
-      greetings.forEach(frame -> Attacker.send(control, frame));
+      handshakes.forEach(frame -> Attacker.send(control, frame));
       Station.await(
           "the drop", () -> b.transport.statistics().framesOfOtherSessions() >= others + sent);
       a.send(b, StreamKind.DATA, new byte[] {8});

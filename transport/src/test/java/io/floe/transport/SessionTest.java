@@ -178,7 +178,7 @@ class SessionTest {
       b.knows(a);
       Station.await("both to refuse", () -> !a.refused.isEmpty() && !b.refused.isEmpty());
       Station.await(
-          "more greetings",
+          "more handshakes",
           () ->
               a.transport.statistics().handshakesRefused() >= 4
                   && b.transport.statistics().handshakesRefused() >= 4);

@@ -76,7 +76,7 @@ public final class MetadataInvariants {
     for (NodeRecord node : state.nodes()) {
       takers += node.isDraining() ? 0 : 1;
     }
-    check(takers == state.takerCount(), IN_STEP, "nodes that take copies");
+    check(takers == state.takerCount(), IN_STEP, "nodes that take replicas");
     check(takers > 0 || state.nodes().isEmpty(), IN_STEP, "every node drains");
   }
 

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /// Where the first segments of new partitions go: a function of the state and the command alone.
 ///
 /// [PlacementRule#SPREAD]: the writer is the node with the fewest leaders in the topic, then the
-/// fewest in all; the copies go round the racks, to the nodes with the fewest open copies. So a
+/// fewest in all; the replicas go round the racks, to the nodes with the fewest open replicas. So a
 /// topic's load is spread by itself, however the cluster is filled.
 final class Placement {
   private final MetadataState state;
@@ -40,13 +40,13 @@ final class Placement {
   }
 
   private List<SegmentRecord> inTurn(TopicRecord topic, int count) {
-    int copies = topic.copies(nodes.size());
+    int replicas = topic.copies(nodes.size());
     List<SegmentRecord> segments = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       int first = (int) ((state.nextSegmentId() + i - 1) % nodes.size());
-      List<NodeRecord> chosen = new ArrayList<>(copies);
-      for (int copy = 0; copy < copies; copy++) {
-        chosen.add(nodes.get((first + copy) % nodes.size()));
+      List<NodeRecord> chosen = new ArrayList<>(replicas);
+      for (int replica = 0; replica < replicas; replica++) {
+        chosen.add(nodes.get((first + replica) % nodes.size()));
       }
       segments.add(segment(i, chosen, topic.ackQuorum(nodes.size())));
     }
@@ -69,7 +69,7 @@ final class Placement {
     private final int ackQuorum;
     private final List<NodeRecord> pool;
     private final List<NodeRecord> writers;
-    private final int copies;
+    private final int replicas;
 
     /// Leaders and copies of each node of the pool: in this topic, in all.
     private final TreeMap<NodeId, int[]> counts = new TreeMap<>();
@@ -77,7 +77,7 @@ final class Placement {
     Spread(TopicRecord topic) {
       ackQuorum = topic.ackQuorum(state.takerCount());
       pool = pool();
-      copies = Math.max(ackQuorum, Math.min(topic.copies(state.takerCount()), pool.size()));
+      replicas = Math.max(ackQuorum, Math.min(topic.copies(state.takerCount()), pool.size()));
       List<NodeRecord> present = pool.stream().filter(node -> !isAvoided(node)).toList();
       writers = present.isEmpty() ? pool : present;
       for (NodeRecord node : pool) {
@@ -137,7 +137,7 @@ final class Placement {
       for (int i = 0; i < count; i++) {
         NodeRecord writer = writers.stream().min(byLeaders).orElseThrow();
         List<NodeRecord> chosen =
-            RackSpread.around(writer, pool, copies, byCopies(state.nextSegmentId() + i));
+            RackSpread.around(writer, pool, replicas, byReplicas(state.nextSegmentId() + i));
         segments.add(segment(i, chosen, ackQuorum));
         counts(writer)[0]++;
         counts(writer)[2]++;
@@ -151,7 +151,7 @@ final class Placement {
 
     /// Among equals the one that is drawn, another one for each segment: or whoever follows a node
     /// would get all its leaders when it dies.
-    private Comparator<NodeRecord> byCopies(long segment) {
+    private Comparator<NodeRecord> byReplicas(long segment) {
       return Comparator.<NodeRecord>comparingInt(node -> counts(node)[1])
           .thenComparingInt(node -> counts(node)[3])
           .thenComparingLong(node -> Draw.of(segment, node.id().value()))

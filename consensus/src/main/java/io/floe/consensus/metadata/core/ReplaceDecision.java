@@ -86,8 +86,8 @@ final class ReplaceDecision {
     }
     ReplicaId add = command.add();
     if (add == null) {
-      int wish = topic.copies(state.takerCount());
-      return after.size() < wish
+      int replicationFactor = topic.copies(state.takerCount());
+      return after.size() < replicationFactor
           ? new Refusal(
               CONFLICT,
               "segment "
@@ -95,7 +95,7 @@ final class ReplaceDecision {
                   + " would have "
                   + after.size()
                   + " replicas, fewer than "
-                  + wish)
+                  + replicationFactor)
           : null;
     }
     NodeRecord node = state.node(add.node());

@@ -166,8 +166,8 @@ final class SealDecision {
     if (precondition != null) {
       return precondition;
     }
-    Refusal copies = finalReplicasProblem(item, last, isForced ? 1 : last.ackQuorum());
-    return copies != null ? copies : successorProblem(item, topic, last);
+    Refusal problem = finalReplicasProblem(item, last, isForced ? 1 : last.ackQuorum());
+    return problem != null ? problem : successorProblem(item, topic, last);
   }
 
   private static @Nullable Refusal preconditionProblem(SealAndOpenItem item, SegmentRecord last) {
