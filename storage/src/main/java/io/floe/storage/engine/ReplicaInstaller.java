@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where copies come in and take their place: the store's side of [IncomingReplica], which says in
-/// which order and why.
+/// Creates the file of an [IncomingReplica] and installs it in place of the local replica.
+/// [IncomingReplica] explains the order of the steps.
 ///
-/// Thread-safety: any thread; files and names are touched by the maintenance thread only.
+/// Thread-safety: any thread; only the maintenance thread changes files and names.
 final class ReplicaInstaller {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaInstaller.class);
 
@@ -49,7 +49,7 @@ final class ReplicaInstaller {
   private final ChunkPool pool;
   private final Set<SegmentId> inProgress = ConcurrentHashMap.newKeySet();
 
-  /// Those of the copies under way whose segment was deleted meanwhile; of the maintenance thread.
+  /// Copies in progress whose segment has been deleted. Maintenance thread only.
   private final Set<SegmentId> deletedMeanwhile = new HashSet<>();
 
   ReplicaInstaller(
@@ -97,12 +97,12 @@ final class ReplicaInstaller {
     return thread.write(file, position, source);
   }
 
-  /// Runs something in order with the maintenance thread's other work.
+  /// Runs a step on the maintenance thread.
   void execute(Runnable task) {
     maintenance.execute(task);
   }
 
-  /// The disk failed, not only a copy.
+  /// Fails the store, because the disk failed.
   void fail(StoreException cause) {
     if (thread.failure() == null) {
       thread.fail(
@@ -113,16 +113,14 @@ final class ReplicaInstaller {
     }
   }
 
-  /// The segment is being deleted: a copy that is on its way must not bring it back. Of the
-  /// maintenance thread.
+  /// Keeps a copy in progress from restoring a deleted segment. Maintenance thread only.
   void segmentDeleted(SegmentId id) {
     if (inProgress.contains(id)) {
       deletedMeanwhile.add(id);
     }
   }
 
-  /// Puts a copy in its place whose every byte is written. After a full disk it may be called
-  /// again.
+  /// Installs a replica whose bytes are all written. It may be called again after NO_SPACE.
   CompletableFuture<Void> install(SegmentFooter footer, StorageFile file) {
     return maintenance.submit(() -> installNow(footer, file));
   }
@@ -142,7 +140,7 @@ final class ReplicaInstaller {
     }
     Path directory = layout.segmentDirectory(id);
     disk.sync(file);
-    // Its name before the footer's: a footer without its data would stand for the old copy's.
+    // The data's name first: without it, the new footer would be applied to the old replica.
     disk.syncDirectory(directory);
     held.beginLeaving(id);
     try {
@@ -152,7 +150,7 @@ final class ReplicaInstaller {
       try {
         replaceReplica(footer, directory);
       } catch (StoreException | IOException | RuntimeException e) {
-        // On disk the copy counts, in memory it does not: only a new opening brings them together.
+        // The new replica counts on disk but not in memory. Only recovery reconciles the two.
         fail(new StoreException(StoreException.Category.FAILED, String.valueOf(e.getMessage()), e));
         throw e;
       }
@@ -176,14 +174,14 @@ final class ReplicaInstaller {
     disk.rename(layout.copy(id), layout.log(id));
     disk.syncDirectory(directory);
     marks.clearIfSpace(id);
-    // Not synced: a loss of power brings `.copied` back, and the next opening does this again.
+    // Not synced: if a power loss brings `.copied` back, recovery repeats this rename.
     disk.rename(layout.copied(id), layout.footer(id));
     Disk.truncate(layout.log(id), footer.sizeBytes());
     Disk.awaitValue(thread.release(id.value()));
     StoredSegment fresh = new StoredSegment(id, layout.log(id), new TailCache(pool));
     fresh.becomeSealed();
     StoredSegment old = held.replace(fresh);
-    // Until now somebody may have asked for the producers in it.
+    // Not earlier: until the replacement, callers may read the producer state from it.
     disk.delete(layout.open(id));
     if (old != null) {
       // Slices keep what they hold: chunks, or the old file, which has no name any more.

@@ -11,16 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Tells a store whether bytes that were written and not synced may be gone.
+/// Tells recovery whether written but unsynced bytes may have been lost.
 ///
-/// The file `boot` names the start of the machine in which such bytes were written last. It stands
-/// from before the first of them until the store is closed in good order. A process that is killed
-/// leaves it, and its bytes to the kernel: found by a process of the same start, it says that all
-/// of them are there. When a write or a sync fails the kernel may drop them, so the file gets
-/// another name, `unsynced`: then whoever opens the store next doubts them.
+/// The file `boot` holds the machine's boot id. It exists from before the first unsynced write
+/// until the store closes cleanly. If the next process finds the current boot id, only a process
+/// died and the kernel still has every byte. After a failed write or sync the kernel may drop those
+/// bytes, so the file is renamed to `unsynced` and the next recovery puts them in doubt.
 ///
-/// Thread-safety: [#wasMachineDown()] before the store's threads start, [#begin()] the maintenance
-/// thread, [#fail()] and [#end()] the store's thread.
+/// Thread-safety: [#wasMachineDown()] during recovery, [#begin()] the maintenance thread, [#fail()]
+/// and [#end()] the store thread.
 public final class BootMarker {
   private final StoreLayout layout;
   private final Disk disk;

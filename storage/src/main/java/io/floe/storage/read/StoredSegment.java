@@ -11,8 +11,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One segment as readers see it, whatever its state: its file, how far it may be read, what of it
-/// is in memory. Readers pin it; its file is not used again before the last of them let go.
+/// A segment as readers see it: its file, its readable end and its cached bytes. Readers pin it,
+/// and its file is not reused until the last pin is released.
 ///
 /// Thread-safety: any thread.
 public final class StoredSegment {

@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The fences of a running store: in memory and in the two files of [StoreFences].
+/// The fences of a running store, in memory and in the two files of [StoreFences].
 ///
-/// A fence comes into memory before anything is written and counts from then on; it is reported
-/// only after [#save]. Thread-safety: any thread reads, the maintenance thread changes.
+/// A fence takes effect as soon as it is in memory, and is reported only after [#save].
+///
+/// Thread-safety: any thread reads; the maintenance thread writes.
 public final class FenceTable {
   private static final Logger LOG = LoggerFactory.getLogger(FenceTable.class);
 

@@ -29,18 +29,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How a store fences: stop, settle, persist, report.
+/// Fences segments in four steps.
 ///
-/// 1. *Stop.* Every tail drops normal appends, and recovery writes of lower attempts, from here on.
-/// 2. *Settle.* What was taken before becomes durable: the report must not miss a byte that is yet
-///    to be acknowledged.
-/// 3. *Persist.* All fences of the call together.
-/// 4. *Report* the durable end behind the fence.
+/// 1. *Stop.* Each tail drops appends, and recovery writes of lower attempts.
+/// 2. *Settle.* What it took before becomes durable, so that the answer covers every byte that may
+///    still be acknowledged.
+/// 3. *Persist* all fences of the call together.
+/// 4. *Answer* with each segment's durable end.
 ///
-/// Nothing is reported of a call that failed. Its segments stay stopped in memory, which is always
-/// allowed: a fence is for ever.
+/// A failed call answers nothing. Its segments stay stopped in memory, which is always safe.
 ///
-/// Thread-safety: [#stop] any thread, [#fence] the maintenance thread.
+/// Thread-safety: [#stop] any thread; [#fence] the maintenance thread.
 public final class Fencing {
   private static final Logger LOG = LoggerFactory.getLogger(Fencing.class);
 

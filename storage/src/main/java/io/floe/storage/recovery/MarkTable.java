@@ -14,9 +14,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The marks of a running store: what is in doubt or damaged, in memory and in `marks`.
+/// The damaged and in-doubt ranges of a running store, in memory and in the file `marks`.
 ///
-/// Thread-safety: any thread reads, the maintenance thread changes.
+/// Thread-safety: any thread reads; the maintenance thread writes.
 public final class MarkTable {
   private static final Logger LOG = LoggerFactory.getLogger(MarkTable.class);
   private static final OffsetRange NOTHING = new OffsetRange(0, 0);

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs scrubs, one after the other on a thread of its own, and marks what they find.
+/// Runs one [Scrub] at a time on its own thread and marks the damage that it finds.
 ///
 /// Thread-safety: any thread.
 public final class Scrubber implements AutoCloseable {

@@ -20,11 +20,12 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/// Blocking transfers through the store's thread, for recovery and the maintenance thread.
+/// Blocking file operations for recovery and maintenance. Transfers go through the store thread.
 ///
-/// Thread-safety: any thread but the store's. Errors: a full disk and a file that cannot be opened
-/// for want of descriptors are a [StoreException] of category NO_SPACE (both heal by themselves),
-/// everything else IO; a failed sync has failed the store already.
+/// Errors: a full disk and a lack of file descriptors are NO_SPACE, because both can pass.
+/// Everything else is IO. A failed sync has already failed the store.
+///
+/// Thread-safety: any thread except the store thread.
 public final class Disk {
   public static final int BLOCK_BYTES = AlignedMemory.ALIGNMENT_BYTES;
 

@@ -14,13 +14,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a store holds: every segment as readers see it, and of those without a footer either the
-/// tail that takes appends or what recovery, or a fence, left.
+/// The segments of a store: each as readers see it and, if it is unsealed, either its [SegmentTail]
+/// or its [RecoveredTail].
 ///
-/// Thread-safety: any thread looks. Segments come by any thread and go by the maintenance thread
-/// only; a segment that is *leaving* (sealed, deleted or replaced just now) is not opened again.
-/// Lookups take no lock, so a new segment enters `stored` last: a fence that finds it there must
-/// find its tail.
+/// Thread-safety: any thread reads and adds; only the maintenance thread removes. A segment that is
+/// *leaving* (being sealed, deleted or replaced) cannot be opened. Lookups take no lock, so a new
+/// segment enters `stored` last: a fence that finds it there must also find its tail.
 public final class HeldSegments {
   private final Map<SegmentId, StoredSegment> stored = new ConcurrentSkipListMap<>();
   private final Map<SegmentId, SegmentTail> tails = new ConcurrentHashMap<>();

@@ -12,9 +12,14 @@ import io.floe.storage.StoreSettings;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.storage.io.uring.MissingUring;
+import io.floe.testsupport.disk.DiskFaults;
+import io.floe.testsupport.disk.ForwardingIo;
+import io.floe.testsupport.disk.SimulatedDisk;
+import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 final class StorageIosTest {
@@ -74,5 +79,28 @@ final class StorageIosTest {
       assertThat(io).isInstanceOf(FileChannelIo.class);
     }
     assertThat(log.list).isEmpty();
+  }
+
+  @Test
+  void appliesTheDecoratorsOnTheClassPathToTheirDirectoryOnly(@TempDir Path dir) throws Exception {
+    Path mounted = dir.resolve("mounted");
+    try (SimulatedDisk _ = SimulatedDisk.mount(mounted);
+        StorageIo inside = StorageIos.openFor(mounted, StoreSettings.Io.FILE_CHANNEL, 4);
+        StorageIo outside = StorageIos.openFor(dir, StoreSettings.Io.FILE_CHANNEL, 4)) {
+      assertThat(inside).isInstanceOf(ForwardingIo.class);
+      assertThat(outside).isInstanceOf(FileChannelIo.class);
+    }
+  }
+
+  @Test
+  void failsWhenADecoratorRefuses(@TempDir Path dir) {
+    System.setProperty(DiskFaults.FILE, dir.resolve("faults").toString());
+    try {
+      assertThatThrownBy(() -> StorageIos.openFor(dir, StoreSettings.Io.FILE_CHANNEL, 4))
+          .isInstanceOf(StoreException.class)
+          .hasMessageContainingAll(dir.toString(), DiskFaults.UNSAFE);
+    } finally {
+      System.clearProperty(DiskFaults.FILE);
+    }
   }
 }
