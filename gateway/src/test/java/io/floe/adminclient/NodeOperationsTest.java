@@ -3,7 +3,7 @@ package io.floe.adminclient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.api.admin.ClusterReply;
+import io.floe.actors.metadata.ClusterReply;
 import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.PlannedMove;
 import io.floe.api.admin.ReplicaCheck;

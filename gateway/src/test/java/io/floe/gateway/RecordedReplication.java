@@ -1,7 +1,7 @@
 package io.floe.gateway;
 
 import io.floe.actors.admin.ReplicationOperations;
-import io.floe.api.admin.ClusterReply;
+import io.floe.actors.metadata.ClusterReply;
 import io.floe.api.admin.VerificationReport;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;

@@ -1,8 +1,8 @@
 package io.floe.actors.admin;
 
+import io.floe.actors.metadata.ClusterReply;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.api.admin.ClusterChange;
-import io.floe.api.admin.ClusterReply;
 import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;

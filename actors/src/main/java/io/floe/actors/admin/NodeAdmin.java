@@ -3,6 +3,7 @@ package io.floe.actors.admin;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 
+import io.floe.actors.metadata.ClusterReply;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
@@ -10,7 +11,6 @@ import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.AdminResult.Reason;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterHealth;
-import io.floe.api.admin.ClusterReply;
 import io.floe.api.admin.ClusterView;
 import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.PartitionName;

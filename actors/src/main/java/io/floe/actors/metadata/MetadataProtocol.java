@@ -1,7 +1,6 @@
 package io.floe.actors.metadata;
 
 import io.floe.api.admin.ClusterChange;
-import io.floe.api.admin.ClusterReply;
 import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;

@@ -2,7 +2,6 @@ package io.floe.actors.metadata;
 
 import io.floe.actors.metadata.MetadataProtocol.LogCommand;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
-import io.floe.api.admin.ClusterReply;
 import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;

@@ -1,8 +1,8 @@
 package io.floe.actors.node;
 
+import io.floe.actors.metadata.ClusterReply;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.partition.Partitions;
-import io.floe.api.admin.ClusterReply;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.StopPlan;
 import io.floe.model.PartitionId;

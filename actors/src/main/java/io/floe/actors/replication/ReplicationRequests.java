@@ -1,9 +1,9 @@
 package io.floe.actors.replication;
 
 import io.floe.actors.admin.ReplicationOperations;
+import io.floe.actors.metadata.ClusterReply;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
-import io.floe.api.admin.ClusterReply;
 import io.floe.api.admin.VerificationReport;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand.GiveUpSegments;

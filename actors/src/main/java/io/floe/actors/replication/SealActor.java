@@ -1,8 +1,8 @@
 package io.floe.actors.replication;
 
+import io.floe.actors.metadata.ClusterReply;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
-import io.floe.api.admin.ClusterReply;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;

@@ -6,7 +6,6 @@ import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
 import io.floe.api.admin.ClusterChange;
-import io.floe.api.admin.ClusterReply;
 import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.NodeId;
