@@ -18,7 +18,9 @@ import io.floe.storage.TestLogging;
 import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.SparseIndex;
 import io.floe.storage.format.StoreLayout;
+import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.disk.ForwardingIo;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -28,6 +30,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -68,6 +71,38 @@ class SealedSegmentTest {
       store.seal(SEGMENT, log.segment().endOffset(), new byte[] {7}).toCompletableFuture().join();
     }
     return Files.readAllBytes(file(".log"));
+  }
+
+  @Test
+  void syncsTheFootersNameBeforeItDeletesTheDescriptor() throws Exception {
+    List<String> steps = new CopyOnWriteArrayList<>();
+    StorageIo io =
+        new ForwardingIo(FileChannelIo.create(16)) {
+          @Override
+          public void rename(Path from, Path to) throws IOException {
+            steps.add("rename " + to.getFileName());
+            super.rename(from, to);
+          }
+
+          @Override
+          public void syncDirectory(Path synced) throws IOException {
+            steps.add("sync " + synced.getFileName());
+            super.syncDirectory(synced);
+          }
+
+          @Override
+          public void delete(Path path) throws IOException {
+            steps.add("delete " + path.getFileName());
+            super.delete(path);
+          }
+        };
+    try (SegmentStore store = SegmentStores.open(StoreSettings.of(directory), TUNING, () -> io)) {
+      TestLog log = TestLog.open(store, TestLog.spec(1));
+      log.append(TestLog.batch(200, 1, 1_000));
+      log.awaitDurable();
+      store.seal(SEGMENT, log.segment().endOffset(), new byte[0]).toCompletableFuture().join();
+    }
+    assertThat(steps).containsSubsequence("rename 1.footer", "sync 00", "delete 1.open");
   }
 
   private static void checkWhole(SegmentStore store, byte[] data, int batches) throws Exception {
