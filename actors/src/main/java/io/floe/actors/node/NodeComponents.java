@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -51,7 +52,8 @@ final class NodeComponents {
 
   private record DamageFound(SegmentId segment) implements Request {}
 
-  private record StopWriter(PartitionId partition, SegmentId segment, Runnable whenStopped)
+  private record StopWriter(
+      PartitionId partition, SegmentId segment, CompletableFuture<Boolean> stopped)
       implements Request {}
 
   private record Roll(
@@ -209,7 +211,7 @@ final class NodeComponents {
       case WriterFenced fenced -> replication.writerFenced(fenced.partition(), fenced.segment());
       case DamageFound found -> replication.damageMet(found.segment());
       case StopWriter stop ->
-          partitions.stopWriter(stop.partition(), stop.segment(), stop.whenStopped());
+          partitions.stopWriter(stop.partition(), stop.segment(), stop.stopped());
       case Roll roll ->
           partitions.roll(roll.partition(), roll.segment(), roll.reason(), roll.writer());
       case MoveReplica move ->
@@ -231,8 +233,8 @@ final class NodeComponents {
   private record LocalWriters(ActorRef<NodeGuardian.Command> guardian)
       implements Replication.Writers {
     @Override
-    public void stop(PartitionId partition, SegmentId segment, Runnable whenStopped) {
-      guardian.tell(new StopWriter(partition, segment, whenStopped));
+    public void stop(PartitionId partition, SegmentId segment, CompletableFuture<Boolean> stopped) {
+      guardian.tell(new StopWriter(partition, segment, stopped));
     }
 
     @Override

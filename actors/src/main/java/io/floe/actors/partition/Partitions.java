@@ -123,14 +123,13 @@ public final class Partitions {
     directory.put(ServedPartition.of(shared, state, router));
   }
 
-  /// Makes the writer of a segment end, if it runs here, and lets none begin; then runs the task.
-  public void stopWriter(PartitionId id, SegmentId segment, Runnable whenStopped) {
+  /// Makes the writer of a segment end, if it runs here, and lets none begin; then completes
+  /// `stopped`.
+  public void stopWriter(PartitionId id, SegmentId segment, CompletableFuture<Boolean> stopped) {
     ActorRef<PartitionCommand> router = routers.get(id);
     if (router == null) {
-      whenStopped.run();
+      stopped.complete(true);
     } else {
-      CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-      var _ = stopped.thenRun(whenStopped);
       router.tell(new PartitionCommand.StopWriter(segment, stopped));
     }
   }

@@ -5,6 +5,7 @@ import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.node.ReplicaRouter;
 import io.floe.consensus.placement.BalancePlan;
 import io.floe.consensus.placement.IdleTargets;
 import io.floe.consensus.placement.LivenessView;
@@ -455,7 +456,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
             SegmentDescription.of(place.partition(), place.record()),
             sealed,
             replaced,
-            ReplicaHost.wished(state, place.partition()),
+            ReplicaRouter.replicationFactor(state, place.partition()),
             sources,
             new TaskHost(place.partition(), id));
     tasks.put(id, task);

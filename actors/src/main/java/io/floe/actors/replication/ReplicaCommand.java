@@ -1,6 +1,6 @@
 package io.floe.actors.replication;
 
-import io.floe.consensus.replication.core.replica.ReplicaEvent.Disposition;
+import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
 import io.floe.storage.FenceAnswer;
@@ -19,19 +19,8 @@ sealed interface ReplicaCommand {
 
   record HighWatermark(long highWatermark) implements ReplicaCommand {}
 
-  /// This node has applied the segment's OPEN.
-  enum Opened implements ReplicaCommand {
-    OPENED
-  }
-
-  /// This node has applied its SEALED.
-  record SealedApplied(long endOffset, long digest, Disposition disposition)
-      implements ReplicaCommand {}
-
-  /// An applied entry took the copy away.
-  enum Removed implements ReplicaCommand {
-    REMOVED
-  }
+  /// An event that the core takes as it is.
+  record Event(ReplicaEvent event) implements ReplicaCommand {}
 
   /// The copy was replaced by a whole one.
   enum Replaced implements ReplicaCommand {
@@ -72,6 +61,6 @@ sealed interface ReplicaCommand {
 
   record Failed(StoreException cause) implements ReplicaCommand {}
 
-  /// A pause is over.
-  record Retry(Runnable action) implements ReplicaCommand {}
+  /// The store had no space for a fence, and it is time to try again.
+  record RetryFence(long attempt) implements ReplicaCommand {}
 }

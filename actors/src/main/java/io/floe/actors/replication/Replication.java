@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -63,8 +64,9 @@ public final class Replication {
   /// What it wants of the node's partitions.
   public interface Writers {
 
-    /// Makes the writer of a segment end, if it runs here, and lets none begin; then runs the task.
-    void stop(PartitionId partition, SegmentId segment, Runnable whenStopped);
+    /// Makes the writer of a segment end, if it runs here, and lets none begin; then completes
+    /// `stopped`.
+    void stop(PartitionId partition, SegmentId segment, CompletableFuture<Boolean> stopped);
 
     /// Asks for a planned roll.
     ///
@@ -205,8 +207,9 @@ public final class Replication {
     }
 
     @Override
-    public void stopWriter(PartitionId partition, SegmentId segment, Runnable whenStopped) {
-      writers.stop(partition, segment, whenStopped);
+    public void stopWriter(
+        PartitionId partition, SegmentId segment, CompletableFuture<Boolean> stopped) {
+      writers.stop(partition, segment, stopped);
     }
 
     @Override

@@ -137,12 +137,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       case ReplicaCommand.Message message -> onPeer(message);
       case ReplicaCommand.HighWatermark told ->
           step(new ReplicaEvent.HighWatermarkReceived(told.highWatermark()));
-      case ReplicaCommand.Opened opened -> step(new ReplicaEvent.Opened());
-      case ReplicaCommand.SealedApplied sealed ->
-          step(
-              new ReplicaEvent.SealedApplied(
-                  sealed.endOffset(), sealed.digest(), sealed.disposition()));
-      case ReplicaCommand.Removed removed -> step(new ReplicaEvent.Removed());
+      case ReplicaCommand.Event event -> step(event.event());
       case ReplicaCommand.Replaced replaced -> {
         return done();
       }
@@ -157,7 +152,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
         step(new ReplicaEvent.StoreFailed());
         shared.onFatal().accept(failed.cause());
       }
-      case ReplicaCommand.Retry retry -> retry.action().run();
+      case ReplicaCommand.RetryFence retry -> effects.persistFence(retry.attempt());
     }
     return core.isDone() && core.state() != ReplicaState.FAILED ? done() : this;
   }
@@ -188,7 +183,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
             return Behaviors.receiveMessage(
                 command -> {
                   release(command);
-                  if (command instanceof ReplicaCommand.Removed) {
+                  if (command instanceof ReplicaCommand.Event(ReplicaEvent.Removed _)) {
                     onRemoved.run();
                   }
                   return command instanceof ReplicaCommand.Replaced
@@ -387,7 +382,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
   private void onTable(byte @Nullable [] table) {
     if (table == null) {
       timers.startSingleTimer(
-          "prepare", new ReplicaCommand.Retry(() -> step(new ReplicaEvent.PrepareFailed())), RETRY);
+          "prepare", new ReplicaCommand.Event(new ReplicaEvent.PrepareFailed()), RETRY);
       return;
     }
     if (shared.store().status(segment.id()) == null) {
@@ -425,9 +420,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       if (cause(failure) instanceof StoreException e
           && e.category() == StoreException.Category.NO_SPACE) {
         timers.startSingleTimer(
-            "fence",
-            new ReplicaCommand.Retry(() -> effects.persistFence(done.attempt())),
-            NO_SPACE_RETRY);
+            "fence", new ReplicaCommand.RetryFence(done.attempt()), NO_SPACE_RETRY);
       } else {
         step(new ReplicaEvent.StoreFailed());
         shared.onFatal().accept(cause(failure));

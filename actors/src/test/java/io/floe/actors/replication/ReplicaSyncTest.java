@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.partition.Footers;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Disposition;
 import io.floe.consensus.replication.message.ReplicationMessage.Acks;
 import io.floe.consensus.replication.message.ReplicationMessage.Append;
@@ -38,6 +39,7 @@ import io.floe.storage.StoreSettings;
 import io.floe.storage.engine.SegmentStores;
 import io.floe.testsupport.disk.SimulatedDisk;
 import io.floe.testsupport.disk.SyncGate;
+import io.floe.transport.Received;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -197,7 +199,8 @@ class ReplicaSyncTest {
   void sealEndsAfterItsFooterIsSynced() throws Exception {
     ActorRef<ReplicaCommand> replica = followerWithTheBatch();
     syncs.hold(file -> file.getFileName().toString().startsWith(id + "."));
-    replica.tell(new ReplicaCommand.SealedApplied(1, digest, Disposition.FINAL));
+    replica.tell(
+        new ReplicaCommand.Event(new ReplicaEvent.SealedApplied(1, digest, Disposition.FINAL)));
     syncs.awaitHeld();
     // Only a replica that has not finished still answers.
     assertThat(peer.drain(id)).isEmpty();
@@ -296,11 +299,20 @@ class ReplicaSyncTest {
                 Starts.of(segment, store.status(id)),
                 false,
                 isWriterHere));
-    replica.tell(ReplicaCommand.Opened.OPENED);
+    replica.tell(new ReplicaCommand.Event(new ReplicaEvent.Opened()));
     // The first round ends behind OPENED, the second behind the preparation that it starts.
     Semaphore done = new Semaphore(0);
     for (int i = 0; i < 2; i++) {
-      replica.tell(new ReplicaCommand.Retry(done::release));
+      // A replica ignores this message and releases its bytes.
+      Received bytes =
+          fake(
+              Received.class,
+              (method, arguments) -> {
+                done.release();
+                return null;
+              });
+      replica.tell(
+          new ReplicaCommand.Message(SELF.id(), new Fetched(0, id, 0, 1, 1, digest), bytes));
       done.acquire();
     }
     return replica;

@@ -18,6 +18,12 @@ public class NodeRules {
     return new ProcessIncarnation(registered.value() + 1);
   }
 
+  /// A local writer stops before its replica is fenced, so that nothing follows the end that the
+  /// replica reports (I5).
+  protected boolean stopsWriterBeforeFence() {
+    return true;
+  }
+
   /// Whether a peer counts as connected after a session with it opened or closed.
   ///
   /// @param wasLost whether an earlier session with the peer was lost

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// Which partition an unsealed segment belongs to: messages name the segment alone.
 ///
 /// Thread-safety: none.
-public final class SegmentDirectory {
+final class SegmentDirectory {
   private final Map<SegmentId, PartitionId> partitions = new HashMap<>();
   private MetadataState state;
 
-  public SegmentDirectory(MetadataState state) {
+  SegmentDirectory(MetadataState state) {
     this.state = state;
     for (TopicRecord topic : state.topics()) {
       for (PartitionRecord partition : topic.partitions()) {
@@ -29,12 +29,12 @@ public final class SegmentDirectory {
     }
   }
 
-  public MetadataState state() {
+  MetadataState state() {
     return state;
   }
 
   /// Follows entries that were just applied.
-  public void applied(MetadataState applied, List<MetadataEvent> events) {
+  void applied(MetadataState applied, List<MetadataEvent> events) {
     MetadataState before = state;
     state = applied;
     for (MetadataEvent event : events) {
@@ -66,12 +66,12 @@ public final class SegmentDirectory {
     partitions.put(item.next().id(), item.partition());
   }
 
-  public @Nullable PartitionId partitionOf(SegmentId segment) {
+  @Nullable PartitionId partitionOf(SegmentId segment) {
     return partitions.get(segment);
   }
 
   /// The record of an unsealed segment, or null.
-  public @Nullable SegmentRecord unsealed(SegmentId segment) {
+  @Nullable SegmentRecord unsealed(SegmentId segment) {
     PartitionId id = partitions.get(segment);
     PartitionRecord partition = id == null ? null : state.partition(id);
     return partition != null && partition.last().id().equals(segment) ? partition.last() : null;
@@ -79,7 +79,7 @@ public final class SegmentDirectory {
 
   /// Whether a segment that no chain has as its last one is known as sealed or deleted; otherwise
   /// its OPEN was not applied yet.
-  public boolean isPast(SegmentId segment) {
+  boolean isPast(SegmentId segment) {
     return segment.value() < state.nextSegmentId() && unsealed(segment) == null;
   }
 }

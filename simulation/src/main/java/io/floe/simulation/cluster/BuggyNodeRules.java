@@ -15,6 +15,11 @@ final class BuggyNodeRules extends NodeRules {
   }
 
   @Override
+  protected boolean stopsWriterBeforeFence() {
+    return bug != ClusterBug.WRITER_NOT_STOPPED_BY_A_FENCE;
+  }
+
+  @Override
   protected ProcessIncarnation nextIncarnation(ProcessIncarnation registered) {
     return bug == ClusterBug.INCARNATION_REUSED ? registered : super.nextIncarnation(registered);
   }

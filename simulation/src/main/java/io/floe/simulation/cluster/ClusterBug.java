@@ -38,6 +38,9 @@ public enum ClusterBug {
   /// A starting node registers with the incarnation of its previous process.
   INCARNATION_REUSED,
 
+  /// The replica router fences a local writer's replica as if it were a follower.
+  WRITER_NOT_STOPPED_BY_A_FENCE,
+
   /// The liveness tracker ignores a session that replaces a lost one.
   LOST_SESSION_NEVER_RESTORED,
 

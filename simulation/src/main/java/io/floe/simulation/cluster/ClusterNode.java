@@ -12,10 +12,8 @@ import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.consensus.replication.core.WriterState;
 import io.floe.consensus.replication.core.repair.RepairEvent;
-import io.floe.consensus.replication.core.replica.ReplicaDisposition;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
-import io.floe.consensus.replication.core.replica.ReplicaState;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
 import io.floe.consensus.replication.message.SegmentDescription;
@@ -23,7 +21,6 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
-import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataState;
@@ -47,14 +44,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A node: its disk outlives it, its process holds a shell for each core. It routes messages to
-/// cores and drives them by what it applies of the metadata log. Who seals, who repairs and where
-/// segments go is up to the real planners ([SealShell], [NodeRepairs]).
+/// A simulated machine: a disk that outlives its processes, and a process with a shell for each
+/// core. It delivers messages, disk events and metadata entries to those shells.
 final class ClusterNode implements ClusterStore.Listener {
   private static final long TICK_NANOS = 8 * World.MILLISECOND;
   private static final int PLAN_EVERY_TICKS = 4;
   private static final long LAG_NANOS_MAX = 4 * World.MILLISECOND;
-  private static final long LATE_RECOVERY_NANOS_MAX = 400 * World.MILLISECOND;
   private static final long TABLE_TIMEOUT_NANOS = 20 * World.MILLISECOND;
 
   /// Number of the requests for the producer table at the end of a sealed segment. Any other one is
@@ -76,6 +71,7 @@ final class ClusterNode implements ClusterStore.Listener {
   final World<ClusterFault> world;
   final ClusterHistory history;
   final @Nullable String rack;
+  final PlantedBugs bugs;
   final @Nullable ClusterBug bug;
   WriterBug writerBug = WriterBug.NONE;
   private final int id;
@@ -104,6 +100,8 @@ final class ClusterNode implements ClusterStore.Listener {
 
   /// Null until the node serves.
   private @Nullable SealShell seals;
+
+  private @Nullable RouterShell router;
 
   /// Replicas whose footers startup recovery is writing.
   private final TreeSet<SegmentId> finishing = new TreeSet<>();
@@ -170,6 +168,7 @@ final class ClusterNode implements ClusterStore.Listener {
     this.network = network;
     this.log = log;
     this.bug = bug;
+    bugs = new PlantedBugs(this, nodes);
     store = new ClusterStore(world, history, id, bug);
     store.listen(this);
     livenessView = new SimulatedDetectors(this, nodes, network);
@@ -212,7 +211,8 @@ final class ClusterNode implements ClusterStore.Listener {
   }
 
   boolean isFinishing(SegmentId segment) {
-    return finishing.contains(segment);
+    WriterShell writer = writerOf(segment);
+    return finishing.contains(segment) || (writer != null && writer.isLive());
   }
 
   int replicationFactor(PartitionId partition) {
@@ -343,13 +343,7 @@ final class ClusterNode implements ClusterStore.Listener {
     world.tell(() -> this + ": process " + process + " serves");
     seals = new SealShell(this);
     plan.toFinish().forEach(finish -> finish(finish.segment(), finish.endOffset()));
-    recovered.forEach(
-        (segment, start) -> {
-          ReplicaFile file = store.file(segment);
-          if (file != null && !finishing.contains(segment)) {
-            replicas.put(segment, new ReplicaShell(this, file.segment, false, start));
-          }
-        });
+    router = new RouterShell(this, replicas, recovered);
     for (TopicRecord topic : metadata().topics()) {
       for (PartitionRecord partition : topic.partitions()) {
         applySegment(new PartitionId(topic.id(), partition.index()), partition.last());
@@ -362,9 +356,16 @@ final class ClusterNode implements ClusterStore.Listener {
     }
   }
 
-  private void finish(SegmentId segment, long endOffset) {
-    ReplicaFile file = Objects.requireNonNull(store.file(segment));
-    if (endOffset == file.segment.baseOffset()) {
+  /// A writer ended without writing its footer.
+  void writerEnded(SegmentDescription segment, String reason) {
+    seals().writerEnded(segment, reason);
+    Objects.requireNonNull(router).core.writerEnded(segment.partition(), segment.id());
+  }
+
+  /// Writes the footer of a segment that a local writer or startup recovery has sealed.
+  void finish(SegmentId segment, long endOffset) {
+    ReplicaFile file = store.file(segment);
+    if (file == null || endOffset == file.segment.baseOffset()) {
       store.delete(segment);
       return;
     }
@@ -420,6 +421,7 @@ final class ClusterNode implements ClusterStore.Listener {
     writers.clear();
     finishing.clear();
     seals = null;
+    router = null;
     repairs.forget();
     livenessView = new SimulatedDetectors(this, nodes, network);
     begun.clear();
@@ -485,14 +487,6 @@ final class ClusterNode implements ClusterStore.Listener {
     for (WriterShell writer : List.copyOf(writers.values())) {
       writer.session(peer, isOpen);
     }
-    if (isOpen) {
-      for (ReplicaShell replica : List.copyOf(replicas.values())) {
-        NodeId writer = replica.segment.writer().node();
-        if (writer.value() == peer) {
-          replica.step(new ReplicaEvent.StatusAsked(writer));
-        }
-      }
-    }
   }
 
   void send(int to, ReplicationMessage message, Payload payload) {
@@ -508,23 +502,13 @@ final class ClusterNode implements ClusterStore.Listener {
   private void dispatch(int from, ReplicationMessage message, Payload payload) {
     NodeId peer = new NodeId(from);
     switch (message) {
-      case ReplicationMessage.Append m -> {
-        ReplicaShell copy = replicas.get(m.segment());
-        if (copy != null) {
-          copy.append(peer, m, payload.batches());
-          forgetIfDone(copy);
-        } else if (!answerForPast(from, m)) {
-          send(
-              from,
-              new ReplicationMessage.Nack(
-                  m.segment(),
-                  store.incarnation(),
-                  process,
-                  0,
-                  ReplicationMessage.Nack.Reason.NOT_READY),
-              Payload.NONE);
-        }
-      }
+      case ReplicationMessage.Append _,
+          ReplicationMessage.AskStatus _,
+          ReplicationMessage.LeadershipCheck _,
+          ReplicationMessage.Fence _,
+          ReplicationMessage.Recover _ ->
+          Objects.requireNonNull(router)
+              .receive(peer, (ReplicationMessage.OfSegment) message, payload);
       case ReplicationMessage.HighWatermarks m ->
           m.segments()
               .forEach(
@@ -543,28 +527,12 @@ final class ClusterNode implements ClusterStore.Listener {
           toSender(from, m.segment(), new FollowerEvent.FencedTold(m));
       case ReplicationMessage.Status m ->
           toSender(from, m.segment(), new FollowerEvent.StatusTold(m));
-      case ReplicationMessage.AskStatus m -> {
-        if (replicas.containsKey(m.segment())) {
-          onReplica(m.segment(), new ReplicaEvent.StatusAsked(peer));
-        } else {
-          answerForPast(from, m);
-        }
-      }
-      case ReplicationMessage.LeadershipCheck m -> {
-        if (replicas.containsKey(m.segment())) {
-          onReplica(m.segment(), new ReplicaEvent.LeadershipChecked(peer, m.nonce()));
-        } else {
-          answerForPast(from, m);
-        }
-      }
       case ReplicationMessage.LeadershipReply m -> {
         WriterShell writer = writerOf(m.segment());
         if (writer != null && writer.isLive()) {
           writer.leadershipAnswered(from, m);
         }
       }
-      case ReplicationMessage.Fence m -> fence(peer, m);
-      case ReplicationMessage.Recover m -> recover(peer, m);
       case ReplicationMessage.FenceReport _,
           ReplicationMessage.FenceRefused _,
           ReplicationMessage.Recovered _,
@@ -633,111 +601,6 @@ final class ClusterNode implements ClusterStore.Listener {
     }
   }
 
-  private boolean isSealedHere(SegmentId segment) {
-    ReplicaFile file = store.file(segment);
-    return file != null && file.isSealed();
-  }
-
-  /// Says whether the segment is known as sealed or deleted: by the metadata, or by a footer, which
-  /// may be newer.
-  private boolean answerForPast(int from, ReplicationMessage.OfSegment message) {
-    SegmentId id = message.segment();
-    boolean isPast = id.value() < metadata().nextSegmentId() && !isUnsealed(id);
-    if (!isPast && !isSealedHere(id)) {
-      return false;
-    }
-    ReplicationMessage answer = ReplicaDisposition.answerForPast(message, store.incarnation());
-    if (answer != null) {
-      send(from, answer, Payload.NONE);
-    }
-    return true;
-  }
-
-  private boolean isUnsealed(SegmentId id) {
-    for (TopicRecord topic : metadata().topics()) {
-      for (PartitionRecord partition : topic.partitions()) {
-        if (partition.last().id().equals(id)) {
-          return true;
-        }
-      }
-    }
-    return false;
-  }
-
-  private void fence(NodeId from, ReplicationMessage.Fence message) {
-    SegmentDescription segment = message.description();
-    if (answerForPast(from.value(), message)) {
-      world.count(ClusterFault.FENCE_REFUSED);
-      return;
-    }
-    fence(from, ensure(segment), message);
-  }
-
-  private void fence(NodeId from, ReplicaShell copy, ReplicationMessage.Fence message) {
-    if (bug == ClusterBug.TRUNCATED_BEFORE_THE_SEAL
-        && copy.core.state() == ReplicaState.OPEN
-        && copy.core.durableEnd() == copy.core.acceptedEnd()
-        && writerOf(copy.segment.id()) == null) {
-      ReplicaShell shorter = truncated(copy);
-      replicas.put(copy.segment.id(), shorter);
-      shorter.step(new ReplicaEvent.Opened());
-      shorter.step(new ReplicaEvent.FenceReceived(from, message));
-      return;
-    }
-    copy.step(new ReplicaEvent.FenceReceived(from, message));
-  }
-
-  /// Drops what it does not know to be committed, as logs with a leader do.
-  private ReplicaShell truncated(ReplicaShell copy) {
-    ReplicaFile file = store.create(copy.segment);
-    file.cut(file.countTo(copy.core.highWatermark()));
-    long end = file.endOffset();
-    file.journalEnd = end;
-    file.recordedEnd = end;
-    file.damaged = List.of();
-    file.inDoubt = List.of();
-    history.cut(copy.segment, replica(), end);
-    return new ReplicaShell(
-        this,
-        copy.segment,
-        false,
-        new ReplicaStart(
-            true, true, end, file.digestOf(file.synced), end, List.of(), List.of(), 0));
-  }
-
-  private void recover(NodeId from, ReplicationMessage.Recover message) {
-    SegmentDescription segment = message.description();
-    if (!replicas.containsKey(segment.id()) && answerForPast(from.value(), message)) {
-      return;
-    }
-    ensure(segment).recover(from, message);
-  }
-
-  /// Lets a recovery write arrive again, later and with its bytes, when the copy that they are of
-  /// may be gone.
-  void sendLate(ReplicationMessage.Recover message, NodeId to) {
-    ReplicaFile source = nodes.get(message.source().value() - 1).store.file(message.segment());
-    if (source != null) {
-      List<StoredBatch> bytes =
-          List.copyOf(source.batches.subList(0, source.countTo(message.endOffset())));
-      world.soon(
-          LATE_RECOVERY_NANOS_MAX,
-          () -> nodes.get(to.value() - 1).writeIntoClosed(message.segment(), bytes));
-    }
-  }
-
-  /// What no closed copy does: it takes a recovery write.
-  private void writeIntoClosed(SegmentId segment, List<StoredBatch> bytes) {
-    ReplicaFile file = store.file(segment);
-    if (isUp && file != null && file.isSealed()) {
-      for (StoredBatch batch : bytes) {
-        if (batch.baseOffset() == file.endOffset()) {
-          store.append(file, batch);
-        }
-      }
-    }
-  }
-
   private void serve(int from, ReplicationMessage.Fetch fetch) {
     ReplicaFile file = store.file(fetch.segment());
     if (file == null) {
@@ -796,7 +659,12 @@ final class ClusterNode implements ClusterStore.Listener {
   public void onDurable(SegmentId segment, long endOffset) {
     inThisLife(
             () -> {
-              onReplica(segment, new ReplicaEvent.Durable(endOffset));
+              ReplicaShell replica = replicas.get(segment);
+              // A replica that starts after the seal does not follow its writer's last writes.
+              if (replica != null
+                  && (!begun.contains(segment) || endOffset <= replica.core.acceptedEnd())) {
+                onReplica(segment, new ReplicaEvent.Durable(endOffset));
+              }
               WriterShell writer = writerOf(segment);
               if (writer != null && writer.isLive()) {
                 writer.durable(endOffset);
@@ -974,6 +842,9 @@ final class ClusterNode implements ClusterStore.Listener {
         seals.step(new SealEvent.Applied(metadata(), List.of(log.eventAt(applied))));
       }
       apply(before, metadata());
+      if (router != null) {
+        router.core.applied(metadata(), List.of(log.eventAt(applied)));
+      }
       startup.applied(metadata());
     }
   }
@@ -1015,8 +886,6 @@ final class ClusterNode implements ClusterStore.Listener {
   }
 
   private void gone(SegmentId segment) {
-    onReplica(segment, new ReplicaEvent.Removed());
-    store.delete(segment);
     RepairShell repair = repairs.get(segment);
     if (repair != null) {
       repair.step(new RepairEvent.Gone());
@@ -1024,11 +893,8 @@ final class ClusterNode implements ClusterStore.Listener {
   }
 
   private void applySegment(PartitionId pid, SegmentRecord segment) {
-    SegmentDescription description = SegmentDescription.of(pid, segment);
-    switch (segment.state()) {
-      case SegmentState.Open open -> applyUnsealed(pid, segment, description, true);
-      case SegmentState.Sealing sealing -> applyUnsealed(pid, segment, description, false);
-      case SegmentState.Sealed sealed -> applySealed(segment, sealed);
+    if (segment.state() instanceof SegmentState.Open && segment.replicas().contains(replica())) {
+      applyOpen(pid, segment);
     }
     RepairShell repair = repairs.get(segment.id());
     if (repair != null) {
@@ -1036,36 +902,15 @@ final class ClusterNode implements ClusterStore.Listener {
     }
   }
 
-  private void applyUnsealed(
-      PartitionId pid, SegmentRecord segment, SegmentDescription description, boolean isOpen) {
-    if (!segment.replicas().contains(replica()) || isSealedHere(segment.id())) {
-      return; // The footer knows more than this node's metadata, which is older.
-    }
-    if (isOpen && segment.writer().equals(writerId())) {
+  private void applyOpen(PartitionId pid, SegmentRecord segment) {
+    if (segment.writer().equals(writerId())) {
       if (begun.add(segment.id())) {
         beginWriting(pid, segment);
       }
     } else if (bug == ClusterBug.SEGMENT_RESUMED_AFTER_RESTART
-        && isOpen
         && segment.writer().node().equals(nodeId())
         && begun.add(segment.id())) {
-      resumeWriting(pid, segment, description);
-    } else {
-      open(ensure(description));
-    }
-  }
-
-  private void open(ReplicaShell copy) {
-    boolean wasFenced = copy.core.state() == ReplicaState.FENCED;
-    copy.step(new ReplicaEvent.Opened());
-    if (copy.isCreatedByFence && wasFenced) {
-      ClusterHistory.check(
-          copy.core.state() == ReplicaState.FENCED,
-          "I5 NoAckPastSeal",
-          "%s was created by a fence, and opened",
-          copy.core);
-      copy.isCreatedByFence = false;
-      history.outcome(ClusterOutcome.STAYED_FENCED_WHEN_OPENED);
+      resumeWriting(pid, segment, SegmentDescription.of(pid, segment));
     }
   }
 
@@ -1079,26 +924,7 @@ final class ClusterNode implements ClusterStore.Listener {
     }
   }
 
-  private void applySealed(SegmentRecord segment, SegmentState.Sealed sealed) {
-    ReplicaShell copy = replicas.get(segment.id());
-    if (copy != null) {
-      TopicRecord topic = metadata().topic(copy.segment.partition().topic());
-      int wished = topic == null ? 0 : topic.replicationFactor();
-      copy.step(
-          new ReplicaEvent.SealedApplied(
-              sealed.endOffset(),
-              sealed.digest(),
-              ReplicaDisposition.disposition(sealed, replica(), wished)));
-      forgetIfDone(copy);
-    }
-  }
-
-  // ---- copies
-
-  private ReplicaShell ensure(SegmentDescription segment) {
-    return replicas.computeIfAbsent(
-        segment.id(), _ -> new ReplicaShell(this, segment, false, ReplicaStart.absent(segment)));
-  }
+  // ---- replicas
 
   void forgetIfDone(ReplicaShell copy) {
     if (copy.core.isDone()) {
@@ -1151,24 +977,6 @@ final class ClusterNode implements ClusterStore.Listener {
   private static byte[] passedOver(ProducerState table, long toOffset) {
     table.passOver(toOffset);
     return table.encode();
-  }
-
-  /// The table as a planted bug has it.
-  byte[] asBug(byte[] table, long baseOffset) {
-    if (bug != ClusterBug.PRODUCER_STATE_MISSING || baseOffset == 0) {
-      return table;
-    }
-    ProducerState empty = new ProducerState();
-    empty.replay(
-        new BatchInfo(
-            BatchHeader.SIZE_BYTES,
-            (int) baseOffset,
-            0,
-            BatchHeader.NO_PRODUCER_ID,
-            (short) -1,
-            -1),
-        0);
-    return empty.encode();
   }
 
   // ---- writing
@@ -1247,7 +1055,7 @@ final class ClusterNode implements ClusterStore.Listener {
   }
 
   private void writeAfter(PartitionId pid, SegmentRecord segment, byte[] tableAtBase) {
-    byte[] table = asBug(tableAtBase, segment.baseOffset());
+    byte[] table = bugs.asBug(tableAtBase, segment.baseOffset());
     ProducerState decoded = ProducerState.decode(table);
     WriterCore core = new WriterCore(segment, decoded, SETTINGS, this::trace);
     write(pid, segment, core, table);
@@ -1261,27 +1069,7 @@ final class ClusterNode implements ClusterStore.Listener {
     history.tableLoaded(description, table);
     ReplicaFile file = store.create(description);
     store.putTable(file, table);
-    ReplicaShell own = replicas.get(segment.id());
-    boolean wasFenced = own != null && own.core.state() != ReplicaState.UNOPENED;
-    if (own == null || !wasFenced) {
-      ReplicaStart absent = ReplicaStart.absent(description);
-      own =
-          new ReplicaShell(
-              this,
-              description,
-              true,
-              new ReplicaStart(
-                  true,
-                  true,
-                  absent.durableEnd(),
-                  absent.digest(),
-                  absent.recordedEnd(),
-                  List.of(),
-                  List.of(),
-                  0));
-      replicas.put(segment.id(), own);
-    }
-    open(own);
+    boolean wasFenced = replicas.containsKey(segment.id());
     WriterShell writer = new WriterShell(this, pid, segment, core);
     writers.put(pid, writer);
     if (wasFenced) {
@@ -1355,9 +1143,11 @@ final class ClusterNode implements ClusterStore.Listener {
       end = sealed.endOffset();
     } else if (copy != null) {
       end = copy.core.readableEnd();
+    } else if (file != null && writerOf(found.id()) instanceof WriterShell own) {
+      end = Math.min(own.core.highWatermark(), file.syncedEnd());
     }
     if (file != null && offset < end) {
-      serve(description, file, copy == null, offset, end, onAnswer);
+      serve(description, file, file.isSealed(), offset, end, onAnswer);
       return;
     }
     WriterShell writer = writers.get(pid);
@@ -1442,17 +1232,7 @@ final class ClusterNode implements ClusterStore.Listener {
       seals.step(new SealEvent.Tick(world.below(Integer.MAX_VALUE), livenessView.heard()));
     }
     if (isPlanDue && bug == ClusterBug.ORPHANS_CLEANED_BY_OLDER_METADATA) {
-      cleanOrphans();
-    }
-  }
-
-  private void cleanOrphans() {
-    for (ReplicaFile file : List.copyOf(store.files.values())) {
-      PartitionRecord partition = metadata().partition(file.segment.partition());
-      if (partition != null && partition.indexOf(file.segment.id()) < 0) {
-        replicas.remove(file.segment.id());
-        store.delete(file.segment.id());
-      }
+      bugs.cleanOrphans();
     }
   }
 }

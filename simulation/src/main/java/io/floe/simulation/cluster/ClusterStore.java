@@ -45,7 +45,6 @@ final class ClusterStore {
 
   final TreeMap<SegmentId, ReplicaFile> files = new TreeMap<>();
   private StoreIncarnation incarnation;
-  private long process;
   private long life;
   private boolean isSyncing;
   private boolean hasFailed;
@@ -104,11 +103,6 @@ final class ClusterStore {
 
   StoreIncarnation incarnation() {
     return incarnation;
-  }
-
-  /// Number of the next process on this store.
-  long nextProcess() {
-    return ++process;
   }
 
   boolean hasFailed() {
@@ -507,7 +501,6 @@ final class ClusterStore {
   void wipe() {
     life++;
     files.clear();
-    process = 0;
     isSyncing = false;
     hasFailed = false;
     incarnation = new StoreIncarnation(incarnation.value() + 1);

@@ -114,7 +114,7 @@ final class RepairShell implements RepairEffects {
   void table(byte[] table) {
     ReplicaFile file = file();
     if (file.table == null) {
-      byte[] used = node.asBug(table, segment.baseOffset());
+      byte[] used = node.bugs.asBug(table, segment.baseOffset());
       node.history.tableLoaded(segment, used);
       node.store().putTable(file, used);
     }

@@ -151,7 +151,7 @@ final class ReplicaShell implements ReplicaEffects {
   }
 
   private void putTable(ReplicaFile file, byte[] table) {
-    byte[] used = node.asBug(table, segment.baseOffset());
+    byte[] used = node.bugs.asBug(table, segment.baseOffset());
     node.history.tableLoaded(segment, used);
     node.store().putTable(file, used);
   }

@@ -102,7 +102,7 @@ final class SealShell implements SealEffects {
         world.count(ClusterFault.NEW_COPY_FOR_A_SEAL);
       }
       if (node.bug == ClusterBug.RECOVERY_WRITE_OF_AN_OLDER_ATTEMPT) {
-        node.sendLate(recover, to);
+        node.bugs.sendLate(recover, to);
       }
     }
   }

@@ -131,6 +131,7 @@ final class StartupShell implements NodeStartup.Effects {
     count(plan.toFinish(), ClusterOutcome.FINISHED_AT_STARTUP);
     count(plan.toComplete(), ClusterOutcome.FOUND_INCOMPLETE_AT_STARTUP);
     count(plan.toDelete(), ClusterOutcome.DELETED_AT_STARTUP);
+    plan.toComplete().forEach(_ -> world.count(ClusterFault.COPY_SHORT));
     plan.toDelete().forEach(node.store()::delete);
     unheard.retainAll(node.store().files.keySet());
     count(unheard, ClusterOutcome.UNHEARD_COPY_KEPT);

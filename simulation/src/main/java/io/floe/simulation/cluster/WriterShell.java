@@ -24,7 +24,6 @@ import io.floe.consensus.replication.core.lifecycle.WriterAuthority;
 import io.floe.consensus.replication.core.lifecycle.WriterEventQueue;
 import io.floe.consensus.replication.core.lifecycle.WriterHost;
 import io.floe.consensus.replication.core.lifecycle.WriterRules;
-import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.Append;
 import io.floe.consensus.replication.message.SegmentDescription;
@@ -606,6 +605,7 @@ final class WriterShell implements WriterEffects {
 
     @Override
     public void sealed(SegmentRecord next) {
+      node.later(() -> node.finish(segment.id(), next.baseOffset()));
       boolean hasMoved = !next.writer().equals(record.writer());
       if (hasMoved) {
         world.count(ClusterFault.ROLL_MOVED);
@@ -650,10 +650,6 @@ final class WriterShell implements WriterEffects {
     node.store().append(file, batch);
     long end = batch.endOffset();
     node.history.trace.accepted(node.nodeId().value(), segment.id(), end);
-    ReplicaShell own = node.replicaShell(segment.id());
-    if (own != null) {
-      own.step(new ReplicaEvent.WriterWrote(end, file.digestOf(file.batches.size())));
-    }
     long bytes = file.sizeBytes();
     senders.values().forEach(sender -> sender.step(new FollowerEvent.Appended(end, bytes)));
   }
@@ -661,10 +657,6 @@ final class WriterShell implements WriterEffects {
   @Override
   public void advanceHighWatermark(long highWatermark) {
     node.history.trace.highWatermark(segment, highWatermark);
-    ReplicaShell own = node.replicaShell(segment.id());
-    if (own != null) {
-      own.step(new ReplicaEvent.HighWatermarkReceived(highWatermark));
-    }
     senders
         .values()
         .forEach(sender -> sender.step(new FollowerEvent.HighWatermarkAdvanced(highWatermark)));
@@ -801,7 +793,7 @@ final class WriterShell implements WriterEffects {
       node.history.stopped(segment);
     }
     if (reason == HaltReason.FENCED || reason == HaltReason.NO_QUORUM) {
-      node.later(() -> node.seals().writerEnded(segment, "the writer ended: " + reason));
+      node.later(() -> node.writerEnded(segment, "the writer ended: " + reason));
     }
   }
 }

@@ -89,6 +89,7 @@ class PlantedClusterBugsSimulationTest {
       case ORPHANS_CLEANED_BY_OLDER_METADATA -> List.of("I4", "I5", "I19");
       // The second writer of a segment starts at its base offset again.
       case INCARNATION_REUSED -> List.of("I1", "I2", "I4", "I5");
+      case WRITER_NOT_STOPPED_BY_A_FENCE -> List.of("I4", "I5");
       case OFFSET_REASSIGNED_AFTER_FAILURE -> List.of("I1");
       case PRODUCER_STATE_MISSING -> List.of("I18");
       // What one copy holds under a wrong digest no other one takes: a seal may never end.
