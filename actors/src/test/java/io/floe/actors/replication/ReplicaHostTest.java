@@ -108,7 +108,7 @@ class ReplicaHostTest {
       host(
               plane,
               state,
-              (method, arguments) -> method.equals("standing") ? status : null,
+              (method, arguments) -> method.equals("status") ? status : null,
               new SegmentId(99))
           .tell(new ReplicaHost.WriterEnded(partition, segment));
       assertThat(next()).isEqualTo("finish " + segment);

@@ -1,8 +1,8 @@
 package io.floe.consensus.node;
 
-import io.floe.consensus.placement.LivenessView;
+import io.floe.consensus.placement.SealTrigger;
+import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.ProcessIncarnation;
-import io.floe.model.metadata.ReplicaId;
 
 /// Rules of the node cores that a simulation overrides to plant a bug and show that its checkers
 /// catch it. Production code uses [#SAFE].
@@ -18,9 +18,9 @@ public class NodeRules {
     return new ProcessIncarnation(registered.value() + 1);
   }
 
-  /// A local writer stops before its replica is fenced, so that nothing follows the end that the
-  /// replica reports (I5).
-  protected boolean stopsWriterBeforeFence() {
+  /// Whether a message starts an idle follower. A fence must: after a restart every replica is
+  /// idle, and the seal needs its answer.
+  protected boolean startsFollower(ReplicationMessage message) {
     return true;
   }
 
@@ -31,9 +31,8 @@ public class NodeRules {
     return isOpen;
   }
 
-  /// Whether a sealer may stop waiting for a replica. Being down is not enough: the replica may
-  /// hold acknowledged records (I4).
-  protected boolean isLost(ReplicaId replica, LivenessView view) {
-    return !view.isRegistered(replica);
+  /// Whether a trigger starts a seal. Each reason is the only way out of some failure.
+  protected boolean startsSeal(SealTrigger.Reason reason) {
+    return true;
   }
 }

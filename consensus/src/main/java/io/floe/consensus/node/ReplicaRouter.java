@@ -124,7 +124,7 @@ public final class ReplicaRouter {
     // A seal also completes a replica outside the replica set when that set lacks an ack quorum.
     boolean isRecovery = message instanceof ReplicationMessage.Recover;
     if (record != null && (!isRecovery || record.replicas().contains(self))) {
-      return startFollower(id);
+      return rules.startsFollower(message) && startFollower(id);
     }
     if (described == null) {
       if (awaited.size() < AWAITED_MAX) {
@@ -171,9 +171,7 @@ public final class ReplicaRouter {
   }
 
   private boolean isWriterHere(SegmentRecord record) {
-    return rules.stopsWriterBeforeFence()
-        && record.writer().equals(writer)
-        && record.replicas().contains(self);
+    return record.writer().equals(writer) && record.replicas().contains(self);
   }
 
   private @Nullable SegmentDescription unsealed(SegmentId id) {

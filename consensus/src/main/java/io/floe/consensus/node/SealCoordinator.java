@@ -237,7 +237,7 @@ public final class SealCoordinator {
   private SealerEvent lost(SegmentDescription segment) {
     LivenessView view = view();
     return new SealerEvent.Lost(
-        segment.replicas().stream().filter(replica -> hooks.node().isLost(replica, view)).toList());
+        segment.replicas().stream().filter(replica -> !view.isRegistered(replica)).toList());
   }
 
   // ---- starting seals
@@ -275,6 +275,9 @@ public final class SealCoordinator {
               : 0;
       if (attempt != trigger.expectedAttempt()) {
         continue; // Another node started first; the next plan sees its attempt.
+      }
+      if (!hooks.node().startsSeal(trigger.reason())) {
+        continue;
       }
       String reason = trigger.reason().toString();
       begin(

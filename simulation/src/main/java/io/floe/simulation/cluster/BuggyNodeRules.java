@@ -1,9 +1,9 @@
 package io.floe.simulation.cluster;
 
 import io.floe.consensus.node.NodeRules;
-import io.floe.consensus.placement.LivenessView;
+import io.floe.consensus.placement.SealTrigger;
+import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.ProcessIncarnation;
-import io.floe.model.metadata.ReplicaId;
 import org.jspecify.annotations.Nullable;
 
 /// The rules of the node cores, with one of them broken on purpose.
@@ -15,8 +15,9 @@ final class BuggyNodeRules extends NodeRules {
   }
 
   @Override
-  protected boolean stopsWriterBeforeFence() {
-    return bug != ClusterBug.WRITER_NOT_STOPPED_BY_A_FENCE;
+  protected boolean startsFollower(ReplicationMessage message) {
+    return bug != ClusterBug.IDLE_REPLICA_IGNORES_A_FENCE
+        || !(message instanceof ReplicationMessage.Fence);
   }
 
   @Override
@@ -30,9 +31,8 @@ final class BuggyNodeRules extends NodeRules {
   }
 
   @Override
-  protected boolean isLost(ReplicaId replica, LivenessView view) {
-    return bug == ClusterBug.DOWN_REPLICA_COUNTED_AS_LOST
-        ? !view.isGood(replica)
-        : super.isLost(replica, view);
+  protected boolean startsSeal(SealTrigger.Reason reason) {
+    return bug != ClusterBug.NO_SEAL_AFTER_A_WRITER_RESTART
+        || reason != SealTrigger.Reason.WRITER_RESTARTED;
   }
 }

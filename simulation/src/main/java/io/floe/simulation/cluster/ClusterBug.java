@@ -38,12 +38,12 @@ public enum ClusterBug {
   /// A starting node registers with the incarnation of its previous process.
   INCARNATION_REUSED,
 
-  /// The replica router fences a local writer's replica as if it were a follower.
-  WRITER_NOT_STOPPED_BY_A_FENCE,
+  /// The replica router does not start an idle follower for a fence.
+  IDLE_REPLICA_IGNORES_A_FENCE,
 
   /// The liveness tracker ignores a session that replaces a lost one.
   LOST_SESSION_NEVER_RESTORED,
 
-  /// The seal coordinator tells a sealer that a replica which is only down will never answer.
-  DOWN_REPLICA_COUNTED_AS_LOST
+  /// The seal coordinator ignores the segments of a writer that has restarted.
+  NO_SEAL_AFTER_A_WRITER_RESTART
 }

@@ -843,7 +843,7 @@ final class ClusterNode implements ClusterStore.Listener {
       }
       apply(before, metadata());
       if (router != null) {
-        router.core.applied(metadata(), List.of(log.eventAt(applied)));
+        router.applied(before, metadata(), log.eventAt(applied));
       }
       startup.applied(metadata());
     }

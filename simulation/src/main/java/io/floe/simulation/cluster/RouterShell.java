@@ -1,5 +1,6 @@
 package io.floe.simulation.cluster;
 
+import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.node.ReplicaRouter;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
@@ -9,6 +10,7 @@ import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataState;
 import io.floe.simulation.cluster.ClusterNetwork.Payload;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,25 @@ final class RouterShell implements ReplicaRouter.Host {
     core =
         new ReplicaRouter(
             node.replica(), node.writerId(), node.metadata(), new BuggyNodeRules(node.bug), this);
+  }
+
+  void applied(MetadataState before, MetadataState after, MetadataEvent event) {
+    List<ReplicaShell> fencedBeforeOpen =
+        replicas.values().stream()
+            .filter(
+                replica -> replica.isCreatedByFence && replica.core.state() == ReplicaState.FENCED)
+            .filter(replica -> replica.segment.id().value() >= before.nextSegmentId())
+            .filter(replica -> replica.segment.id().value() < after.nextSegmentId())
+            .toList();
+    core.applied(after, List.of(event));
+    for (ReplicaShell replica : fencedBeforeOpen) {
+      ClusterHistory.check(
+          replica.core.state() == ReplicaState.FENCED,
+          "I5 NoAckPastSeal",
+          "%s was created by a fence, and opened",
+          replica.core);
+      node.history.outcome(ClusterOutcome.STAYED_FENCED_WHEN_OPENED);
+    }
   }
 
   void receive(NodeId from, ReplicationMessage.OfSegment message, Payload payload) {
@@ -119,16 +140,7 @@ final class RouterShell implements ReplicaRouter.Host {
   @Override
   public void tell(SegmentId segment, ReplicaEvent event) {
     ReplicaShell replica = Objects.requireNonNull(replicas.get(segment));
-    boolean wasFenced = replica.core.state() == ReplicaState.FENCED;
     replica.step(event);
-    if (event instanceof ReplicaEvent.Opened && replica.isCreatedByFence && wasFenced) {
-      ClusterHistory.check(
-          replica.core.state() == ReplicaState.FENCED,
-          "I5 NoAckPastSeal",
-          "%s was created by a fence, and opened",
-          replica.core);
-      node.history.outcome(ClusterOutcome.STAYED_FENCED_WHEN_OPENED);
-    }
     node.forgetIfDone(replica);
   }
 

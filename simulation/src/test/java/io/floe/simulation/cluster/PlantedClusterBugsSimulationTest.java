@@ -35,17 +35,17 @@ class PlantedClusterBugsSimulationTest {
       // The counterexample that TLC found needs replicas that hear late of a roll to others.
       case LEADERSHIP_NOT_CHECKED, ASKED_WHILE_PROPOSED ->
           ClusterSimulation.Special.UNINFORMED_WRITERS;
-      case UNSYNCED_NOT_IN_DOUBT, DOWN_REPLICA_COUNTED_AS_LOST -> ClusterSimulation.Special.WRITTEN;
+      case UNSYNCED_NOT_IN_DOUBT -> ClusterSimulation.Special.WRITTEN;
       default -> ClusterSimulation.Special.NONE;
     };
   }
 
   /// Side effects of a planted bug that it is not planted for. An older attempt's write also takes
   /// a replica from a newer fence, which then gets no answer. A resumed writer takes its whole file
-  /// for committed, so it may acknowledge a duplicate before its first append.
+  /// for committed, so it may break I1 or I3 before its first append.
   private static boolean isBesides(ClusterBug bug, String broken) {
     return (bug == ClusterBug.RECOVERY_WRITE_OF_AN_OLDER_ATTEMPT && broken.startsWith("liveness"))
-        || (bug == ClusterBug.SEGMENT_RESUMED_AFTER_RESTART && broken.startsWith("I3"));
+        || (bug == ClusterBug.SEGMENT_RESUMED_AFTER_RESTART && broken.matches("(?s)I[13] .*"));
   }
 
   /// Seeds at which a checker, or a shell, of the simulator was at fault and blamed something that
@@ -72,8 +72,7 @@ class PlantedClusterBugsSimulationTest {
     return switch (bug) {
       case FENCE_NOT_PERSISTED, TAIL_READ_BEFORE_THE_FENCE, FENCE_WITHOUT_CREATING ->
           List.of("I4", "I5");
-      case RECOVERY_QUORUM_ONE_LESS, DAMAGED_COUNTED_AS_SHORT, DOWN_REPLICA_COUNTED_AS_LOST ->
-          List.of("I4");
+      case RECOVERY_QUORUM_ONE_LESS, DAMAGED_COUNTED_AS_SHORT -> List.of("I4");
       case WIPED_STORE_COUNTS -> List.of("I4", "I5", "I7", "I13");
       case NO_ATTEMPT_CHECK_AT_THE_COMMIT -> List.of("I4", "I6", "I7");
       case RECOVERY_WRITE_OF_AN_OLDER_ATTEMPT -> List.of("I7");
@@ -89,12 +88,15 @@ class PlantedClusterBugsSimulationTest {
       case ORPHANS_CLEANED_BY_OLDER_METADATA -> List.of("I4", "I5", "I19");
       // The second writer of a segment starts at its base offset again.
       case INCARNATION_REUSED -> List.of("I1", "I2", "I4", "I5");
-      case WRITER_NOT_STOPPED_BY_A_FENCE -> List.of("I4", "I5");
       case OFFSET_REASSIGNED_AFTER_FAILURE -> List.of("I1");
       case PRODUCER_STATE_MISSING -> List.of("I18");
       // What one copy holds under a wrong digest no other one takes: a seal may never end.
       case DIGEST_NOT_CHECKED -> List.of("I1", "I6", "I9", "liveness");
-      case SEALERS_PREEMPT_EACH_OTHER, LOST_SESSION_NEVER_RESTORED -> List.of("liveness");
+      case SEALERS_PREEMPT_EACH_OTHER,
+          LOST_SESSION_NEVER_RESTORED,
+          IDLE_REPLICA_IGNORES_A_FENCE,
+          NO_SEAL_AFTER_A_WRITER_RESTART ->
+          List.of("liveness");
       case LEADERSHIP_NOT_CHECKED, ASKED_WHILE_PROPOSED -> List.of("I20");
       case FORMER_STORE_REGISTERED_LATE -> List.of("I13");
     };
