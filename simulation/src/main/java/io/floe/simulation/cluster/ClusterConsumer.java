@@ -2,7 +2,7 @@ package io.floe.simulation.cluster;
 
 import io.floe.model.PartitionId;
 import io.floe.simulation.World;
-import io.floe.simulation.cluster.ClusterNode.ReadAnswer;
+import io.floe.simulation.cluster.SimulatedHost.ReadAnswer;
 import java.util.List;
 
 /// A consumer of one partition that asks any node, now and then again for what it has read, and now
@@ -14,14 +14,14 @@ final class ClusterConsumer {
 
   private final World<ClusterFault> world;
   private final ClusterHistory history;
-  private final List<ClusterNode> nodes;
+  private final List<SimulatedHost> nodes;
   private final PartitionId partition;
   private long position;
 
   ClusterConsumer(
       World<ClusterFault> world,
       ClusterHistory history,
-      List<ClusterNode> nodes,
+      List<SimulatedHost> nodes,
       PartitionId partition) {
     this.world = world;
     this.history = history;
@@ -36,7 +36,7 @@ final class ClusterConsumer {
 
   private void tick() {
     world.soon(PAUSE_NANOS_MAX, this::tick);
-    ClusterNode node = nodes.get(world.below(nodes.size()));
+    SimulatedHost node = nodes.get(world.below(nodes.size()));
     long offset = position;
     if (world.strikes(4) && position > 0) {
       // Behind a gap that an operator forced, offsets are large.
@@ -52,7 +52,7 @@ final class ClusterConsumer {
     }
   }
 
-  private void ask(ClusterNode node, long offset) {
+  private void ask(SimulatedHost node, long offset) {
     long exposed = history.exposedEnd(partition);
     node.inThisLife(() -> node.read(partition, offset, answer -> hear(offset, exposed, answer)))
         .run();

@@ -550,7 +550,7 @@ final class ClusterHistory {
   }
 
   void metadataChanged(
-      MetadataEvent event, MetadataState before, MetadataState after, List<ClusterNode> nodes) {
+      MetadataEvent event, MetadataState before, MetadataState after, List<SimulatedHost> nodes) {
     newest = after;
     trace.metadataChanged(event, after);
     if (event instanceof MetadataEvent.SegmentsSealedAndOpened seals) {
@@ -591,7 +591,7 @@ final class ClusterHistory {
   }
 
   /// Another copy of a sealed segment is listed.
-  private void replaced(MetadataEvent.ReplicaReplaced event, List<ClusterNode> nodes) {
+  private void replaced(MetadataEvent.ReplicaReplaced event, List<SimulatedHost> nodes) {
     ReplicaId added = event.added();
     Segment of = segments.get(event.segment());
     if (added == null || of == null) {
@@ -645,7 +645,7 @@ final class ClusterHistory {
     outcome(ClusterOutcome.CONSUMER_CROSSED_THE_GAP);
   }
 
-  private void sealed(SealedAndOpened item, MetadataState before, List<ClusterNode> nodes) {
+  private void sealed(SealedAndOpened item, MetadataState before, List<SimulatedHost> nodes) {
     PartitionRecord partition = Objects.requireNonNull(before.partition(item.partition()));
     SegmentRecord last = partition.last();
     Segment of = of(SegmentDescription.of(item.partition(), last));
@@ -686,7 +686,7 @@ final class ClusterHistory {
   }
 
   private void tellOutcomes(
-      Segment of, SegmentRecord last, SegmentState.Sealed sealed, List<ClusterNode> nodes) {
+      Segment of, SegmentRecord last, SegmentState.Sealed sealed, List<SimulatedHost> nodes) {
     if (of.wasDamaged) {
       outcome(ClusterOutcome.SEALED_IN_SPITE_OF_DAMAGE);
     }
@@ -708,7 +708,7 @@ final class ClusterHistory {
 
   /// Whether a store holds all of a segment, or did until its disk was wiped or damaged.
   private static boolean holds(
-      ReplicaId replica, SegmentRecord segment, Segment of, long end, List<ClusterNode> nodes) {
+      ReplicaId replica, SegmentRecord segment, Segment of, long end, List<SimulatedHost> nodes) {
     if (of.syncedEnds.getOrDefault(name(replica), segment.baseOffset()) < end) {
       return false;
     }
@@ -808,7 +808,7 @@ final class ClusterHistory {
   }
 
   /// At the end: every final copy is there, whole, and equal to what the writer wrote.
-  void checkCopies(PartitionId id, PartitionRecord record, List<ClusterNode> nodes) {
+  void checkCopies(PartitionId id, PartitionRecord record, List<SimulatedHost> nodes) {
     for (SegmentRecord segment : record.chain()) {
       if (!(segment.state() instanceof SegmentState.Sealed sealed)) {
         continue;

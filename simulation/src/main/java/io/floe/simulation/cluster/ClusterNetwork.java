@@ -18,7 +18,7 @@ final class ClusterNetwork {
   private static final long LATE_NANOS_MAX = 200 * World.MILLISECOND;
 
   private final World<ClusterFault> world;
-  private final List<ClusterNode> nodes;
+  private final List<SimulatedHost> nodes;
   private final boolean[][] isCut;
 
   /// The latest arrival that was drawn, by link.
@@ -37,7 +37,7 @@ final class ClusterNetwork {
     static final Payload NONE = new Payload(List.of(), null);
   }
 
-  ClusterNetwork(World<ClusterFault> world, List<ClusterNode> nodes, int count) {
+  ClusterNetwork(World<ClusterFault> world, List<SimulatedHost> nodes, int count) {
     this.world = world;
     this.nodes = nodes;
     isCut = new boolean[count + 1][count + 1];

@@ -6,7 +6,7 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.simulation.World;
-import io.floe.simulation.cluster.ClusterNode.Answer;
+import io.floe.simulation.cluster.SimulatedHost.Answer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,7 +23,7 @@ final class ClusterProducer {
   private static final long CONTENTS_OF_ONE = 1_000_000;
 
   private final World<ClusterFault> world;
-  private final List<ClusterNode> nodes;
+  private final List<SimulatedHost> nodes;
   private final PartitionId partition;
   private final long id;
   private final boolean isMoving;
@@ -50,7 +50,7 @@ final class ClusterProducer {
   /// An ordered connection to one life of a node. When it breaks, what is under way is lost, or
   /// arrives late.
   private static final class Connection {
-    final ClusterNode node;
+    final SimulatedHost node;
     final long nodeLife;
     final long number;
     boolean isBroken;
@@ -59,7 +59,7 @@ final class ClusterProducer {
     boolean hasRepeated;
     long lastArrivalNanos;
 
-    Connection(ClusterNode node, long number) {
+    Connection(SimulatedHost node, long number) {
       this.number = number;
       this.node = node;
       nodeLife = node.life();
@@ -68,7 +68,7 @@ final class ClusterProducer {
 
   ClusterProducer(
       World<ClusterFault> world,
-      List<ClusterNode> nodes,
+      List<SimulatedHost> nodes,
       PartitionId partition,
       long id,
       boolean isMoving) {
@@ -135,7 +135,7 @@ final class ClusterProducer {
 
   /// What came before may be lost, by an operator's force: then no sequence follows on it. Clients
   /// take a new epoch when they hear so.
-  private void beginAnewAfterLoss(ClusterNode writer) {
+  private void beginAnewAfterLoss(SimulatedHost writer) {
     PartitionRecord record = writer.metadata().partition(partition);
     if (record != null && record.gaps().size() > gapsSeen) {
       gapsSeen = record.gaps().size();
@@ -164,8 +164,8 @@ final class ClusterProducer {
   }
 
   /// Whom some node takes for the writer.
-  private ClusterNode leader() {
-    ClusterNode asked = nodes.get(world.below(nodes.size()));
+  private SimulatedHost leader() {
+    SimulatedHost asked = nodes.get(world.below(nodes.size()));
     PartitionRecord record = asked.isUp() ? asked.metadata().partition(partition) : null;
     return record == null ? asked : nodes.get(record.last().writer().node().value() - 1);
   }
@@ -196,7 +196,7 @@ final class ClusterProducer {
   }
 
   private void arrive(Connection used, Unacked batch) {
-    ClusterNode node = used.node;
+    SimulatedHost node = used.node;
     if (used.isGone || used.nodeLife != node.life() || !node.isUp()) {
       failed(used); // The process at the other end is gone.
       return;
@@ -211,7 +211,7 @@ final class ClusterProducer {
             () ->
                 node.append(
                     partition,
-                    new ClusterNode.Request(
+                    new SimulatedHost.Request(
                         batch.content,
                         batch.batch,
                         used.number,

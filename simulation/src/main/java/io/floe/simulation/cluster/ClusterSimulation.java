@@ -44,7 +44,7 @@ public final class ClusterSimulation {
   private final Plan plan;
   private final World<ClusterFault> world;
   private final ClusterHistory history;
-  private final List<ClusterNode> nodes = new ArrayList<>();
+  private final List<SimulatedHost> nodes = new ArrayList<>();
   private final List<ClusterProducer> producers = new ArrayList<>();
   private final Map<PartitionId, ClusterConsumer> consumers = new TreeMap<>();
   private final ClusterNetwork network;
@@ -118,7 +118,7 @@ public final class ClusterSimulation {
     boolean hasRacks = world.below(2) == 0;
     for (int id = 1; id <= count; id++) {
       String rack = hasRacks ? "rack-" + id % RACKS : null;
-      nodes.add(new ClusterNode(world, history, id, rack, nodes, network, log, plan.bug()));
+      nodes.add(new SimulatedHost(world, history, id, rack, nodes, network, log, plan.bug()));
     }
     if (plan.special() == Special.WRITTEN) {
       nodes.forEach(node -> node.store().syncLater(() -> mayLose(node)));
@@ -171,8 +171,8 @@ public final class ClusterSimulation {
   }
 
   private void found() {
-    nodes.forEach(ClusterNode::start);
-    while (!nodes.stream().allMatch(ClusterNode::isServing)) {
+    nodes.forEach(SimulatedHost::start);
+    while (!nodes.stream().allMatch(SimulatedHost::isServing)) {
       step();
     }
     must(
@@ -217,7 +217,7 @@ public final class ClusterSimulation {
   }
 
   /// Half of the time the writer of a partition: it has most to lose.
-  private ClusterNode anyone() {
+  private SimulatedHost anyone() {
     if (world.below(2) == 0) {
       PartitionRecord partition =
           Objects.requireNonNull(
@@ -291,9 +291,9 @@ public final class ClusterSimulation {
     world.after(
         FORCED_AFTER_NANOS,
         () -> {
-          List<ClusterNode> up = nodes.stream().filter(ClusterNode::isServing).toList();
+          List<SimulatedHost> up = nodes.stream().filter(SimulatedHost::isServing).toList();
           if (!up.isEmpty()) {
-            ClusterNode node = up.get(world.below(up.size()));
+            SimulatedHost node = up.get(world.below(up.size()));
             node.inThisLife(() -> node.seals().force(id)).run();
           }
         });
@@ -329,8 +329,8 @@ public final class ClusterSimulation {
   }
 
   private void breakSession() {
-    ClusterNode one = nodes.get(world.below(nodes.size()));
-    ClusterNode other = nodes.get(world.below(nodes.size()));
+    SimulatedHost one = nodes.get(world.below(nodes.size()));
+    SimulatedHost other = nodes.get(world.below(nodes.size()));
     if (one != other && one.isUp() && other.isUp()) {
       world.count(ClusterFault.SESSION_BROKEN);
       one.inThisLife(() -> one.session(1 + nodes.indexOf(other), false)).run();
@@ -346,7 +346,7 @@ public final class ClusterSimulation {
 
   private void roll(PartitionId partition, boolean toAnother) {
     PartitionRecord record = Objects.requireNonNull(log.newest().partition(partition));
-    ClusterNode node = nodes.get(record.last().writer().node().value() - 1);
+    SimulatedHost node = nodes.get(record.last().writer().node().value() - 1);
     node.inThisLife(
             () -> {
               WriterShell writer = node.writer(partition);
@@ -358,7 +358,7 @@ public final class ClusterSimulation {
   }
 
   /// Any other node that seems to be up, with a copy or without.
-  private @Nullable NodeId anotherLive(ClusterNode node) {
+  private @Nullable NodeId anotherLive(SimulatedHost node) {
     List<NodeId> live = new ArrayList<>(node.livenessView().now().live());
     live.remove(node.nodeId());
     return live.isEmpty() ? null : live.get(world.below(live.size()));
@@ -368,7 +368,7 @@ public final class ClusterSimulation {
   /// offset, by the word of whoever believes to be the writer.
   private void trim() {
     PartitionId id = new PartitionId(TOPIC, world.below(PARTITIONS));
-    ClusterNode node = anyone();
+    SimulatedHost node = anyone();
     node.inThisLife(
             () -> {
               WriterShell writer = node.writer(id);
@@ -407,7 +407,7 @@ public final class ClusterSimulation {
   }
 
   /// Whether a store's copies may be lost: then still fewer than Qa of each segment are.
-  private boolean mayLose(ClusterNode victim) {
+  private boolean mayLose(SimulatedHost victim) {
     for (PartitionRecord partition : partitions().values()) {
       for (SegmentRecord segment : partition.chain()) {
         List<ReplicaId> listed = listed(segment);
@@ -447,7 +447,7 @@ public final class ClusterSimulation {
             && !(file.damaged.isEmpty() && file.inDoubt.isEmpty() && !file.wasPowerLost));
   }
 
-  private void wipe(ClusterNode victim) {
+  private void wipe(SimulatedHost victim) {
     if (replicationFactor > 1 && mayLose(victim) && !isAnotherStoreListed(victim)) {
       victim.wipe();
     }
@@ -456,8 +456,8 @@ public final class ClusterSimulation {
   /// Whether the metadata still has a store of another node that is gone. A segment may yet be
   /// opened on it; with a second one such a segment would be without Qr from its beginning, which
   /// only a force-seal ends.
-  private boolean isAnotherStoreListed(ClusterNode victim) {
-    for (ClusterNode node : nodes) {
+  private boolean isAnotherStoreListed(SimulatedHost victim) {
+    for (SimulatedHost node : nodes) {
       NodeRecord known = log.newest().node(node.nodeId());
       if (node != victim && known != null && !known.replica().equals(node.replica())) {
         return true;
@@ -466,7 +466,7 @@ public final class ClusterSimulation {
     return false;
   }
 
-  private void flip(ClusterNode victim) {
+  private void flip(SimulatedHost victim) {
     List<ReplicaFile> files = List.copyOf(victim.store().files.values());
     if (files.isEmpty() || !mayLose(victim)) {
       return;
@@ -486,7 +486,7 @@ public final class ClusterSimulation {
   }
 
   /// What was found at the first start must be known at the second.
-  private void crashAgain(ClusterNode victim) {
+  private void crashAgain(SimulatedHost victim) {
     if (!world.isCalm()) {
       victim.crash(false);
     }
@@ -498,7 +498,7 @@ public final class ClusterSimulation {
     network.heal();
     log.comeBack();
     endDrains();
-    for (ClusterNode node : nodes) {
+    for (SimulatedHost node : nodes) {
       node.resume();
       node.start();
     }
@@ -530,7 +530,7 @@ public final class ClusterSimulation {
         return producer.toString();
       }
     }
-    for (ClusterNode node : nodes) {
+    for (SimulatedHost node : nodes) {
       if (!node.isQuiet()) {
         return node + " still seals, repairs or applies";
       }
@@ -546,7 +546,7 @@ public final class ClusterSimulation {
 
   private String unsettled(PartitionId id, PartitionRecord partition) {
     SegmentRecord last = partition.last();
-    ClusterNode node = nodes.get(last.writer().node().value() - 1);
+    SimulatedHost node = nodes.get(last.writer().node().value() - 1);
     WriterShell writer = node.writer(id);
     if (writer == null
         || !writer.record.id().equals(last.id())

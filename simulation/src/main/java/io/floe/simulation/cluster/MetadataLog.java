@@ -32,7 +32,7 @@ final class MetadataLog {
 
   private final World<ClusterFault> world;
   private final ClusterHistory history;
-  private final List<ClusterNode> nodes;
+  private final List<SimulatedHost> nodes;
   private final @Nullable ClusterBug bug;
 
   /// The state after each event; the first one is empty.
@@ -44,7 +44,7 @@ final class MetadataLog {
   MetadataLog(
       World<ClusterFault> world,
       ClusterHistory history,
-      List<ClusterNode> nodes,
+      List<SimulatedHost> nodes,
       @Nullable ClusterBug bug) {
     this.world = world;
     this.history = history;
@@ -159,7 +159,7 @@ final class MetadataLog {
         world.tell(() -> "metadata: " + event);
         history.metadataChanged(event, before, after, nodes);
       }
-      nodes.forEach(ClusterNode::metadataCommitted);
+      nodes.forEach(SimulatedHost::metadataCommitted);
     } else {
       world.tell(() -> "metadata: " + decision + " " + command);
     }

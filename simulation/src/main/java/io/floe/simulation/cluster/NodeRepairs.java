@@ -31,14 +31,14 @@ import org.jspecify.annotations.Nullable;
 /// A simulated node's part of what the real planners want copied, removed and rolled, and the care
 /// for its own copies: the simulator's `Repairer`.
 final class NodeRepairs {
-  private final ClusterNode node;
+  private final SimulatedHost node;
   private final Map<SegmentId, RepairShell> repairs = new TreeMap<>();
   private int removalsUnderWay;
 
   /// Of which the planners wanted nothing here. They would say the same again.
   private @Nullable LivenessView settled;
 
-  NodeRepairs(ClusterNode node) {
+  NodeRepairs(SimulatedHost node) {
     this.node = node;
   }
 

@@ -18,10 +18,10 @@ import java.util.Map;
 final class PlantedBugs {
   private static final long LATE_RECOVERY_NANOS_MAX = 400 * World.MILLISECOND;
 
-  private final ClusterNode node;
-  private final List<ClusterNode> nodes;
+  private final SimulatedHost node;
+  private final List<SimulatedHost> nodes;
 
-  PlantedBugs(ClusterNode node, List<ClusterNode> nodes) {
+  PlantedBugs(SimulatedHost node, List<SimulatedHost> nodes) {
     this.node = node;
     this.nodes = nodes;
   }

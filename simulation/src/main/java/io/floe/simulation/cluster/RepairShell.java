@@ -23,7 +23,7 @@ final class RepairShell implements RepairEffects {
   private static final long FETCH_TIMEOUT_NANOS = 40 * World.MILLISECOND;
   private static final long RETRY_NANOS = 30 * World.MILLISECOND;
 
-  private final ClusterNode node;
+  private final SimulatedHost node;
   private final World<ClusterFault> world;
   final SegmentDescription segment;
 
@@ -35,7 +35,7 @@ final class RepairShell implements RepairEffects {
   private List<StoredBatch> incoming = List.of();
 
   RepairShell(
-      ClusterNode node,
+      SimulatedHost node,
       SegmentDescription segment,
       ReplicaStart start,
       SegmentState.Sealed sealed,

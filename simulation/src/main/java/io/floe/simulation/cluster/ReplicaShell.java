@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaShell implements ReplicaEffects {
   private static final long FETCH_TIMEOUT_NANOS = 40 * World.MILLISECOND;
 
-  private final ClusterNode node;
+  private final SimulatedHost node;
   private final World<ClusterFault> world;
   final SegmentDescription segment;
   final ReplicaCore core;
@@ -35,7 +35,7 @@ final class ReplicaShell implements ReplicaEffects {
   boolean isCreatedByFence;
 
   ReplicaShell(
-      ClusterNode node, SegmentDescription segment, boolean isWriterHere, ReplicaStart start) {
+      SimulatedHost node, SegmentDescription segment, boolean isWriterHere, ReplicaStart start) {
     this.node = node;
     this.segment = segment;
     world = node.world;

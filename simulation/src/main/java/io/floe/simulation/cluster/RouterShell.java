@@ -19,7 +19,7 @@ import java.util.Objects;
 /// The simulator's shell of a [ReplicaRouter], with the replicas that it runs, for one incarnation
 /// of a node.
 final class RouterShell implements ReplicaRouter.Host {
-  private final ClusterNode node;
+  private final SimulatedHost node;
   private final ClusterStore store;
   final ReplicaRouter core;
   final Map<SegmentId, ReplicaShell> replicas;
@@ -28,7 +28,7 @@ final class RouterShell implements ReplicaRouter.Host {
   private final Map<SegmentId, ReplicaStart> recovered;
 
   RouterShell(
-      ClusterNode node,
+      SimulatedHost node,
       Map<SegmentId, ReplicaShell> replicas,
       Map<SegmentId, ReplicaStart> recovered) {
     this.node = node;

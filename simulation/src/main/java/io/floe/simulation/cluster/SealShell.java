@@ -35,11 +35,11 @@ final class SealShell implements SealEffects {
   private static final SealCoordinator.Settings NO_DELAY =
       new SealCoordinator.Settings(new SealTriggers.Settings(1, 1), SEALER, 0, 10 * MS);
 
-  private final ClusterNode node;
+  private final SimulatedHost node;
   private final World<ClusterFault> world;
   final SealCoordinator core;
 
-  SealShell(ClusterNode node) {
+  SealShell(SimulatedHost node) {
     this.node = node;
     world = node.world;
     NodeRules rules = new BuggyNodeRules(node.bug);

@@ -29,8 +29,8 @@ final class SimulatedDetectors {
   /// A node is deprioritized for 120 ms, not for a minute.
   private static final long SPEED_UP = 500;
 
-  private final ClusterNode node;
-  private final List<ClusterNode> nodes;
+  private final SimulatedHost node;
+  private final List<SimulatedHost> nodes;
   private final ClusterNetwork network;
   private final DeprioritizedNodes deprioritized = new DeprioritizedNodes(SPEED_UP);
 
@@ -40,7 +40,7 @@ final class SimulatedDetectors {
   private Set<NodeId> reachable = Set.of();
   private LivenessView published = LivenessView.of(MetadataState.EMPTY, List.of());
 
-  SimulatedDetectors(ClusterNode node, List<ClusterNode> nodes, ClusterNetwork network) {
+  SimulatedDetectors(SimulatedHost node, List<SimulatedHost> nodes, ClusterNetwork network) {
     this.node = node;
     this.nodes = nodes;
     this.network = network;
@@ -49,7 +49,7 @@ final class SimulatedDetectors {
   /// Checks every peer and reports what changed.
   void check(Consumer<SealEvent> onChange) {
     Set<NodeId> reachableNow = new TreeSet<>();
-    for (ClusterNode other : nodes) {
+    for (SimulatedHost other : nodes) {
       if (other == node) {
         continue;
       }
@@ -73,7 +73,7 @@ final class SimulatedDetectors {
     }
   }
 
-  private boolean hears(ClusterNode other) {
+  private boolean hears(SimulatedHost other) {
     return other.isServing()
         && !other.isPaused()
         && !network.isCut(other.nodeId().value(), node.nodeId().value());
@@ -92,7 +92,7 @@ final class SimulatedDetectors {
 
   /// Asks the peers which nodes they hear.
   void askHeard(BiConsumer<NodeId, Set<NodeId>> onHeard) {
-    for (ClusterNode other : nodes) {
+    for (SimulatedHost other : nodes) {
       if (other != node && hears(other) && other.livenessView().hears(node)) {
         Set<NodeId> heardThere = other.livenessView().heard();
         node.world.soon(

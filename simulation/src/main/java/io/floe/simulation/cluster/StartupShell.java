@@ -26,7 +26,7 @@ final class StartupShell implements NodeStartup.Effects {
   private static final String CLUSTER_ID = "simulation";
   private static final long OPEN_NANOS_MAX = 2 * World.MILLISECOND;
 
-  private final ClusterNode node;
+  private final SimulatedHost node;
   private final World<ClusterFault> world;
   private final MetadataLog log;
   private final NodeStartup core;
@@ -37,7 +37,7 @@ final class StartupShell implements NodeStartup.Effects {
   /// Replicas of segments that the node's metadata did not know yet when the process started.
   private final List<SegmentId> unheard = new ArrayList<>();
 
-  StartupShell(ClusterNode node, MetadataLog log) {
+  StartupShell(SimulatedHost node, MetadataLog log) {
     this.node = node;
     this.log = log;
     world = node.world;

@@ -9,7 +9,7 @@ import io.floe.model.metadata.SegmentState;
 /// Checks the decisions of one simulated writer that leave no trace in the log's contents. It
 /// shares no code with the cores that make them.
 final class WriterChecks {
-  private final ClusterNode node;
+  private final SimulatedHost node;
   private long lastArrival;
 
   /// When the segment was first seen full in a healthy cluster, or -1.
@@ -18,7 +18,7 @@ final class WriterChecks {
   /// When the current series of refused reservations began, or -1.
   private long diskFullSinceNanos = -1;
 
-  WriterChecks(ClusterNode node) {
+  WriterChecks(SimulatedHost node) {
     this.node = node;
   }
 

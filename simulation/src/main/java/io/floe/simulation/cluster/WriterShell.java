@@ -70,7 +70,7 @@ final class WriterShell implements WriterEffects {
   private static final PartitionSettings ROTATED =
       new PartitionSettings(3_000, Duration.ofMillis(200), 20, true, false);
 
-  private final ClusterNode node;
+  private final SimulatedHost node;
   private final World<ClusterFault> world;
   final PartitionId partition;
   final SegmentRecord record;
@@ -91,7 +91,7 @@ final class WriterShell implements WriterEffects {
   private final Set<Long> writtenWhileAway = new TreeSet<>();
 
   private final Map<Long, Consumer<Long>> leaderships = new TreeMap<>();
-  final List<ClusterNode.Request> handedOver = new ArrayList<>();
+  final List<SimulatedHost.Request> handedOver = new ArrayList<>();
   private final ReplicaFile file;
   private final int ownReplica;
   private long nextToken = 1;
@@ -110,7 +110,7 @@ final class WriterShell implements WriterEffects {
   private final Map<Long, Set<Integer>> askedWhileProposed = new TreeMap<>();
 
   /// A request with its number in the order of arrival.
-  private record Arrival(long number, ClusterNode.Request request) {}
+  private record Arrival(long number, SimulatedHost.Request request) {}
 
   /// One follower.
   private final class Sender implements FollowerEffects {
@@ -224,7 +224,7 @@ final class WriterShell implements WriterEffects {
     }
   }
 
-  WriterShell(ClusterNode node, PartitionId partition, SegmentRecord record, WriterCore core) {
+  WriterShell(SimulatedHost node, PartitionId partition, SegmentRecord record, WriterCore core) {
     this.node = node;
     this.partition = partition;
     this.record = record;
@@ -327,7 +327,7 @@ final class WriterShell implements WriterEffects {
         };
   }
 
-  void request(ClusterNode.Request request) {
+  void request(SimulatedHost.Request request) {
     if (node.bug == ClusterBug.DUPLICATE_ACKED_BEFORE_COMMIT && ackEarly(request)) {
       return;
     }
@@ -335,7 +335,7 @@ final class WriterShell implements WriterEffects {
     afterEvent();
   }
 
-  private boolean ackEarly(ClusterNode.Request request) {
+  private boolean ackEarly(SimulatedHost.Request request) {
     for (StoredBatch stored : file.batches) {
       if (stored.content() == request.content() && stored.endOffset() > core.highWatermark()) {
         ack(request, stored.baseOffset());
@@ -482,7 +482,7 @@ final class WriterShell implements WriterEffects {
       }
       long token = nextToken++;
       requests.put(token, arrival);
-      ClusterNode.Request request = arrival.request();
+      SimulatedHost.Request request = arrival.request();
       events.step(
           isOutOfSpace
               ? new WriterEvent.AppendWithoutSpace(token, request.batch())
@@ -632,7 +632,7 @@ final class WriterShell implements WriterEffects {
     }
   }
 
-  private ClusterNode.Request take(long token) {
+  private SimulatedHost.Request take(long token) {
     return Objects.requireNonNull(requests.remove(token)).request();
   }
 
@@ -640,7 +640,7 @@ final class WriterShell implements WriterEffects {
   public void write(long token, long baseOffset, int epoch) {
     Arrival arrival = Objects.requireNonNull(requests.get(token));
     checks.written(arrival.number());
-    ClusterNode.Request request = arrival.request();
+    SimulatedHost.Request request = arrival.request();
     if (node.isMetadataAway()) {
       writtenWhileAway.add(token);
     }
@@ -670,7 +670,7 @@ final class WriterShell implements WriterEffects {
     if (writtenWhileAway.remove(token) && node.isMetadataAway()) {
       world.count(ClusterFault.ACKED_WHILE_METADATA_AWAY);
     }
-    ClusterNode.Request request = take(token);
+    SimulatedHost.Request request = take(token);
     if (baseOffset == WriterEffects.FORGOTTEN_OFFSET) {
       world.count(ClusterFault.ANSWERED_WITHOUT_OFFSET);
       ack(request, node.history.placeOf(segment, request.content()));
@@ -679,10 +679,10 @@ final class WriterShell implements WriterEffects {
     }
   }
 
-  private void ack(ClusterNode.Request request, long baseOffset) {
+  private void ack(SimulatedHost.Request request, long baseOffset) {
     BatchInfo batch = request.batch();
     node.history.acked(segment, request.content(), baseOffset, batch.recordCount());
-    request.onAnswer().accept(new ClusterNode.Answer.Acked(baseOffset));
+    request.onAnswer().accept(new SimulatedHost.Answer.Acked(baseOffset));
   }
 
   @Override
@@ -693,15 +693,15 @@ final class WriterShell implements WriterEffects {
       case UNKNOWN_PRODUCER -> world.count(ClusterFault.FIRST_BATCH_OVERTAKEN);
       case PRODUCER_FENCED, NOT_WRITER, UNKNOWN_PARTITION, NO_SPACE, STORE_FAILED -> {}
     }
-    take(token).onAnswer().accept(new ClusterNode.Answer.Refused(reason));
+    take(token).onAnswer().accept(new SimulatedHost.Answer.Refused(reason));
   }
 
   @Override
   public void unknown(long token) {
     world.count(ClusterFault.APPEND_UNKNOWN);
-    ClusterNode.Request request = take(token);
+    SimulatedHost.Request request = take(token);
     node.history.unknown(segment, request.content());
-    request.onAnswer().accept(new ClusterNode.Answer.Unknown());
+    request.onAnswer().accept(new SimulatedHost.Answer.Unknown());
   }
 
   @Override
@@ -763,7 +763,7 @@ final class WriterShell implements WriterEffects {
   private void openNextTooEarly() {
     if (core.state() == WriterState.PROPOSED) {
       SegmentRecord guess =
-          ClusterNode.changed(
+          SimulatedHost.changed(
               record, new SegmentId(node.metadata().nextSegmentId()), core.endOffset());
       step(new WriterEvent.NextOpened(guess.id()));
       node.beginWriting(partition, guess);

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A simulated machine: a disk that outlives its processes, and a process with a shell for each
 /// core. It delivers messages, disk events and metadata entries to those shells.
-final class ClusterNode implements ClusterStore.Listener {
+final class SimulatedHost implements ClusterStore.Listener {
   private static final long TICK_NANOS = 8 * World.MILLISECOND;
   private static final int PLAN_EVERY_TICKS = 4;
   private static final long LAG_NANOS_MAX = 4 * World.MILLISECOND;
@@ -75,7 +75,7 @@ final class ClusterNode implements ClusterStore.Listener {
   final @Nullable ClusterBug bug;
   WriterBug writerBug = WriterBug.NONE;
   private final int id;
-  private final List<ClusterNode> nodes;
+  private final List<SimulatedHost> nodes;
   private final ClusterNetwork network;
   private final MetadataLog log;
   private final ClusterStore store;
@@ -151,12 +151,12 @@ final class ClusterNode implements ClusterStore.Listener {
     record OutOfRange(long logStart) implements ReadAnswer {}
   }
 
-  ClusterNode(
+  SimulatedHost(
       World<ClusterFault> world,
       ClusterHistory history,
       int id,
       @Nullable String rack,
-      List<ClusterNode> nodes,
+      List<SimulatedHost> nodes,
       ClusterNetwork network,
       MetadataLog log,
       @Nullable ClusterBug bug) {
@@ -349,7 +349,7 @@ final class ClusterNode implements ClusterStore.Listener {
         applySegment(new PartitionId(topic.id(), partition.index()), partition.last());
       }
     }
-    for (ClusterNode other : nodes) {
+    for (SimulatedHost other : nodes) {
       if (other != this && other.isServing()) {
         connect(other);
       }
@@ -430,7 +430,7 @@ final class ClusterNode implements ClusterStore.Listener {
     todo.clear();
     isMetadataAnswering = true;
     long ended = life;
-    for (ClusterNode other : nodes) {
+    for (SimulatedHost other : nodes) {
       if (other != this && other.isUp) {
         world.soon(20 * World.MILLISECOND, other.inThisLife(() -> other.sessionLost(id, ended)));
       }
@@ -462,7 +462,7 @@ final class ClusterNode implements ClusterStore.Listener {
 
   // ---- network
 
-  void connect(ClusterNode other) {
+  void connect(SimulatedHost other) {
     long delay = 10 * World.MILLISECOND;
     world.soon(delay, inThisLife(() -> session(other.id, true)));
     world.soon(delay, other.inThisLife(() -> other.session(id, true)));
@@ -1138,12 +1138,13 @@ final class ClusterNode implements ClusterStore.Listener {
     SegmentDescription description = SegmentDescription.of(pid, found);
     ReplicaFile file = store.file(found.id());
     ReplicaShell copy = replicas.get(found.id());
+    WriterShell own = writerOf(found.id());
     long end = -1;
     if (found.state() instanceof SegmentState.Sealed sealed && file != null && file.isSealed()) {
       end = sealed.endOffset();
     } else if (copy != null) {
       end = copy.core.readableEnd();
-    } else if (file != null && writerOf(found.id()) instanceof WriterShell own) {
+    } else if (file != null && own != null) {
       end = Math.min(own.core.highWatermark(), file.syncedEnd());
     }
     if (file != null && offset < end) {
@@ -1203,7 +1204,7 @@ final class ClusterNode implements ClusterStore.Listener {
         segment.replicas().stream()
             .filter(
                 replica -> {
-                  ClusterNode node = nodes.get(replica.node().value() - 1);
+                  SimulatedHost node = nodes.get(replica.node().value() - 1);
                   return node.isUp && node.replica().equals(replica);
                 })
             .count();
