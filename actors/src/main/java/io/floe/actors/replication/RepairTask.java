@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,14 +59,41 @@ final class RepairTask implements RepairEffects {
   /// segment before.
   private CompletionStage<Void> aborted = CompletableFuture.completedStage(null);
 
+  /// The completion of something that the task started. It reaches [#handle] through the actor.
+  sealed interface Signal {}
+
+  private record Step(RepairEvent event) implements Signal {}
+
+  private record ProducerStateFetched(
+      @SuppressWarnings("ArrayRecordComponent") byte @Nullable [] bytes) implements Signal {}
+
+  private record FetchDue(NodeId source, long requestId, long from, long to) implements Signal {}
+
+  private record Arrived(
+      long requestId, ReplicationMessage.@Nullable OfSegment message, @Nullable Received bytes)
+      implements Signal {}
+
+  private record PauseOver(CompletableFuture<@Nullable Void> pause) implements Signal {}
+
+  private record WriteFailed(Throwable failure) implements Signal {}
+
+  private record Installed(@Nullable Throwable failure) implements Signal {}
+
+  /// The answer to [Host#propose]; null if there was none in time.
+  record Answered(@Nullable Outcome outcome) implements Signal {}
+
+  private record Recheck() implements Signal {}
+
+  private record Ended(boolean isListed) implements Signal {}
+
   /// What the task needs of the actor.
   interface Host {
-    /// Runs it in the actor; any thread may call.
-    void later(Runnable action);
+    /// Passes the signal to [RepairTask#handle] in the actor. Any thread may call.
+    void later(Signal signal);
 
-    void after(Duration pause, Runnable action);
+    void after(Duration pause, Signal signal);
 
-    void propose(MetadataCommand command, Consumer<@Nullable Outcome> answer);
+    void propose(MetadataCommand command);
 
     /// The state of the segment now; null when no chain lists it.
     @Nullable SegmentState state();
@@ -121,7 +147,22 @@ final class RepairTask implements RepairEffects {
   }
 
   private void stepLater(RepairEvent event) {
-    host.later(() -> step(event));
+    host.later(new Step(event));
+  }
+
+  void handle(Signal signal) {
+    switch (signal) {
+      case Step step -> step(step.event());
+      case ProducerStateFetched fetched -> hasTable(fetched.bytes());
+      case FetchDue due -> fetchNow(due.source(), due.requestId(), due.from(), due.to());
+      case Arrived arrived -> arrived(arrived.requestId(), arrived.message(), arrived.bytes());
+      case PauseOver over -> over.pause().complete(null);
+      case WriteFailed failed -> failedWrite(failed.failure());
+      case Installed installed -> onInstalled(installed.failure());
+      case Answered answered -> onAnswered(answered.outcome());
+      case Recheck recheck -> stateChanged();
+      case Ended ended -> host.done(ended.isListed());
+    }
   }
 
   @Override
@@ -132,7 +173,8 @@ final class RepairTask implements RepairEffects {
     }
     parts
         .plane()
-        .fetchTable(source, segment.id(), TIMEOUT, bytes -> host.later(() -> hasTable(bytes)));
+        .fetchTable(
+            source, segment.id(), TIMEOUT, bytes -> host.later(new ProducerStateFetched(bytes)));
   }
 
   private void hasTable(byte @Nullable [] bytes) {
@@ -146,7 +188,7 @@ final class RepairTask implements RepairEffects {
       } catch (IllegalArgumentException e) {
         LOG.atWarn()
             .addKeyValue("segment", segment.id())
-            .log("producer table of a source: {}", e.getMessage());
+            .log("a source sent invalid producer state: {}", e.getMessage());
       }
     }
     boolean isUsable =
@@ -186,7 +228,7 @@ final class RepairTask implements RepairEffects {
 
   /// The repairer may begin the same copy again as soon as it hears this.
   private void end(boolean isListed) {
-    var _ = aborted.whenComplete((done, failure) -> host.later(() -> host.done(isListed)));
+    var _ = aborted.whenComplete((done, failure) -> host.later(new Ended(isListed)));
   }
 
   @Override
@@ -195,20 +237,16 @@ final class RepairTask implements RepairEffects {
         written.whenComplete(
             (done, failure) ->
                 host.later(
-                    () -> {
-                      if (failure == null) {
-                        fetchNow(source, requestId, from, to);
-                      } else {
-                        failedWrite(failure);
-                      }
-                    }));
+                    failure == null
+                        ? new FetchDue(source, requestId, from, to)
+                        : new WriteFailed(failure)));
   }
 
   private void failedWrite(Throwable failure) {
     LOG.atWarn()
         .addKeyValue("segment", segment.id())
         .addKeyValue("cause", failure.toString())
-        .log("copy of a segment failed");
+        .log("cannot write the repaired replica");
     abort();
     end(false);
   }
@@ -220,7 +258,7 @@ final class RepairTask implements RepairEffects {
             source,
             id -> new ReplicationMessage.Fetch(id, segment.id(), from, to, FETCH_BYTES, true),
             TIMEOUT,
-            (message, bytes) -> host.later(() -> arrived(requestId, message, bytes)));
+            (message, bytes) -> host.later(new Arrived(requestId, message, bytes)));
   }
 
   private void arrived(
@@ -246,7 +284,7 @@ final class RepairTask implements RepairEffects {
       if (!pause.isZero()) {
         CompletableFuture<@Nullable Void> waited = new CompletableFuture<>();
         written = written.thenCombine(waited, (first, second) -> null);
-        host.after(pause, () -> waited.complete(null));
+        host.after(pause, new PauseOver(waited));
       }
       step(
           new RepairEvent.FetchArrived(
@@ -277,7 +315,7 @@ final class RepairTask implements RepairEffects {
               if (failure == null) {
                 stepLater(new RepairEvent.Durable(endOffset));
               } else {
-                host.later(() -> failedWrite(failure));
+                host.later(new WriteFailed(failure));
               }
             });
   }
@@ -302,21 +340,20 @@ final class RepairTask implements RepairEffects {
     var _ =
         begun
             .finish(endOffset, digest, followed.encode())
-            .whenComplete(
-                (done, failure) ->
-                    host.later(
-                        () -> {
-                          if (failure == null) {
-                            host.installed();
-                            step(new RepairEvent.Finished());
-                          } else {
-                            LOG.atWarn()
-                                .addKeyValue("segment", segment.id())
-                                .addKeyValue("cause", failure.toString())
-                                .log("a copy was not installed");
-                            step(new RepairEvent.Unfinished());
-                          }
-                        }));
+            .whenComplete((done, failure) -> host.later(new Installed(failure)));
+  }
+
+  private void onInstalled(@Nullable Throwable failure) {
+    if (failure == null) {
+      host.installed();
+      step(new RepairEvent.Finished());
+    } else {
+      LOG.atWarn()
+          .addKeyValue("segment", segment.id())
+          .addKeyValue("cause", failure.toString())
+          .log("cannot install the repaired replica");
+      step(new RepairEvent.Unfinished());
+    }
   }
 
   @Override
@@ -329,21 +366,22 @@ final class RepairTask implements RepairEffects {
             sealed.digest(),
             expected,
             replaced,
-            parts.self()),
-        outcome -> {
-          if (outcome == null || outcome.isNotStored()) {
-            step(new RepairEvent.ProposalUnknown());
-          } else if (outcome.reply() instanceof CommandResult.Refused) {
-            step(new RepairEvent.ProposalRefused());
-          } else {
-            stateChanged();
-          }
-        });
+            parts.self()));
+  }
+
+  private void onAnswered(@Nullable Outcome outcome) {
+    if (outcome == null || outcome.isNotStored()) {
+      step(new RepairEvent.ProposalUnknown());
+    } else if (outcome.reply() instanceof CommandResult.Refused) {
+      step(new RepairEvent.ProposalRefused());
+    } else {
+      stateChanged();
+    }
   }
 
   @Override
   public void readMetadata() {
-    host.after(Duration.ofMillis(300), this::stateChanged);
+    host.after(Duration.ofMillis(300), new Recheck());
   }
 
   @Override
@@ -354,9 +392,7 @@ final class RepairTask implements RepairEffects {
 
   @Override
   public void failed(String why) {
-    LOG.atInfo()
-        .addKeyValue("segment", segment.id())
-        .log("copy of a segment did not succeed: {}", why);
+    LOG.atInfo().addKeyValue("segment", segment.id()).log("the repair failed: {}", why);
     abort();
     end(false);
   }

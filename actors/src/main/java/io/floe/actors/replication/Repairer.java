@@ -33,11 +33,13 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
@@ -69,7 +71,14 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     TICK
   }
 
-  private record Run(Runnable action) implements Command {}
+  private record ForTask(RepairTask task, RepairTask.Signal signal) implements Command {}
+
+  /// The local replica was verified before another one is removed.
+  private record Verified(MetadataCommand.ReplaceReplica removal, @Nullable ScrubResult found)
+      implements Command {}
+
+  /// A proposal to remove a replica was answered or has timed out.
+  private record RemovalEnded(boolean isSurplus) implements Command {}
 
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
@@ -196,9 +205,20 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
         isPlanDue = true;
       }
       case Tick tick -> onTick();
-      case Run run -> run.action().run();
+      case ForTask each -> each.task().handle(each.signal());
+      case Verified verified -> verified(verified.removal(), verified.found());
+      case RemovalEnded ended -> onRemovalEnded(ended.isSurplus());
     }
     return this;
+  }
+
+  private void onRemovalEnded(boolean isSurplus) {
+    if (isSurplus) {
+      shedNext();
+    } else {
+      proposalsUnderWay--;
+      isPlanDue = true;
+    }
   }
 
   private void onApplied(AppliedEntry applied) {
@@ -303,12 +323,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
         surplus.add(removal.command());
       } else if (isIdle) {
         proposalsUnderWay++;
-        propose(
-            removal.command(),
-            outcome -> {
-              proposalsUnderWay--;
-              isPlanDue = true;
-            });
+        propose(removal.command(), outcome -> new RemovalEnded(false));
       }
     }
     shed();
@@ -328,7 +343,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
         getContext()
             .pipeToSelf(
                 parts.store().verify(next.segment(), parts.scrub().askedBytesPerSecond()),
-                (found, failure) -> new Run(() -> verified(next, found)));
+                (found, failure) -> new Verified(next, found));
       }
     }
   }
@@ -342,7 +357,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
             && healthy.digest() == command.digest();
     // That took a while: the others must still be there.
     if (isSound && now != null && now.goodOf(command.expected()) == command.expected().size()) {
-      propose(command, outcome -> shedNext());
+      propose(command, outcome -> new RemovalEnded(true));
       return;
     }
     if (found != null && !isSound) {
@@ -450,6 +465,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
         .addKeyValue("segment", id)
         .addKeyValue("sources", sources)
         .log("copying a segment");
+    TaskHost host = new TaskHost(place.partition(), id);
     RepairTask task =
         new RepairTask(
             parts,
@@ -458,20 +474,21 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
             replaced,
             ReplicaRouter.replicationFactor(state, place.partition()),
             sources,
-            new TaskHost(place.partition(), id));
+            host);
+    host.task = task;
     tasks.put(id, task);
     copying.add(id);
     task.begin();
   }
 
-  private void propose(MetadataCommand command, Consumer<@Nullable Outcome> answer) {
+  private void propose(MetadataCommand command, Function<@Nullable Outcome, Command> answer) {
     getContext()
         .ask(
             Outcome.class,
             parts.metadataLog(),
             PROPOSAL_TIMEOUT,
             (ActorRef<Outcome> replyTo) -> new MetadataProtocol.Submit(command, replyTo),
-            (outcome, failure) -> new Run(() -> answer.accept(outcome)));
+            (outcome, failure) -> answer.apply(outcome));
   }
 
   /// One copy's way to the rest.
@@ -479,24 +496,31 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     private final PartitionId partition;
     private final SegmentId segment;
 
+    /// Set before the task begins.
+    private volatile @Nullable RepairTask task;
+
     TaskHost(PartitionId partition, SegmentId segment) {
       this.partition = partition;
       this.segment = segment;
     }
 
     @Override
-    public void later(Runnable action) {
-      getContext().getSelf().tell(new Run(action));
+    public void later(RepairTask.Signal signal) {
+      getContext().getSelf().tell(forTask(signal));
     }
 
     @Override
-    public void after(Duration pause, Runnable action) {
-      getContext().scheduleOnce(pause, getContext().getSelf(), new Run(action));
+    public void after(Duration pause, RepairTask.Signal signal) {
+      getContext().scheduleOnce(pause, getContext().getSelf(), forTask(signal));
     }
 
     @Override
-    public void propose(MetadataCommand command, Consumer<@Nullable Outcome> answer) {
-      Repairer.this.propose(command, answer);
+    public void propose(MetadataCommand command) {
+      Repairer.this.propose(command, outcome -> forTask(new RepairTask.Answered(outcome)));
+    }
+
+    private Command forTask(RepairTask.Signal signal) {
+      return new ForTask(Objects.requireNonNull(task), signal);
     }
 
     @Override

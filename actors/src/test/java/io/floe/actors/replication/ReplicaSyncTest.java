@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -214,6 +215,7 @@ class ReplicaSyncTest {
   void repairedReplicaIsProposedAfterItsSync() throws Exception {
     BlockingQueue<MetadataCommand> proposed = new LinkedBlockingQueue<>();
     ActorRef<Runnable> repairer = KIT.spawn(runner());
+    CompletableFuture<RepairTask> created = new CompletableFuture<>();
     RepairTask task =
         new RepairTask(
             parts(),
@@ -226,13 +228,16 @@ class ReplicaSyncTest {
                 RepairTask.Host.class,
                 (method, arguments) -> {
                   switch (method) {
-                    case "later" -> repairer.tell((Runnable) arguments[0]);
+                    case "later" ->
+                        repairer.tell(
+                            () -> created.join().handle((RepairTask.Signal) arguments[0]));
                     case "propose" -> proposed.add((MetadataCommand) arguments[0]);
                     default -> {}
                   }
                   return method.equals("throttle") ? Duration.ZERO : null;
                 }));
     syncs.holdAfterWriteOf(marker);
+    created.complete(task);
     repairer.tell(task::begin);
     answerFetch();
     syncs.awaitHeld();
