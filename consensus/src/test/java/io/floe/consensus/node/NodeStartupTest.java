@@ -1,0 +1,122 @@
+package io.floe.consensus.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.consensus.metadata.core.Decision;
+import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.MetadataMachine;
+import io.floe.consensus.replication.core.StartupRecovery;
+import io.floe.model.NodeId;
+import io.floe.model.ProcessIncarnation;
+import io.floe.model.SegmentId;
+import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.WriterId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class NodeStartupTest implements NodeStartup.Effects {
+  private final NodeStartup startup = new NodeStartup(NodeRules.SAFE, this);
+  private final Deque<MetadataCommand> proposed = new ArrayDeque<>();
+  private final List<String> calls = new ArrayList<>();
+  private MetadataState state = MetadataState.EMPTY;
+
+  private static NodeRecord node(long store, long process) {
+    return new NodeRecord(
+        new NodeId(1),
+        new StoreIncarnation(store),
+        new ProcessIncarnation(process),
+        "host",
+        1,
+        null);
+  }
+
+  private Decision commit(MetadataCommand command) {
+    Decision decision = MetadataMachine.decide(state, command);
+    if (decision instanceof Decision.Accepted accepted) {
+      accepted.events().forEach(event -> state = MetadataMachine.apply(state, event));
+      startup.applied(state);
+    }
+    return decision;
+  }
+
+  private void answerAll() {
+    while (!proposed.isEmpty()) {
+      startup.answered(commit(proposed.remove()));
+    }
+  }
+
+  private void recover(String clusterId, SegmentId... held) {
+    startup.recovered(
+        state, clusterId, new NodeStartup.Store(node(2, 1).replica(), List.of(), List.of(held)));
+    answerAll();
+  }
+
+  @Test
+  void foundsTheClusterServesAndRejoinsWhenSuperseded() {
+    recover("c");
+    startup.opened(node(2, 1));
+    answerAll();
+    commit(new MetadataCommand.RegisterNode(node(2, 2)));
+    assertThat(calls).containsExactly("open 1", "serve", "rejoin");
+  }
+
+  @Test
+  void registersAgainWhenAPreviousStoreRegisteredInBetween() {
+    recover("c");
+    startup.opened(node(2, 1));
+    commit(new MetadataCommand.RegisterNode(node(1, 1)));
+    answerAll();
+    assertThat(calls).containsExactly("open 1", "serve");
+    assertThat(state.node(new NodeId(1))).isEqualTo(node(2, 1));
+  }
+
+  @Test
+  void refusesTheMetadataOfAnotherCluster() {
+    commit(new MetadataCommand.FoundCluster("other"));
+    recover("c");
+    assertThat(calls).containsExactly("fail");
+  }
+
+  @Test
+  void refusesAStoreThatIsNewerThanTheMetadata() {
+    recover("c", new SegmentId(7));
+    startup.opened(node(2, 1));
+    answerAll();
+    assertThat(calls).containsExactly("open 1", "fail");
+  }
+
+  @Override
+  public void propose(MetadataCommand command) {
+    proposed.add(command);
+  }
+
+  @Override
+  public void openDataPlane(ProcessIncarnation incarnation) {
+    calls.add("open " + incarnation.value());
+  }
+
+  @Override
+  public void report(String problem) {
+    calls.add(problem);
+  }
+
+  @Override
+  public void serve(WriterId self, StartupRecovery plan) {
+    calls.add("serve");
+  }
+
+  @Override
+  public void fail(String reason) {
+    calls.add("fail");
+  }
+
+  @Override
+  public void rejoin(String reason) {
+    calls.add("rejoin");
+  }
+}
