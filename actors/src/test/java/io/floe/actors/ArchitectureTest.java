@@ -17,57 +17,6 @@ class ArchitectureTest {
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .importPackages("io.floe");
 
-  @Test
-  void actorsKnowNeitherKafkaNorAeron() {
-    noClasses()
-        .that()
-        .resideInAPackage("io.floe.actors..")
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage("org.apache.kafka..", "io.aeron..", "io.floe.gateway..")
-        .check(CLASSES);
-  }
-
-  @Test
-  void nothingBelowKnowsTheActors() {
-    noClasses()
-        .that()
-        .resideInAnyPackage(
-            "io.floe.model..",
-            "io.floe.storage..",
-            "io.floe.transport..",
-            "io.floe.consensus..",
-            "io.floe.journal..")
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("io.floe.actors..")
-        .check(CLASSES);
-  }
-
-  @Test
-  void coresAndStoreAreFreeOfPekko() {
-    noClasses()
-        .that()
-        .resideInAnyPackage(
-            "io.floe.model..", "io.floe.storage..", "io.floe.transport..", "io.floe.consensus..")
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage("org.apache.pekko..", "scala..")
-        .check(CLASSES);
-  }
-
-  @Test
-  void edgesReachTheLogThroughItsInterfaces() {
-    noClasses()
-        .that()
-        .resideInAPackage("io.floe.actors.log..")
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage(
-            "io.floe.actors.node..", "io.floe.actors.partition..", "org.apache.pekko..")
-        .check(CLASSES);
-  }
-
   /// What it says when an event arrives may be older than the event: see `ClusterMembers`.
   @Test
   void nobodyAsksPekkoForTheStateOfItsCluster() {

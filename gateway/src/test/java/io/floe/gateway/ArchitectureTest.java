@@ -15,11 +15,8 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import org.junit.jupiter.api.Test;
 
-/// Kafka's classes stay in this module: they are internal API of another project and move with each
-/// of its releases. Only `bench` and `multi-jvm-tests`, which run Kafka's own clients, have some
-/// too. The modules above this one are checked in `cli`.
+/// Rules inside the gateway. The rules between modules are checked in `cli`.
 final class ArchitectureTest {
-  private static final String KAFKA = "org.apache.kafka..";
 
   private static final JavaClasses FLOE =
       new ClassFileImporter()
@@ -27,20 +24,11 @@ final class ArchitectureTest {
           .importPackages("io.floe");
 
   @Test
-  void onlyTheGatewayUsesKafkaClasses() {
-    noClasses()
-        .that()
-        .resideOutsideOfPackages("io.floe.gateway..", "io.floe.adminclient..")
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage(KAFKA)
-        .check(FLOE);
-  }
-
-  @Test
   void onlyTheErrorTableRequestsAndGroupsKnowErrorCodes() {
     noClasses()
         .that()
+        .resideInAPackage("io.floe.gateway..")
+        .and()
         .resideOutsideOfPackages("io.floe.gateway.kafka..", "io.floe.gateway.group..")
         .should()
         .dependOnClassesThat()

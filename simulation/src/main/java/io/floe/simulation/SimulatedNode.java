@@ -53,7 +53,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
 
   /// Rolls are drawn here, so no limit applies.
   private static final PartitionSettings UNLIMITED =
-      new PartitionSettings(Integer.MAX_VALUE, Duration.ofDays(1));
+      new PartitionSettings(Integer.MAX_VALUE, Duration.ofDays(1).toMillis());
 
   private final World<Fault> world;
   private final PartitionId partition;

@@ -98,7 +98,7 @@ final class NodeComponents {
         new Footers(
             parts.store(),
             replica,
-            (from, segment, onTable) ->
+            (NodeId from, SegmentId segment, Consumer<byte @Nullable []> onTable) ->
                 plane.fetchTable(from, segment, PRODUCER_STATE_TIMEOUT, onTable),
             mayBlock,
             onFailed);

@@ -102,7 +102,9 @@ final class PartitionRig {
             segment -> {});
     PartitionState state = new PartitionState(id, record());
     router =
-        kit.spawn(PartitionRouter.create(shared, state, new PartitionSettings(segmentBytes, AGE)));
+        kit.spawn(
+            PartitionRouter.create(
+                shared, state, new PartitionSettings(segmentBytes, AGE.toMillis())));
     served = ServedPartition.of(shared, state, router);
   }
 

@@ -216,7 +216,8 @@ class PartitionRouterTest {
                 PartitionRouter.create(
                     others,
                     rig.served.state(),
-                    new PartitionSettings(PartitionRig.SEGMENT_BYTES, PartitionRig.AGE))));
+                    new PartitionSettings(
+                        PartitionRig.SEGMENT_BYTES, PartitionRig.AGE.toMillis()))));
     refused(rig.append("a"), AppendResult.Reason.NOT_WRITER);
     assertThat(rig.store.calls()).isEmpty();
   }

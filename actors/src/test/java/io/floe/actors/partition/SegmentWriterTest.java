@@ -46,7 +46,7 @@ class SegmentWriterTest {
             rig.served.state(),
             new WriterCore(rig.record().last(), new ProducerState(), settings, WriterTrace.NONE),
             false,
-            new PartitionSettings(segmentBytes, PartitionRig.AGE),
+            new PartitionSettings(segmentBytes, PartitionRig.AGE.toMillis()),
             router.getRef()));
   }
 
@@ -111,7 +111,7 @@ class SegmentWriterTest {
                     WriterSettings.DEFAULT,
                     WriterTrace.NONE),
                 false,
-                new PartitionSettings(1 << 20, PartitionRig.AGE, 2, true, false),
+                new PartitionSettings(1 << 20, PartitionRig.AGE.toMillis(), 2, true, false),
                 router.getRef()));
     rig.store.automatic();
     acked(append(writer, "one", 0), 0);
@@ -159,7 +159,7 @@ class SegmentWriterTest {
                     WriterSettings.DEFAULT,
                     WriterTrace.NONE),
                 false,
-                new PartitionSettings(1 << 20, PartitionRig.AGE, 1, false, true),
+                new PartitionSettings(1 << 20, PartitionRig.AGE.toMillis(), 1, false, true),
                 router.getRef()));
     rig.store.automatic();
     acked(append(writer, "one", 0), 0);
@@ -321,9 +321,9 @@ class SegmentWriterTest {
     ActorRef<SegmentWriterCommand> writer = writer(1 << 20, WriterSettings.DEFAULT);
     rig.store.automatic();
     acked(append(writer, "a", 0), 0);
-    writer.tell(
-        new SegmentWriterCommand.SettingsChanged(
-            new PartitionSettings(1 << 20, Duration.ofNanos(1))));
-    rig.proposal(); // older than that already: no time has to pass
+    // The writer measures age by the system's clock, not by the manual scheduler.
+    Thread.sleep(2);
+    writer.tell(new SegmentWriterCommand.SettingsChanged(new PartitionSettings(1 << 20, 1)));
+    rig.proposal(); // older than that already: the scheduler need not advance
   }
 }

@@ -158,7 +158,7 @@ class WriterWithCopiesTest {
                 new PartitionState(id, record),
                 new WriterCore(record.last(), table, settings, WriterTrace.NONE),
                 false,
-                new PartitionSettings(SEGMENT_BYTES, PartitionRig.AGE),
+                new PartitionSettings(SEGMENT_BYTES, PartitionRig.AGE.toMillis()),
                 router.getRef()));
     started.add(writer);
     return writer;

@@ -36,7 +36,6 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterNetwork.Payload;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,11 +63,10 @@ final class WriterShell implements WriterEffects {
   private static final long TICK_NANOS_MAX = 10 * World.MILLISECOND;
 
   /// About twelve batches. The second partition also rolls by its record count and rotates writers.
-  private static final PartitionSettings BY_SIZE =
-      new PartitionSettings(3_000, Duration.ofMillis(200));
+  private static final PartitionSettings BY_SIZE = new PartitionSettings(3_000, 200);
 
   private static final PartitionSettings ROTATED =
-      new PartitionSettings(3_000, Duration.ofMillis(200), 20, true, false);
+      new PartitionSettings(3_000, 200, 20, true, false);
 
   private final SimulatedHost node;
   private final World<ClusterFault> world;

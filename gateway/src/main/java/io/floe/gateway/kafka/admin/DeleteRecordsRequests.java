@@ -31,12 +31,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread.
 public final class DeleteRecordsRequests {
-  private final Log log;
   private final Admin admin;
   private final Partitions partitions;
 
   public DeleteRecordsRequests(Log log, Admin admin) {
-    this.log = log;
     this.admin = admin;
     this.partitions = new Partitions(log);
   }

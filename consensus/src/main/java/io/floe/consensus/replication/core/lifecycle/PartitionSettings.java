@@ -3,33 +3,32 @@ package io.floe.consensus.replication.core.lifecycle;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
-import java.time.Duration;
 
 /// The topic settings that apply to the writer of a partition.
 ///
 /// @param segmentBytes the size at which a segment is rolled
-/// @param segmentAge the time after its first record at which a segment is rolled
+/// @param segmentAgeMillis the time after its first record at which a segment is rolled
 /// @param segmentRecords the record count at which a segment is rolled
 /// @param isWriterRotated whether the next live node writes the successor of a full segment
 /// @param isSyncedLater whether new segments acknowledge before the sync; the open one is unchanged
 public record PartitionSettings(
     long segmentBytes,
-    Duration segmentAge,
+    long segmentAgeMillis,
     long segmentRecords,
     boolean isWriterRotated,
     boolean isSyncedLater) {
   /// Settings without a record limit or writer rotation.
-  public PartitionSettings(long segmentBytes, Duration segmentAge) {
-    this(segmentBytes, segmentAge, Long.MAX_VALUE, false, false);
+  public PartitionSettings(long segmentBytes, long segmentAgeMillis) {
+    this(segmentBytes, segmentAgeMillis, Long.MAX_VALUE, false, false);
   }
 
   public PartitionSettings {
-    if (segmentBytes < 1 || segmentRecords < 1 || segmentAge.isNegative() || segmentAge.isZero()) {
+    if (segmentBytes < 1 || segmentRecords < 1 || segmentAgeMillis < 1) {
       throw new IllegalArgumentException(
           "segment bytes "
               + segmentBytes
               + ", segment age "
-              + segmentAge
+              + segmentAgeMillis
               + ", segment records "
               + segmentRecords);
     }
@@ -38,7 +37,7 @@ public record PartitionSettings(
   public static PartitionSettings of(TopicRecord topic) {
     return new PartitionSettings(
         number(topic, TopicConfigs.SEGMENT_BYTES),
-        Duration.ofMillis(number(topic, TopicConfigs.SEGMENT_MS)),
+        number(topic, TopicConfigs.SEGMENT_MS),
         number(topic, TopicConfigs.FLOE_SEGMENT_RECORDS),
         topic.config(TopicConfigs.FLOE_WRITER_ROTATION).equals(TopicConfigs.AT_EACH_ROLL),
         topic.isSyncedLater());

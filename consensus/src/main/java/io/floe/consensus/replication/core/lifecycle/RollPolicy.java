@@ -1,6 +1,5 @@
 package io.floe.consensus.replication.core.lifecycle;
 
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when one segment is due for a roll: by its size, record count or age, because a replica
@@ -13,7 +12,7 @@ public final class RollPolicy {
   private static final int OVERFULL_FACTOR = 4;
 
   /// The longest delay that a scheduler accepts.
-  private static final Duration AGE_MAX = Duration.ofDays(100);
+  private static final long AGE_MILLIS_MAX = 100 * 86_400_000L;
 
   /// Why a segment is rolled.
   public enum Reason {
@@ -87,8 +86,8 @@ public final class RollPolicy {
 
   /// The time until a segment with records is due by its age.
   long ageRemainingNanos(long nowNanos) {
-    Duration age = settings.segmentAge().compareTo(AGE_MAX) > 0 ? AGE_MAX : settings.segmentAge();
-    return Math.max(0, age.toNanos() - (nowNanos - firstRecordNanos));
+    long ageNanos = Math.min(settings.segmentAgeMillis(), AGE_MILLIS_MAX) * 1_000_000;
+    return Math.max(0, ageNanos - (nowNanos - firstRecordNanos));
   }
 
   void spaceReserved() {

@@ -10,7 +10,6 @@ import io.floe.consensus.replication.core.WriterState;
 import io.floe.consensus.replication.core.lifecycle.AppendQueue.Space;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.ReplicaId;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +37,7 @@ class RollCoordinatorTest {
   @Test
   void announcesTheNextWriterOfARotatedTopic() {
     WriterRig rotated =
-        new WriterRig(3, 3, new PartitionSettings(1_000, WriterRig.AGE, 1, true, false));
+        new WriterRig(3, 3, new PartitionSettings(1_000, WriterRig.AGE.toMillis(), 1, true, false));
     rotated.append(1);
     rotated.syncAllReplicas();
     NodeId next = new NodeId((rotated.self().value() + 1) % 3);
@@ -64,7 +63,7 @@ class RollCoordinatorTest {
     rig.tickAfter(5 * SECOND);
     rig.append(1);
     assertThat(rig.ageTimerNanos).isEqualTo(60 * SECOND);
-    rig.rolls.settingsChanged(new PartitionSettings(300, Duration.ofSeconds(10)), 7 * SECOND);
+    rig.rolls.settingsChanged(new PartitionSettings(300, 10_000), 7 * SECOND);
     assertThat(rig.ageTimerNanos).isEqualTo(8 * SECOND);
     rig.isMetadataAnswering = false;
     rig.rolls.ageTimerExpired(15 * SECOND);

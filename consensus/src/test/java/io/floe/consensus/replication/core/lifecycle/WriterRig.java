@@ -61,7 +61,7 @@ final class WriterRig implements WriterHost, RollEffects, WriterEffects, AppendQ
 
   /// A writer whose segment is full after three batches and overfull after twelve.
   WriterRig(int nodes, int replicas) {
-    this(nodes, replicas, new PartitionSettings(300, AGE));
+    this(nodes, replicas, new PartitionSettings(300, AGE.toMillis()));
   }
 
   WriterRig(int nodes, int replicas, PartitionSettings settings) {
