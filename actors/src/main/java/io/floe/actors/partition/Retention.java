@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// comes late or twice is harmless: the metadata judges it. Files are none of its business: every
 /// node deletes its copies when it applies the entry.
 public final class Retention extends AbstractMatchingBehavior<Retention.Command> {
+  /// A check may wait for peers, so it takes no thread of a shared pool.
+  private static final Executor OWN_THREAD =
+      check -> Thread.ofPlatform().daemon().name("floe-retention").start(check);
 
   /// What it is told.
   public sealed interface Command {}
@@ -140,7 +144,7 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
     long ageMillis = clockSteps.isDoubted() ? RetentionCheck.CLOCK_IN_DOUBT : nowMillis;
     getContext()
         .pipeToSelf(
-            CompletableFuture.supplyAsync(() -> check.at(seen, ageMillis), shared.mayBlock()),
+            CompletableFuture.supplyAsync(() -> check.at(seen, ageMillis), OWN_THREAD),
             Checked::new);
   }
 
