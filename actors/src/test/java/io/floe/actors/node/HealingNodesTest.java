@@ -265,20 +265,18 @@ class HealingNodesTest {
     cluster.stop(victim);
     cluster.flip(victim, first.id());
     cluster.restart(victim, QUIET);
-    SegmentRecord last =
-        eventually(
-            () -> {
-              SegmentRecord now = cluster.last(partition);
-              return cluster.leader(partition) != null
-                      && now.replicas().stream().anyMatch(r -> r.node().value() == victim)
-                  ? now
-                  : null;
-            });
-    int writer = last.writer().node().value();
-    if (writer != victim) {
-      admin(writer).moveLeader(Caller.ANONYMOUS, partition, last.id(), new NodeId(victim), false);
-    }
-    eventually(() -> cluster.last(partition).writer().node().value() == victim ? first : null);
+    // A writer drops a move while it does not yet see the restarted node as live.
+    eventually(
+        () -> {
+          SegmentRecord last = cluster.last(partition);
+          int writer = last.writer().node().value();
+          if (writer == victim) {
+            return cluster.leader(partition);
+          }
+          admin(writer)
+              .moveLeader(Caller.ANONYMOUS, partition, last.id(), new NodeId(victim), false);
+          return null;
+        });
     PartitionLog log = eventually(() -> cluster.leader(partition));
     assertThat(log.firstAtOrAfter(0).join().orElse(null))
         .extracting(PartitionLog.RecordPosition::offset)
