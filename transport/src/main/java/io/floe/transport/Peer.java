@@ -450,7 +450,7 @@ final class Peer {
       forming.becomeOver();
       forming = null;
     }
-    over("the peer began anew");
+    over("the peer restarted");
     peerStampNanos = 0;
     forming =
         new Session(

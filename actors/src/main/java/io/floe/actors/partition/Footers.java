@@ -189,7 +189,7 @@ public final class Footers implements Finishing {
       return;
     }
     if (!left.hasNext()) {
-      LOG.atInfo().addKeyValue("segments", count).log("left-over segments have their footers");
+      LOG.atInfo().addKeyValue("segments", count).log("startup recovery wrote the missing footers");
       return;
     }
     StartupRecovery.Finish finish = left.next();
@@ -205,7 +205,7 @@ public final class Footers implements Finishing {
                     LOG.atError()
                         .addKeyValue("segment", segment)
                         .addKeyValue("cause", cause(failure).toString())
-                        .log("left-over segment has no footer yet; the next start tries again");
+                        .log("a recovered segment has no footer yet; the next start tries again");
                   }
                   finishNext(left, count);
                 },

@@ -106,8 +106,8 @@ final class DiskWatch extends AbstractMatchingBehavior<DiskWatch.Command> {
           .addKeyValue("path", store.directory())
           .log(
               hasRoom
-                  ? "copies that other nodes lost are made here again"
-                  : "copies that other nodes lost are not made here: they would fill the disk");
+                  ? "this node accepts re-replication again"
+                  : "this node accepts no re-replication: it would fill the disk");
     }
   }
 

@@ -36,14 +36,14 @@ final class ReplicaVerdicts {
       case ScrubResult.Damaged damaged -> check(listed, Verdict.DAMAGED, damaged.problem());
       case null -> {
         if (!isHere) {
-          yield check(listed, Verdict.MISSING, "the store holds no copy");
+          yield check(listed, Verdict.MISSING, "the store holds no replica");
         }
         yield isUnsealedHere
-            ? check(listed, Verdict.UNFINISHED, "the copy is not sealed here yet")
+            ? check(listed, Verdict.UNFINISHED, "the replica is not sealed here yet")
             : check(
                 listed,
                 Verdict.UNKNOWN,
-                failure == null ? "not looked at" : String.valueOf(failure.getMessage()));
+                failure == null ? "not checked" : String.valueOf(failure.getMessage()));
       }
     };
   }

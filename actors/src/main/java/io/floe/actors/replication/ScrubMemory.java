@@ -53,7 +53,7 @@ final class ScrubMemory {
       LOG.atWarn()
           .addKeyValue("file", file)
           .addKeyValue("cause", e.getMessage())
-          .log("when copies were verified is forgotten");
+          .log("the times of the last scrubs are lost");
       return new TreeMap<>();
     }
   }

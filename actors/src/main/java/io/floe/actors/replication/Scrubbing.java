@@ -226,7 +226,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
               .getLog()
               .atWarn()
               .addKeyValue("cause", written.failure().toString())
-              .log("when copies were verified could not be written");
+              .log("the times of the last scrubs could not be saved");
         }
       }
     }
@@ -472,7 +472,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
             .atWarn()
             .addKeyValue("segment", segment)
             .addKeyValue("cause", check.problem())
-            .log("a copy could not be verified");
+            .log("a replica could not be verified");
       }
     }
   }
@@ -491,8 +491,8 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
         .addKeyValue("cause", check.problem())
         .log(
             isOnly
-                ? "the only copy of a segment is not what was sealed"
-                : "a copy is not what was sealed: it is made anew from another node");
+                ? "the only replica of a segment failed verification"
+                : "a replica failed verification; repairing it from another node");
     onBad.accept(meant.segment());
   }
 

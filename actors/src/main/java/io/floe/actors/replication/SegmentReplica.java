@@ -360,7 +360,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
             .getLog()
             .atError()
             .addKeyValue("segment", segment.id())
-            .log("this copy takes nothing more: {}", e.getMessage());
+            .log("this replica accepts no more writes: {}", e.getMessage());
       }
     }
     return open;
@@ -446,7 +446,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
           .getLog()
           .atError()
           .addKeyValue("segment", segment.id())
-          .log("this copy does not hold what was sealed: {}", differs.getMessage());
+          .log("this replica differs from the sealed segment: {}", differs.getMessage());
       step(new ReplicaEvent.Unfinished());
     } else {
       shared.onFatal().accept(cause(failure));

@@ -40,10 +40,10 @@ final class TopicSettings {
       if (isKnown(name)) {
         continue;
       }
-      String unknown = String.valueOf(TopicConfigs.problem(name, ""));
-      String message = TopicConfigNames.withSuggestion(unknown);
-      if (!message.equals(unknown)) {
-        throw CommandFailure.usage("--delete-config: " + message);
+      String suggestion = TopicConfigNames.suggestion(name);
+      if (!suggestion.isEmpty()) {
+        throw CommandFailure.usage(
+            "--delete-config: " + TopicConfigs.problem(name, "") + suggestion);
       }
       terminal.warn(name + " is not a topic setting that can be deleted");
     }

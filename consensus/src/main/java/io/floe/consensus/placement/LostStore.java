@@ -136,7 +136,7 @@ final class LostStore {
     if (!waiting.isEmpty()) {
       TreeSet<NodeId> all = new TreeSet<>(awaited);
       all.add(store.node());
-      return "the other copies of "
+      return "the other replicas of "
           + name(waiting)
           + " are on nodes that are down: start "
           + join(awaited)

@@ -49,7 +49,7 @@ public record RepairPlan(List<RepairJob> copies, List<Removal> removals, List<Ro
         throw new IllegalArgumentException(
             "bounds of a repair must be positive: "
                 + copiesPerTarget
-                + " copies per target, "
+                + " repairs per target, "
                 + copiesPerSource
                 + " per source, "
                 + removalsMax

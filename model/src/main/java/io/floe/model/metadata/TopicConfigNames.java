@@ -17,19 +17,18 @@ public final class TopicConfigNames {
   /// Adds the nearest name to a message about an unknown setting; other messages stay as they are.
   public static String withSuggestion(String message) {
     Matcher unknown = UNKNOWN.matcher(message);
-    if (!unknown.matches()) {
-      return message;
-    }
+    return unknown.matches() ? message + suggestion(unknown.group(1)) : message;
+  }
+
+  /// A hint that names the nearest setting, to append to a message; empty if none is near.
+  public static String suggestion(String name) {
     // People also reach for the names of broker settings, such as log.retention.hours.
     String topicStyle =
-        unknown
-            .group(1)
-            .toLowerCase(Locale.ROOT)
+        name.toLowerCase(Locale.ROOT)
             .replaceFirst("^message\\.max\\.", "max.message.")
             .replaceFirst("^log\\.", "")
             .replaceFirst("\\.(seconds|minutes|hours|days)$", ".ms");
-    return message
-        + Spelling.suggestion(
-            topicStyle, TopicConfigs.all().stream().map(TopicConfig::name).toList());
+    return Spelling.suggestion(
+        topicStyle, TopicConfigs.all().stream().map(TopicConfig::name).toList());
   }
 }

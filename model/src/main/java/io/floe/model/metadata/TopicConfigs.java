@@ -72,7 +72,7 @@ public final class TopicConfigs {
           "none",
           List.of("none", AT_EACH_ROLL),
           "Who writes the segment after a full one: the same node, or with roll the next live node"
-              + " in the order of ids. Each change costs clients a look at the metadata.");
+              + " in the order of ids. Each change makes clients refresh their metadata.");
   public static final TopicConfig FLUSH_MESSAGES =
       TopicConfig.number(
           "flush.messages",
@@ -136,8 +136,8 @@ public final class TopicConfigs {
           1,
           1,
           MetadataLimits.REPLICATION_FACTOR_MAX,
-          "Copies that must have synced a record before its ack. The ack quorum is a majority of"
-              + " the copies anyway, for every acks setting; a larger value raises it from the next"
+          "Replicas that must have synced a record before its ack. The ack quorum is a majority of"
+              + " the replicas anyway, for every acks setting; a larger value raises it from the next"
               + " segment on, a smaller one changes nothing. At most the replication factor.");
   public static final TopicConfig RETENTION_BYTES =
       TopicConfig.number(

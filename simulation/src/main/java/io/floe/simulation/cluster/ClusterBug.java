@@ -1,7 +1,6 @@
 package io.floe.simulation.cluster;
 
-/// A mistake that a simulation is told to make, to show that its checkers notice. The list at the
-/// end of `docs/internals/replication.md`, and what the simulator added.
+/// A bug that a simulation is told to plant, to show that its checkers catch it.
 public enum ClusterBug {
   FENCE_NOT_PERSISTED,
   TAIL_READ_BEFORE_THE_FENCE,

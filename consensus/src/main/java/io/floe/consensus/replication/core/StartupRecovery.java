@@ -292,7 +292,7 @@ public record StartupRecovery(
             name(id, found.id())
                 + ": what was written from offset "
                 + inDoubt.from()
-                + " on just before the crash cannot be read; no other copy exists, so it counts as"
+                + " on just before the crash cannot be read; no other replica exists, so it counts as"
                 + " never acknowledged");
       }
       for (Offsets range : found.damaged()) {

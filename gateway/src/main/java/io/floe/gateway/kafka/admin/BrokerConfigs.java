@@ -39,7 +39,7 @@ public final class BrokerConfigs {
             number(
                 "default.replication.factor",
                 settings.defaultReplicationFactor(),
-                "Copies of a topic that does not say (floe.gateway.default-replication-factor)."),
+                "The default replication factor of new topics (floe.gateway.default-replication-factor)."),
             new Entry(
                 "delete.topic.enable",
                 "true",

@@ -210,7 +210,7 @@ public final class ClusterRequests {
                   case null ->
                       new ApiError(
                           Errors.INVALID_REQUEST,
-                          "no answer in time; it may still happen: look at the status");
+                          "no answer in time; it may still happen: check the cluster status");
                   case AdminResult.Done done -> new ApiError(Errors.NONE, done.message());
                   case AdminResult.Refused refused ->
                       new ApiError(KafkaErrors.of(refused.reason()), refused.message());

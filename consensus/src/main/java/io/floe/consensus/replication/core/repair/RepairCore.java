@@ -116,7 +116,7 @@ public final class RepairCore {
       }
       case RepairEvent.PrepareFailed e -> {
         if (state == RepairState.PREPARING) {
-          failed("no producer table from node " + sources.get(source), effects);
+          failed("no producer state from node " + sources.get(source), effects);
         }
       }
       case RepairEvent.FetchArrived e -> fetched(e, effects);
@@ -130,7 +130,7 @@ public final class RepairCore {
       case RepairEvent.Unfinished e -> {
         if (state == RepairState.FINISHING) {
           rewrite(effects);
-          failed("the copy has another digest", effects);
+          failed("the replica has a different digest", effects);
         }
       }
       case RepairEvent.StateApplied e -> stateApplied(e.state(), effects);

@@ -305,7 +305,7 @@ public final class ReplicaCore {
   }
 
   private void writerWrote(ReplicaEvent.WriterWrote event) {
-    check(isWriterHere, "I2 OneWriter", "a writer writes a follower's copy");
+    check(isWriterHere, "I2 OneWriter", "a writer writes a follower's replica");
     check(
         fencingAttempt == 0 && !state.isSealed(),
         "I5 NoAckPastSeal",
@@ -717,7 +717,7 @@ public final class ReplicaCore {
 
   @Override
   public String toString() {
-    return "copy "
+    return "replica "
         + self
         + " of segment "
         + segment.id()

@@ -101,7 +101,7 @@ final class SealReplicas {
   Verdict judge(List<ReplicaId> lost) {
     int quorum = rules.recoveryQuorum(segment.replicas().size(), segment.ackQuorum());
     if (reports.size() < quorum || reports.isEmpty()) {
-      return new Verdict.Wait(reports.size() + " copies answered of " + quorum + " needed");
+      return new Verdict.Wait(reports.size() + " replicas answered of " + quorum + " needed");
     }
     Verdict.End longest = longest();
     long end = longest.endOffset();
@@ -125,7 +125,11 @@ final class SealReplicas {
     int atMost = unsure.size() + inDoubt.size() + unanswered;
     String why = null;
     if (toldHighWatermark > end) {
-      why = "a copy was told the high watermark " + toldHighWatermark + ", readable is only " + end;
+      why =
+          "a replica was told the high watermark "
+              + toldHighWatermark
+              + ", readable is only "
+              + end;
     } else if (rules.mayBeCommitted(unsure.size() + lostForGood, segment.ackQuorum())
         || (isMoreToCome && rules.mayBeCommitted(atMost, segment.ackQuorum()))) {
       why =

@@ -251,7 +251,7 @@ public final class SealerCore {
     if (sealing.sealer().equals(self) && sealing.attempt() > attempt) {
       if (state == SealerState.WATCHING && !isWanted) {
         // Of a former life of this process.
-        begin("named in a former life", effects);
+        begin("named in a previous incarnation", effects);
       } else if (state != SealerState.BEGINNING || isChanged) {
         beginAttempt(sealing.attempt(), effects);
       } else {
@@ -521,7 +521,7 @@ public final class SealerCore {
   // ---- commit
 
   private void place(SealerEffects effects) {
-    become(SealerState.PLACING, complete.size() + " complete copies");
+    become(SealerState.PLACING, complete.size() + " complete replicas");
     sentNanos = nowNanos;
     effects.askPlacement(holders());
   }
