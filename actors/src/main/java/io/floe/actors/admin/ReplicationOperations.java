@@ -1,7 +1,6 @@
 package io.floe.actors.admin;
 
 import io.floe.actors.metadata.ClusterReply;
-import io.floe.api.admin.Admin;
 import io.floe.api.admin.VerificationReport;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;

@@ -1,7 +1,6 @@
 package io.floe.actors.partition;
 
 import io.floe.api.log.LogReadException;
-import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionLog.RecordPosition;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.storage.SegmentReads.Found;

@@ -3,7 +3,6 @@ package io.floe.actors.partition;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.floe.api.log.LogRead;
-import io.floe.api.log.PartitionLog;
 import io.floe.model.LogSlice;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.storage.StoreException;

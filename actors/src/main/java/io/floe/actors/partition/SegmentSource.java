@@ -2,7 +2,6 @@ package io.floe.actors.partition;
 
 import io.floe.model.LogSlice;
 import io.floe.model.metadata.SegmentRecord;
-import io.floe.storage.SegmentReads;
 import io.floe.storage.SegmentReads.Found;
 import io.floe.storage.StoreException;
 import java.util.Optional;

@@ -3,7 +3,6 @@ package io.floe.client.internal.consumer;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.OffsetQuery;
-import io.floe.client.ConsumerException;
 import io.floe.client.StartAt;
 import io.floe.client.Subscription;
 import io.floe.client.TopicPartition;

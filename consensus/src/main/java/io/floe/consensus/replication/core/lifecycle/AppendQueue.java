@@ -1,8 +1,5 @@
 package io.floe.consensus.replication.core.lifecycle;
 
-import io.floe.consensus.replication.core.WriterCore;
-import io.floe.consensus.replication.core.WriterEffects;
-import io.floe.consensus.replication.core.WriterEvent;
 import java.util.ArrayDeque;
 
 /// Admits appends to a [WriterCore] in arrival order, and holds them while the store prepares

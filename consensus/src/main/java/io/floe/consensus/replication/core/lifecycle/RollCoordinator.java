@@ -10,7 +10,6 @@ import io.floe.consensus.placement.SealTriggers;
 import io.floe.consensus.placement.SuccessorPlanner;
 import io.floe.consensus.placement.WriterTurn;
 import io.floe.consensus.replication.core.WriterCore;
-import io.floe.consensus.replication.core.WriterEffects;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.WriterState;
 import io.floe.model.NodeId;

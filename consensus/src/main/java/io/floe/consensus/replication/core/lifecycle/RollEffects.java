@@ -1,7 +1,6 @@
 package io.floe.consensus.replication.core.lifecycle;
 
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.ReplicaId;
