@@ -61,7 +61,7 @@ class BulkServerTest {
             SegmentStore.class.getClassLoader(),
             new Class<?>[] {SegmentStore.class},
             (proxy, method, arguments) -> {
-              if (method.getName().equals("producerTable")) {
+              if (method.getName().equals("producerState")) {
                 asked.add((SegmentId) arguments[0]);
                 return CompletableFuture.completedFuture(new byte[10]);
               }
