@@ -71,7 +71,7 @@ class FootersTest {
                       .toCompletableFuture()
                       .get(10, TimeUnit.SECONDS))
           .hasCauseInstanceOf(Finishing.Differs.class)
-          .hasMessageContaining("producer table");
+          .hasMessageContaining("producer state");
       footers
           .finish(SPEC.id(), 101, status.digest(), Finishing.emptyTable(100))
           .toCompletableFuture()
