@@ -73,7 +73,7 @@ final class DataKeyMultiJvmTest {
     for (int node : cluster.ids()) {
       assertThat(Files.readString(cluster.log(node)))
           .as("log of node %d", node)
-          .contains("data session refused", "WRONG_KEY", "not sealed with this node's key");
+          .contains("data session refused", "WRONG_KEY", "not authenticated with this node's key");
     }
 
     cluster.kill(3);

@@ -65,7 +65,7 @@ final class RestartsMultiJvmTest {
       assertThat(proof.isBitten()).as(proof.evidence()).isTrue();
     }
     long end = System.nanoTime() + TestCluster.READY_LIMIT.toNanos();
-    while (!Files.readString(cluster.log(sleeper)).contains("got a snapshot of the metadata")
+    while (!Files.readString(cluster.log(sleeper)).contains("received a metadata snapshot")
         || !Long.toString(value).equals(shown(cluster, sleeper))) {
       assertThat(System.nanoTime()).as("log of node " + sleeper).isLessThan(end);
       Thread.sleep(100);
