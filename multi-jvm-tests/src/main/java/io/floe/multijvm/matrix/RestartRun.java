@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// between.
 public final class RestartRun {
   private static final Pattern BEGINS_WITH =
-      Pattern.compile("metadata group voters=.* index=(\\d+)");
+      Pattern.compile("metadata quorum voters=.* index=(\\d+)");
   private static final int TOPICS = 16;
   private static final Duration CALL = Duration.ofSeconds(10);
   private static final Duration AGREE_LIMIT = Duration.ofSeconds(60);
