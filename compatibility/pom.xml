@@ -47,7 +47,8 @@
             <!-- OutsideBuild runs Maven as this build does. -->
             <floe.maven.home>${maven.home}</floe.maven.home>
             <floe.maven.settings>${session.request.userSettingsFile.absolutePath}</floe.maven.settings>
-            <floe.maven.offline>${settings.offline}</floe.maven.offline>
+            <!-- Alone, the expression would be a Boolean, which Surefire refuses. -->
+            <floe.maven.mode>offline=${settings.offline}</floe.maven.mode>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -80,7 +80,7 @@ final class OutsideBuild implements AutoCloseable {
     if (settings != null && Files.isRegularFile(Path.of(settings))) {
       command.addAll(List.of("--settings", settings));
     }
-    if (Boolean.getBoolean("floe.maven.offline")) {
+    if ("offline=true".equals(System.getProperty("floe.maven.mode"))) {
       command.add("--offline");
     }
     command.addAll(
