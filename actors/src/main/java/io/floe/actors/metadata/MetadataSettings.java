@@ -5,6 +5,7 @@ import io.floe.consensus.metadata.quorum.QuorumSettings;
 import io.floe.consensus.metadata.replica.ReplicatedMetadata;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.RaftSettings;
+import io.floe.model.metadata.FeatureLevel;
 import java.time.Duration;
 import java.util.List;
 
@@ -16,6 +17,7 @@ import java.util.List;
 /// @param seeds where a node that knows nobody looks; empty: this node is a cluster of one
 /// @param mayFoundAlone found a cluster without having reached every seed
 /// @param votersMax voters of a new cluster; later nodes only observe
+/// @param foundingLevel the highest feature level at which this node founds a cluster
 /// @param tick of the Raft core
 /// @param snapshotEntries entries between two snapshots
 /// @param replaceWipedAfter how long the previous store of a node must be silent before the node
@@ -27,6 +29,7 @@ public record MetadataSettings(
     List<String> seeds,
     boolean mayFoundAlone,
     int votersMax,
+    FeatureLevel foundingLevel,
     Duration tick,
     int snapshotEntries,
     Duration replaceWipedAfter,

@@ -5,6 +5,7 @@ import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.metadata.quorum.ClusterIdentity;
 import io.floe.consensus.metadata.quorum.MembershipChanges;
@@ -196,6 +197,11 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
   }
 
   private void submit(MetadataProtocol.Submit submit, long nowNanos) {
+    Refusal tooEarly = MetadataMachine.levelProblem(metadata.state(), submit.command());
+    if (tooEarly != null) {
+      refuse(submit.replyTo(), tooEarly);
+      return;
+    }
     Payload command = Payload.of(CommandCodec.encode(submit.command()));
     String problem = member.proposals().submit(command, submit.replyTo(), nowNanos);
     if (problem != null) {

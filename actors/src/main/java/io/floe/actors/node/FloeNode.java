@@ -13,6 +13,7 @@ import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.model.NodeId;
 import io.floe.model.TemporaryDirectories;
 import io.floe.model.batch.NativeCodecs;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
@@ -301,6 +302,7 @@ public final class FloeNode implements AutoCloseable {
   private static Function<HostPort, MetadataSettings> metadataSettings(
       NodeSettings settings, Config metadata, IdentityFile identity, SegmentStore store) {
     MemberId self = new MemberId(identity.nodeId(), store.incarnation());
+    FeatureLevel foundingLevel = foundingLevel(metadata);
     return address ->
         new MetadataSettings(
             self,
@@ -309,10 +311,18 @@ public final class FloeNode implements AutoCloseable {
             settings.seeds().stream().map(HostPort::toString).toList(),
             settings.foundCluster(),
             metadata.getInt("voters"),
+            foundingLevel,
             metadata.getDuration("tick"),
             metadata.getInt("snapshot-entries"),
             metadata.getDuration("replace-wiped-after"),
             RaftSettings.DEFAULT.withTailEntriesMax(metadata.getInt("tail-entries")));
+  }
+
+  private static FeatureLevel foundingLevel(Config metadata) {
+    String key = "initial-feature-level";
+    return metadata.getString(key).equals("highest")
+        ? FeatureLevel.HIGHEST
+        : FeatureLevel.of(metadata.getInt(key));
   }
 
   private static WriterSettings writerSettings(Config partition) {

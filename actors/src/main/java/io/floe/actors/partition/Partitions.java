@@ -78,6 +78,7 @@ public final class Partitions {
         case MetadataEvent.ReplicaReplaced replaced -> chainChanged(replaced.partition());
         case MetadataEvent.PartitionsTrimmed trimmed -> trimmed.applied().forEach(this::trimmed);
         case MetadataEvent.ClusterFounded founded -> {}
+        case MetadataEvent.FeatureLevelRaised raised -> {}
         case MetadataEvent.NodeRegistered registered -> {}
         case MetadataEvent.NodeUnregistered unregistered -> {}
         case MetadataEvent.NodeDrainingSet set -> {}

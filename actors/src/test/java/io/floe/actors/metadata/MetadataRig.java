@@ -14,6 +14,7 @@ import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import java.nio.file.Path;
@@ -154,6 +155,7 @@ final class MetadataRig implements AutoCloseable {
         seeds.stream().map(HostPort::toString).toList(),
         mayFoundAlone,
         3,
+        FeatureLevel.HIGHEST,
         Duration.ofMillis(100),
         snapshotEntries,
         Duration.ZERO,

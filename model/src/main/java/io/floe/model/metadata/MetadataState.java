@@ -22,6 +22,7 @@ public final class MetadataState {
 
   private final @Nullable String clusterId;
   private final long version;
+  private final FeatureLevel featureLevel;
   private final PSortedMap<NodeId, NodeRecord> nodes;
   private final PSortedMap<NodeId, NodeLoad> loads;
   private final PSortedMap<String, TopicRecord> topicsByName;
@@ -43,6 +44,7 @@ public final class MetadataState {
   private MetadataState(Draft draft) {
     clusterId = draft.clusterId;
     version = draft.version;
+    featureLevel = draft.featureLevel;
     nodes = draft.nodes;
     loads = draft.loads;
     takerCount = draft.takerCount;
@@ -73,6 +75,11 @@ public final class MetadataState {
   /// Number of events applied so far.
   public long version() {
     return version;
+  }
+
+  /// The formats and rules that the cluster uses.
+  public FeatureLevel featureLevel() {
+    return featureLevel;
   }
 
   /// Every topic, in name order.
@@ -167,6 +174,7 @@ public final class MetadataState {
   public static final class Draft {
     public @Nullable String clusterId;
     public long version;
+    public FeatureLevel featureLevel = FeatureLevel.INITIAL;
     private PSortedMap<NodeId, NodeRecord> nodes = TreePMap.empty();
     private int takerCount;
     private PSortedMap<NodeId, NodeLoad> loads = TreePMap.empty();
@@ -189,6 +197,7 @@ public final class MetadataState {
     private Draft(MetadataState state) {
       clusterId = state.clusterId;
       version = state.version;
+      featureLevel = state.featureLevel;
       nodes = state.nodes;
       takerCount = state.takerCount;
       loads = state.loads;

@@ -31,6 +31,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.FoundCluster;
 import io.floe.consensus.metadata.core.MetadataCommand.GiveUpSegments;
 import io.floe.consensus.metadata.core.MetadataCommand.OpenFact;
 import io.floe.consensus.metadata.core.MetadataCommand.Placing;
+import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
 import io.floe.consensus.metadata.core.MetadataCommand.RegisterNode;
 import io.floe.consensus.metadata.core.MetadataCommand.ReplaceReplica;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpen;
@@ -46,6 +47,7 @@ import io.floe.model.StoreIncarnation;
 import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
 import io.floe.model.bytes.MalformedBytes;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.WriterId;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +59,7 @@ import java.util.List;
 ///   0         1      2
 ///   +---------+------+----------------------------------------------
 ///   | version | type | fields of the type
-///   |  1 – 6  |      |
+///   |  1 – 7  |      |
 ///   +---------+------+----------------------------------------------
 ///
 ///   type  command              fields
@@ -91,6 +93,9 @@ import java.util.List;
 ///   20    GiveUpSegments       partition, i64 first segment, i64 last, replicas lost, text reason
 ///   since version 6:
 ///   21    AlterTopicConfigs    as 6, i32 replication factor
+///   since version 7, which is feature level 2:
+///   1     FoundCluster         text cluster id, u16 level
+///   22    RaiseFeatureLevel    u16 level, i32 n, n × {replica, i64 process}
 ///
 ///   placing: u8 rule (2 spread), u16 n, n × i32 node to avoid. Types 3 and 5 mean the first rule, by
 ///   which those entries were judged; type 2 replaces any store, for the same reason.
@@ -106,13 +111,20 @@ public final class CommandCodec {
   private static final int ITEM_BYTES_MIN = 20 + 8 + 8 + 8 + 8 + 1 + 2 + 1 + 12 + 2 + 2;
   private static final int TRIM_ITEM_BYTES_MIN = 20 + 8 + 8 + 1;
   private static final int BEGIN_ITEM_BYTES = 20 + 8 + 8;
+  private static final int SUPPORTER_BYTES = 4 + 8 + 8;
 
   private CommandCodec() {}
 
   public static byte[] encode(MetadataCommand command) {
     ByteWriter out = new ByteWriter().u8(versionOf(command));
     switch (command) {
-      case FoundCluster c -> out.u8(1).text(c.clusterId());
+      case FoundCluster c -> {
+        out.u8(1).text(c.clusterId());
+        if (c.level() != FeatureLevel.INITIAL) {
+          out.u16(c.level().number());
+        }
+      }
+      case RaiseFeatureLevel c -> writeRaise(out.u8(22), c);
       case RegisterNode c -> {
         StoreIncarnation former = c.former();
         writeNode(out.u8(former == null ? 2 : 18), c.node(), versionOf(c));
@@ -187,8 +199,18 @@ public final class CommandCodec {
     return out.toBytes();
   }
 
+  /// The lowest feature level at which every node can read the command.
+  public static FeatureLevel levelOf(MetadataCommand command) {
+    return versionOf(command) < MetadataCodec.VERSION_7
+        ? FeatureLevel.INITIAL
+        : FeatureLevel.TOPIC_SETTINGS;
+  }
+
   private static int versionOf(MetadataCommand command) {
     return switch (command) {
+      case FoundCluster found ->
+          found.level() == FeatureLevel.INITIAL ? MetadataCodec.VERSION_1 : MetadataCodec.VERSION_7;
+      case RaiseFeatureLevel _ -> MetadataCodec.VERSION_7;
       case RegisterNode register ->
           register.former() == null
               ? MetadataCodec.versionOf(register.node())
@@ -258,7 +280,12 @@ public final class CommandCodec {
   private static MetadataCommand read(ByteReader in) {
     int type = in.u8();
     return switch (type) {
-      case 1 -> new FoundCluster(in.text());
+      case 1 ->
+          new FoundCluster(
+              in.text(),
+              in.version() < MetadataCodec.VERSION_7
+                  ? FeatureLevel.INITIAL
+                  : MetadataCodec.readLevel(in));
       case 2 -> new RegisterNode(readNode(in), null);
       case 3 ->
           new CreateTopic(
@@ -297,8 +324,29 @@ public final class CommandCodec {
               readReplicas(in),
               in.text());
       case 21 -> new AlterTopicConfigs(readTopicId(in), in.i64(), readChanges(in), in.i32());
+      case 22 -> readRaise(in);
       default -> throw new MalformedBytes("unknown type " + type + " of a metadata command");
     };
+  }
+
+  private static void writeRaise(ByteWriter out, RaiseFeatureLevel command) {
+    out.u16(command.level().number()).i32(command.supporters().size());
+    for (RaiseFeatureLevel.Supporter supporter : command.supporters()) {
+      out.i32(supporter.replica().node().value()).i64(supporter.replica().incarnation().value());
+      out.i64(supporter.process().value());
+    }
+  }
+
+  private static RaiseFeatureLevel readRaise(ByteReader in) {
+    FeatureLevel level = MetadataCodec.readLevel(in);
+    int count = in.count(SUPPORTER_BYTES);
+    List<RaiseFeatureLevel.Supporter> supporters = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      supporters.add(
+          new RaiseFeatureLevel.Supporter(
+              MetadataCodec.readReplica(in), new ProcessIncarnation(in.i64())));
+    }
+    return new RaiseFeatureLevel(level, supporters);
   }
 
   private static void writeTrim(ByteWriter out, TrimItem item) {

@@ -3,6 +3,7 @@ package io.floe.consensus.metadata.core;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.MetadataEvent.ClusterFounded;
+import io.floe.consensus.metadata.core.MetadataEvent.FeatureLevelRaised;
 import io.floe.consensus.metadata.core.MetadataEvent.GroupConfigsAltered;
 import io.floe.consensus.metadata.core.MetadataEvent.NodeDrainingSet;
 import io.floe.consensus.metadata.core.MetadataEvent.NodeRegistered;
@@ -59,6 +60,10 @@ final class MetadataApply {
       case ClusterFounded founded -> {
         check(!state.isFounded(), FITS, event);
         draft.clusterId = founded.clusterId();
+      }
+      case FeatureLevelRaised raised -> {
+        check(!state.featureLevel().isAtLeast(raised.level()), FITS, event);
+        draft.featureLevel = raised.level();
       }
       case NodeRegistered registered -> draft.putNode(registered.node());
       case NodeUnregistered unregistered -> {

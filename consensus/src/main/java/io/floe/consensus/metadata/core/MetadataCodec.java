@@ -2,6 +2,7 @@ package io.floe.consensus.metadata.core;
 
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.MetadataEvent.ClusterFounded;
+import io.floe.consensus.metadata.core.MetadataEvent.FeatureLevelRaised;
 import io.floe.consensus.metadata.core.MetadataEvent.GroupConfigsAltered;
 import io.floe.consensus.metadata.core.MetadataEvent.NodeDrainingSet;
 import io.floe.consensus.metadata.core.MetadataEvent.NodeRegistered;
@@ -32,6 +33,7 @@ import io.floe.model.TopicId;
 import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
 import io.floe.model.bytes.MalformedBytes;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
@@ -55,7 +57,7 @@ import org.pcollections.TreePMap;
 ///   0         1      2
 ///   +---------+------+----------------------------------------------
 ///   | version | type | fields of the type
-///   |  1 – 6  |      |
+///   |  1 – 7  |      |
 ///   +---------+------+----------------------------------------------
 ///
 ///   type  event                   fields
@@ -86,6 +88,8 @@ import org.pcollections.TreePMap;
 ///   17    SegmentsGivenUp         partition, i64 first segment, gap
 ///   since version 6:
 ///   18    TopicConfigsAltered     as 6, u16 replication factor
+///   since version 7, which is feature level 2:
+///   20    FeatureLevelRaised      u16 level
 ///
 ///   text       u16 length, UTF-8          uuid      i64 high, i64 low
 ///   partition  uuid, i32 index            replica   i32 node, i64 store incarnation
@@ -123,6 +127,9 @@ public final class MetadataCodec {
 
   static final int VERSION_6 = 6;
 
+  /// Only for clusters at [FeatureLevel#TOPIC_SETTINGS] or above.
+  static final int VERSION_7 = 7;
+
   /// Smallest size of a stored segment record: what bounds a hostile count of them.
   static final int SEGMENT_BYTES_MIN = 8 + 4 + 8 + 4 + 8 + 2 + 2 + 1;
 
@@ -136,6 +143,7 @@ public final class MetadataCodec {
     ByteWriter out = new ByteWriter().u8(versionOf(event));
     switch (event) {
       case ClusterFounded e -> out.u8(1).text(e.clusterId());
+      case FeatureLevelRaised e -> out.u8(20).u16(e.level().number());
       case NodeRegistered e -> writeNode(out.u8(2), e.node(), versionOf(e.node()));
       case TopicCreated e -> {
         writeTopicId(out.u8(3), e.id());
@@ -209,6 +217,7 @@ public final class MetadataCodec {
       case PartitionsTrimmed _ -> VERSION_3;
       case GroupConfigsAltered _ -> VERSION_4;
       case SegmentsGivenUp _ -> VERSION_5;
+      case FeatureLevelRaised _ -> VERSION_7;
       case TopicConfigsAltered altered ->
           altered.replicationFactor() == null ? VERSION_1 : VERSION_6;
       default -> VERSION_1;
@@ -251,9 +260,9 @@ public final class MetadataCodec {
 
   static void checkVersion(ByteReader in) {
     int version = in.readVersion();
-    if (version < VERSION_1 || version > VERSION_6) {
+    if (version < VERSION_1 || version > VERSION_7) {
       throw new MalformedBytes(
-          "metadata of format version " + version + "; this program reads versions 1 to 6");
+          "metadata of format version " + version + "; this program reads versions 1 to 7");
     }
   }
 
@@ -286,8 +295,13 @@ public final class MetadataCodec {
       case 16 -> new GroupConfigsAltered(in.text(), readChanges(in));
       case 17 -> new SegmentsGivenUp(readPartition(in), new SegmentId(in.i64()), readGap(in));
       case 18 -> new TopicConfigsAltered(readTopicId(in), readChanges(in), in.u16());
+      case 20 -> new FeatureLevelRaised(readLevel(in));
       default -> throw new MalformedBytes("unknown type " + type + " of a metadata event");
     };
+  }
+
+  static FeatureLevel readLevel(ByteReader in) {
+    return FeatureLevel.of(in.u16());
   }
 
   private static void writeTrimmed(ByteWriter out, PartitionsTrimmed event) {
@@ -393,7 +407,7 @@ public final class MetadataCodec {
     return in.flag() ? readReplica(in) : null;
   }
 
-  private static ReplicaId readReplica(ByteReader in) {
+  static ReplicaId readReplica(ByteReader in) {
     return new ReplicaId(new NodeId(in.i32()), new StoreIncarnation(in.i64()));
   }
 

@@ -2,9 +2,12 @@ package io.floe.consensus.metadata.core;
 
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.StoredProducers;
@@ -20,7 +23,37 @@ public sealed interface MetadataCommand {
   /// Gives the cluster its identity: the first command of a metadata log, once.
   ///
   /// @param clusterId 1 to 64 of `A-Z a-z 0-9 _ -`, drawn by whoever proposes
-  record FoundCluster(String clusterId) implements MetadataCommand {}
+  /// @param level at which the cluster starts
+  record FoundCluster(String clusterId, FeatureLevel level) implements MetadataCommand {
+    /// At the first level, as entries before version 7 mean it.
+    public FoundCluster(String clusterId) {
+      this(clusterId, FeatureLevel.INITIAL);
+    }
+  }
+
+  /// Raises the feature level. It changes nothing if the cluster has this level or a higher one.
+  ///
+  /// @param supporters the processes that reported support for the level. The command is refused
+  ///   unless they include every registered process: a node that restarted after its report may run
+  ///   an older release
+  record RaiseFeatureLevel(FeatureLevel level, List<Supporter> supporters)
+      implements MetadataCommand {
+    public RaiseFeatureLevel {
+      supporters = List.copyOf(supporters);
+    }
+
+    /// With every process that is registered in `state` as a supporter.
+    public static RaiseFeatureLevel supportedByAll(MetadataState state, FeatureLevel level) {
+      return new RaiseFeatureLevel(level, state.nodes().stream().map(Supporter::of).toList());
+    }
+
+    /// One process of a node.
+    public record Supporter(ReplicaId replica, ProcessIncarnation process) {
+      static Supporter of(NodeRecord node) {
+        return new Supporter(node.replica(), node.process());
+      }
+    }
+  }
 
   /// Registers a node's new life, or a new node. Whether it drains stays as it was: the flag of the
   /// record counts only for a new node.

@@ -5,6 +5,7 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
@@ -23,6 +24,8 @@ import org.pcollections.TreePMap;
 public sealed interface MetadataEvent {
 
   record ClusterFounded(String clusterId) implements MetadataEvent {}
+
+  record FeatureLevelRaised(FeatureLevel level) implements MetadataEvent {}
 
   record NodeRegistered(NodeRecord node) implements MetadataEvent {}
 

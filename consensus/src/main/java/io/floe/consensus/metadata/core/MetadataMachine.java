@@ -23,6 +23,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.DeleteTopic;
 import io.floe.consensus.metadata.core.MetadataCommand.ForceSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.FoundCluster;
 import io.floe.consensus.metadata.core.MetadataCommand.GiveUpSegments;
+import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
 import io.floe.consensus.metadata.core.MetadataCommand.RegisterNode;
 import io.floe.consensus.metadata.core.MetadataCommand.ReplaceReplica;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpen;
@@ -70,8 +71,13 @@ public final class MetadataMachine {
     if (!state.isFounded()) {
       return refused(CONFLICT, "the cluster is not founded yet");
     }
+    Refusal tooEarly = levelProblem(state, command);
+    if (tooEarly != null) {
+      return new Decision.Refused(tooEarly);
+    }
     return switch (command) {
       case FoundCluster found -> found(state, found);
+      case RaiseFeatureLevel raise -> FeatureLevelDecision.decide(state, raise);
       case RegisterNode register -> register(state, register);
       case UnregisterNode unregister -> unregister(state, unregister.node());
       case CreateTopic create -> createTopic(state, create);
@@ -91,6 +97,16 @@ public final class MetadataMachine {
     };
   }
 
+  /// Why the cluster's feature level does not allow a command in its log, or null. A proposer asks
+  /// first, because an older node stops at an entry that it cannot read, even a refused one.
+  public static @Nullable Refusal levelProblem(MetadataState state, MetadataCommand command) {
+    if (command instanceof FoundCluster || command instanceof RaiseFeatureLevel) {
+      return null;
+    }
+    String problem = state.featureLevel().problem(CommandCodec.levelOf(command), "this request");
+    return problem == null ? null : new Refusal(INVALID_CONFIG, problem);
+  }
+
   /// The next state. See [MetadataApply].
   public static MetadataState apply(MetadataState state, MetadataEvent event) {
     return MetadataApply.apply(state, event);
@@ -108,7 +124,11 @@ public final class MetadataMachine {
               + MetadataLimits.CLUSTER_ID_LENGTH_MAX
               + " of A-Z, a-z, 0-9, '_' and '-'");
     }
-    return accepted(new MetadataEvent.ClusterFounded(id));
+    MetadataEvent founded = new MetadataEvent.ClusterFounded(id);
+    return state.featureLevel().isAtLeast(command.level())
+        ? accepted(founded)
+        : new Decision.Accepted(
+            List.of(founded, new MetadataEvent.FeatureLevelRaised(command.level())));
   }
 
   private static Decision register(MetadataState state, RegisterNode command) {

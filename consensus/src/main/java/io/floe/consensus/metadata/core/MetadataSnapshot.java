@@ -5,6 +5,7 @@ import io.floe.model.TopicId;
 import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
 import io.floe.model.bytes.MalformedBytes;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.MetadataState.Draft;
@@ -32,7 +33,7 @@ import org.pcollections.TreePVector;
 ///   0         1
 ///   +---------+-----------------------------------------------------
 ///   | version | pieces of this chunk …
-///   |  1 – 4  |
+///   |  1 – 7  |
 ///   +---------+-----------------------------------------------------
 ///
 ///   kind  piece       fields
@@ -47,6 +48,7 @@ import org.pcollections.TreePVector;
 ///   8     producers   producers at the start of the partition before it, i32 length, bytes; since
 ///                     version 3
 ///   9     group       text id, configs; since version 4
+///   10    level       u16 feature level, if above 1; directly after the head; since version 7
 /// ```
 ///
 /// Every piece begins with its kind (u8); the other forms are those of [MetadataCodec]. A chunk
@@ -64,6 +66,7 @@ public final class MetadataSnapshot {
   private static final int GAP = 7;
   private static final int PRODUCERS = 8;
   private static final int GROUP = 9;
+  private static final int LEVEL = 10;
 
   private final Consumer<byte[]> chunks;
   private final int version;
@@ -82,6 +85,9 @@ public final class MetadataSnapshot {
 
   /// The lowest version that can say all of a state.
   private static int versionOf(MetadataState state) {
+    if (state.featureLevel() != FeatureLevel.INITIAL) {
+      return MetadataCodec.VERSION_7;
+    }
     if (!state.configuredGroups().isEmpty()) {
       return MetadataCodec.VERSION_4;
     }
@@ -109,6 +115,9 @@ public final class MetadataSnapshot {
     }
     head.i64(state.version()).i64(state.nextSegmentId());
     head.i32(state.nextEpoch()).i64(state.nextProducerId());
+    if (state.featureLevel() != FeatureLevel.INITIAL) {
+      piece(LEVEL).u16(state.featureLevel().number());
+    }
     for (NodeRecord node : state.nodes()) {
       MetadataCodec.writeNode(piece(NODE), node, version);
     }
@@ -204,6 +213,7 @@ public final class MetadataSnapshot {
       }
       switch (kind) {
         case HEAD -> readHead(in);
+        case LEVEL -> draft.featureLevel = MetadataCodec.readLevel(in);
         case NODE -> {
           draft.putNode(MetadataCodec.readNode(in));
         }

@@ -482,14 +482,14 @@ class MetadataCodecTest {
 
   @Test
   void refusesWhatANewerProgramWrote() {
-    assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {7, 1, 0, 0}))
+    assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {8, 1, 0, 0}))
         .isInstanceOf(MalformedBytes.class)
-        .hasMessage("metadata of format version 7; this program reads versions 1 to 6");
+        .hasMessage("metadata of format version 8; this program reads versions 1 to 7");
     assertThatThrownBy(() -> CommandCodec.decode(new byte[] {0, 1, 0, 0}))
         .isInstanceOf(MalformedBytes.class);
-    assertThatThrownBy(() -> new MetadataSnapshot.Assembler().add(new byte[] {7, 1}))
+    assertThatThrownBy(() -> new MetadataSnapshot.Assembler().add(new byte[] {8, 1}))
         .isInstanceOf(MalformedBytes.class)
-        .hasMessageContaining("version 7");
+        .hasMessageContaining("version 8");
     assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {1, 77}))
         .isInstanceOf(MalformedBytes.class)
         .hasMessageContaining("unknown type 77");

@@ -1,0 +1,68 @@
+package io.floe.model.metadata;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The formats and rules that every node of a cluster has agreed to use. A cluster's level only
+/// rises. Below a level, no node writes that level's formats or applies its rules, so a release
+/// that lacks the level can still be a member.
+///
+/// Source: `docs/internals/feature-levels.md`.
+public enum FeatureLevel {
+  /// Release f4bb073f.
+  INITIAL(1),
+
+  TOPIC_SETTINGS(2, "The metadata log and its snapshots use format version 7.");
+
+  /// The highest level that this release supports.
+  public static final FeatureLevel HIGHEST = TOPIC_SETTINGS;
+
+  private final int number;
+
+  @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+  private final List<String> changes;
+
+  FeatureLevel(int number, String... changes) {
+    this.number = number;
+    this.changes = List.of(changes);
+  }
+
+  /// Errors: `IllegalArgumentException` if this release does not support the level.
+  public static FeatureLevel of(int number) {
+    for (FeatureLevel level : values()) {
+      if (level.number == number) {
+        return level;
+      }
+    }
+    throw new IllegalArgumentException(
+        "feature level " + number + " is not " + INITIAL.number + " to " + HIGHEST.number);
+  }
+
+  /// The number that is stored, sent and shown.
+  public int number() {
+    return number;
+  }
+
+  public boolean isAtLeast(FeatureLevel other) {
+    return number >= other.number;
+  }
+
+  /// What changes when a cluster reaches this level, in sentences for an operator.
+  public List<String> changes() {
+    return changes;
+  }
+
+  /// Why a cluster at this level refuses a request, or null if it has the level that is needed.
+  ///
+  /// @param what the subject of the message, such as `topic config preallocate`
+  public @Nullable String problem(FeatureLevel needed, String what) {
+    return isAtLeast(needed)
+        ? null
+        : what
+            + " needs feature level "
+            + needed.number
+            + ", but the cluster is at level "
+            + number
+            + ": upgrade every node, then run 'floe cluster upgrade finalize'";
+  }
+}
