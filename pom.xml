@@ -10,6 +10,18 @@
   <packaging>pom</packaging>
   <name>Floe</name>
   <description>A distributed log streaming engine on the JVM.</description>
+  <inceptionYear>2026</inceptionYear>
+  <organization><name>The Floe authors</name></organization>
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+      <distribution>repo</distribution>
+    </license>
+  </licenses>
+  <developers>
+    <developer><name>The Floe authors</name></developer>
+  </developers>
 
   <modules>
     <module>model</module>
@@ -30,6 +42,8 @@
     <module>client</module>
     <module>embedded</module>
     <module>cli</module>
+    <module>bom</module>
+    <module>distribution</module>
     <module>examples</module>
     <module>multi-jvm-tests</module>
     <module>bench</module>
@@ -40,6 +54,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- Modules that are not shipped set this to true. -->
+    <maven.deploy.skip>false</maven.deploy.skip>
     <!-- JVMs that run the test classes of a module at the same time. -->
     <floe.test.forks>1</floe.test.forks>
     <!-- Test classes that run at the same time in each of those JVMs: for modules whose tests mostly wait. -->
@@ -286,6 +302,42 @@
         <floe.test.excluded>none</floe.test.excluded>
         <floe.test.full>true</floe.test.full>
       </properties>
+    </profile>
+    <profile>
+      <!-- Adds sources and Javadoc jars to the modules that are deployed. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.3.1</version>
+            <configuration><skipSource>${maven.deploy.skip}</skipSource></configuration>
+            <executions>
+              <execution><goals><goal>jar-no-fork</goal></goals></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.11.2</version>
+            <configuration>
+              <skip>${maven.deploy.skip}</skip>
+              <quiet>true</quiet>
+              <!-- Comments need not describe every parameter, and may refer to private members. -->
+              <doclint>none</doclint>
+              <additionalOptions><additionalOption>--no-fonts</additionalOption></additionalOptions>
+              <additionalJOptions>
+                <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+                <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
+              </additionalJOptions>
+            </configuration>
+            <executions>
+              <execution><goals><goal>jar</goal></goals></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- google-java-format runs in Maven's own JVM and needs a recent one; ./floe always runs Maven on JDK 25. -->

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>floe-actors</artifactId>
+  <name>floe-actors</name>
   <description>Pekko shells around the cores: node, metadata, segment writers, readers.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>

@@ -10,6 +10,7 @@
   </parent>
 
   <artifactId>floe-admin-client</artifactId>
+  <name>floe-admin-client</name>
   <description>The remote client of the floe command.</description>
 
   <properties>

@@ -10,6 +10,7 @@
   </parent>
 
   <artifactId>floe-api</artifactId>
+  <name>floe-api</name>
   <description>The typed interfaces of a node that listeners and clients call, and the native protocol.</description>
 
   <properties>

@@ -10,6 +10,9 @@
   </parent>
   <artifactId>floe-bench</artifactId>
   <description>Benchmarks against the raw limit and the peers.</description>
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-cli</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-embedded</artifactId></dependency>

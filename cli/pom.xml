@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>floe-cli</artifactId>
+  <name>floe-cli</name>
   <description>The floe command.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>
@@ -16,7 +17,14 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-gateway</artifactId></dependency>
-    <dependency><groupId>io.floe</groupId><artifactId>floe-client</artifactId></dependency>
+    <dependency>
+      <groupId>io.floe</groupId>
+      <artifactId>floe-client</artifactId>
+      <exclusions>
+        <!-- Pekko's durable Distributed Data, which Floe does not use. It brings 12 jars and native code. -->
+        <exclusion><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-admin-client</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>

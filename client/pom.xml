@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>floe-client</artifactId>
+  <name>floe-client</name>
   <description>The Pekko Streams API together with a node that runs inside an application or a test.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>

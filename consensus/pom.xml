@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>floe-consensus</artifactId>
+  <name>floe-consensus</name>
   <description>Pure protocol cores: metadata state machine and segment replication. No I/O, no Pekko, no clocks.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>floe-embedded</artifactId>
+  <name>floe-embedded</name>
   <description>Durable topics and cursors inside a process: the storage engine without a cluster.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>

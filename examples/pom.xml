@@ -12,6 +12,7 @@
   <description>Programs that use Floe as a library; the README's snippets.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-client</artifactId></dependency>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>floe-gateway</artifactId>
+  <name>floe-gateway</name>
   <description>The client edge: the Kafka protocol.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>

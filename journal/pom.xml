@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>floe-journal</artifactId>
+  <name>floe-journal</name>
   <description>A Pekko Persistence journal and snapshot store on Floe's storage.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>

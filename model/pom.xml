@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>floe-model</artifactId>
+  <name>floe-model</name>
   <description>Vocabulary: ids, offsets, epochs and the record batch codec. No I/O, no Pekko, no Kafka.</description>
   <properties>
     <!-- Applications load this module through floe-streams, on JDK 17 and later. -->

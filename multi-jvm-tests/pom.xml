@@ -10,6 +10,9 @@
   </parent>
   <artifactId>floe-multi-jvm-tests</artifactId>
   <description>Real processes, real clients, real faults.</description>
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-cli</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId></dependency>

@@ -58,7 +58,8 @@ command_dev() {
   fi
   find_jdk
   case $task in
-    format) maven_shown -q spotless:apply ;;
+    # The BOM has no parent, and so no formatter.
+    format) maven_shown -q spotless:apply -pl '!bom' ;;
     docs)
       maven_shown -q test -pl cli -am -Dsurefire.failIfNoSpecifiedTests=false \
         -Dtest=ReferencePagesTest -Dfloe.docs.write=true

@@ -10,6 +10,7 @@
   </parent>
 
   <artifactId>floe-server</artifactId>
+  <name>floe-server</name>
   <description>Assembles a node with its listeners, and serves the native protocol.</description>
 
   <properties>

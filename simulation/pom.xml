@@ -12,6 +12,7 @@
   <description>The second shell: a seeded simulator that runs the pure cores against injected faults.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-consensus</artifactId></dependency>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>floe-storage-io</artifactId>
+  <name>floe-storage-io</name>
   <description>Asynchronous file I/O on io_uring or file channels.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>

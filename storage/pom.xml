@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>floe-storage</artifactId>
+  <name>floe-storage</name>
   <description>Bytes on disk: segment files, tail journal, recovery, framed log. No actors.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>

@@ -10,6 +10,7 @@
   </parent>
 
   <artifactId>floe-streams</artifactId>
+  <name>floe-streams</name>
   <description>Pekko Streams sources, flows and sinks for a Floe cluster, over TCP.</description>
 
   <properties>

@@ -12,6 +12,7 @@
   <description>Fault injection and fixtures for the tests of other modules. Not shipped.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-consensus</artifactId></dependency>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>floe-transport</artifactId>
+  <name>floe-transport</name>
   <description>Messages between nodes over Aeron: sessions, authentication, back pressure. No actors, no protocol.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>
