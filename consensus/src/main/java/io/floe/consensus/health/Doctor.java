@@ -196,7 +196,7 @@ public final class Doctor {
             Finding.Kind.FORCED_GAP,
             id,
             List.of(),
-            "segments were sealed by force; acknowledged records in the gaps may be lost",
+            "an operator accepted a loss; acknowledged records in the gaps may be missing",
             "compare with the producers' own records; 'floe segment list' shows the offsets");
       }
       for (SegmentRecord segment : partition.chain()) {

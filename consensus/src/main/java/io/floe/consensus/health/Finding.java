@@ -53,8 +53,6 @@ public record Finding(
     NODE_DOWN(Severity.WARN),
     /// A node that is reachable does not report its status.
     NODE_SILENT(Severity.WARN),
-    /// An operator's forced seal left a gap: records there may be lost.
-    FORCED_GAP(Severity.WARN),
     /// Segments have fewer replicas than the replication factor.
     UNDER_REPLICATED(Severity.WARN),
     /// Records are acknowledged by fewer replicas than the topic's `min.insync.replicas`.
@@ -63,6 +61,10 @@ public record Finding(
     LAGGING(Severity.WARN),
     /// All replicas are in one rack although there are several.
     ONE_RACK(Severity.WARN),
+    /// An operator accepted a loss, which left a gap in the offsets. Nothing can be done about it
+    /// any more, so it is reported without making the cluster unhealthy.
+    FORCED_GAP(Severity.INFO),
+
     /// The replication factor is above the number of nodes.
     FACTOR_LOWERED(Severity.INFO),
     /// A node is being emptied.

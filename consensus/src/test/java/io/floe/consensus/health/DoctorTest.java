@@ -139,7 +139,7 @@ class DoctorTest {
   }
 
   @Test
-  void forcedGapStaysVisible() {
+  void forcedGapStaysVisibleAndIsHealthy() {
     PlacementCluster cluster = PlacementCluster.of(3);
     cluster.topic(1, 1, 3);
     SegmentRecord last = cluster.last(P);
@@ -150,7 +150,7 @@ class DoctorTest {
     cluster.apply(new ForceSeal(item, 7 + MetadataLimits.FORCED_JUMP_MIN, "two disks broke"));
     Diagnosis diagnosis = examine(cluster);
     assertThat(only(diagnosis, Finding.Kind.FORCED_GAP).partitions()).containsExactly(P);
-    assertThat(diagnosis.isHealthy()).isFalse();
+    assertThat(diagnosis.isHealthy()).isTrue();
   }
 
   @Test
