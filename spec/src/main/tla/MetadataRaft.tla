@@ -268,10 +268,18 @@ Init == InitWith({})
 -----------------------------------------------------------------------------
 \* Elections (Raft 5.2, 5.4.1)
 
-\* A voter of its own config asks for votes.
+\* The latest config of n's log takes its vote away, and n does not know that it is committed.
+IsLeaving(n) ==
+  \E i \in (commit[n] + 1)..Len(log[n]) :
+    /\ IsConfig(log[n][i])
+    /\ \A j \in (i + 1)..Len(log[n]) : ~IsConfig(log[n][j])
+    /\ Me(n) \in ConfigIn(SubSeq(log[n], 1, i - 1), snap[n]).voters
+
+\* A voter of its own config asks for votes. So does one that is leaving, whose log may be the only
+\* one that can win (Raft dissertation 4.2.2); its own vote does not count.
 Campaign(n) ==
   /\ role[n] # "leader"
-  /\ Me(n) \in ConfigOf(n).voters
+  /\ IF Me(n) \in ConfigOf(n).voters THEN TRUE ELSE IsLeaving(n)
   /\ term[n] + 1 \in Terms
   /\ term' = [term EXCEPT ![n] = @ + 1]
   /\ vote' = [vote EXCEPT ![n] = Me(n)]

@@ -663,7 +663,12 @@ final class SimulatedMember implements QuorumHost {
     switch (action) {
       case TRUNCATE_CONFLICT -> world.count(RaftFault.CONFLICT_TRUNCATED);
       case INSTALL_SNAPSHOT -> world.count(RaftFault.SNAPSHOT_INSTALLED);
-      case BECOME_LEADER -> world.count(RaftFault.LEADER_CHANGE);
+      case BECOME_LEADER -> {
+        world.count(RaftFault.LEADER_CHANGE);
+        if (!of.membership().isVoter(of.self())) {
+          world.count(RaftFault.ELECTED_TO_COMMIT_OWN_REMOVAL);
+        }
+      }
       case BECOME_FOLLOWER -> {
         if (detail.equals("heard from no quorum")) {
           world.count(RaftFault.LEADER_WITHOUT_QUORUM);

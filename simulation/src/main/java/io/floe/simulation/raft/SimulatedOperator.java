@@ -36,9 +36,7 @@ final class SimulatedOperator {
       case 2, 3, 4 -> {
         MemberId target = any(membership.members());
         // Only the leader is asked: a forwarded request could arrive when it is no longer harmless.
-        if (isAlive(target)
-            && keepsQuorumWithout(membership, target)
-            && (!target.equals(leader.id()) || survivesLossOf(membership, target))) {
+        if (isAlive(target) && keepsQuorumWithout(membership, target)) {
           leader.change(Kind.REMOVE_NODE, target.node(), this::tell);
         }
       }
@@ -100,7 +98,6 @@ final class SimulatedOperator {
     victim.wipe();
   }
 
-  /// A leader must not remove itself otherwise: see the limit in `docs/internals/raft.md`.
   private boolean survivesLossOf(Membership membership, MemberId lost) {
     return hasQuorum(membership, id -> isAlive(id) && !id.equals(lost));
   }

@@ -45,6 +45,11 @@ final class MembershipLog {
     return memberships.getLast().membership();
   }
 
+  /// The one before the current one, or the current one if that is the snapshot's.
+  Membership previous() {
+    return memberships.get(Math.max(0, memberships.size() - 2)).membership();
+  }
+
   /// Of the entry, or of the snapshot, that has the current one.
   long currentIndex() {
     return memberships.getLast().index();

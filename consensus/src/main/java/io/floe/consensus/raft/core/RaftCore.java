@@ -239,8 +239,12 @@ public final class RaftCore {
     }
   }
 
+  /// A voter campaigns until it knows that its removal is committed (Raft thesis §4.2.2). The
+  /// voters that lack that entry may need its vote, which it refuses them because its log is
+  /// longer. It counts votes by the new membership, so its own does not count.
   private boolean mayCampaign() {
-    return state.membership().isVoter(state.self);
+    return state.membership().isVoter(state.self)
+        || (!isMembershipCommitted() && state.memberships.previous().isVoter(state.self));
   }
 
   private void drawElectionTimeout() {

@@ -7,6 +7,8 @@ import io.floe.consensus.raft.core.TestGroup.TestMember;
 import io.floe.model.StoreIncarnation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RaftMembershipTest {
   private final TestGroup group = new TestGroup(3);
@@ -157,6 +159,65 @@ class RaftMembershipTest {
     leader.change(1, new MembershipChange.Remove(leader.id));
     group.settle();
     assertThat(leader.core.commitIndex()).as("one of two others").isEqualTo(2);
+  }
+
+  /// The other voters need the old leader's vote, and it refuses them because its log is longer.
+  @ParameterizedTest
+  @CsvSource({"2, false", "2, true", "4, false", "4, true"})
+  void aLeaderDeposedWithItsOwnRemovalUncommittedIsElectedToFinishIt(int voters, boolean restarts) {
+    TestGroup even = new TestGroup(voters);
+    TestMember old = even.elect(1);
+    even.ticks(3);
+    if (voters == 4) {
+      even.get(4).isUp = false;
+    }
+    even.isLost = message -> true;
+    old.change(1, new MembershipChange.Remove(old.id));
+    even.ticks(25);
+    assertThat(old.answers).containsEntry(1L, new Outcome.Unknown());
+    if (restarts) {
+      old.restart();
+    }
+
+    even.isLost = message -> false;
+    even.ticks(100);
+
+    assertThat(even.members.values())
+        .filteredOn(member -> member.core.role() == RaftRole.LEADER)
+        .singleElement()
+        .matches(leader -> leader != old && leader.core.isMembershipCommitted())
+        .matches(leader -> !leader.core.membership().isMember(old.id));
+    assertThat(old.core.role()).as("knows that it is removed").isEqualTo(RaftRole.FOLLOWER);
+  }
+
+  @Test
+  void aCandidateOutsideItsMembershipDoesNotCountItsOwnVote() {
+    TestMember old = group.elect(1);
+    group.isLost = message -> true;
+    old.change(1, new MembershipChange.Remove(old.id));
+    group.ticks(25);
+    long term = old.core.term();
+    group.get(3).isUp = false;
+
+    group.isLost = message -> false;
+    group.ticks(100);
+
+    assertThat(old.core.role()).isEqualTo(RaftRole.PRE_CANDIDATE);
+    assertThat(old.core.term()).as("one of two voters answers").isEqualTo(term);
+  }
+
+  @Test
+  void anObserverDoesNotCampaignWhileAMembershipIsUncommitted() {
+    TestMember leader = withObserver();
+    group.isLost = message -> message instanceof RaftMessage.AppendAck;
+    leader.change(2, new MembershipChange.Remove(TestGroup.id(3)));
+    group.settle();
+    assertThat(group.get(4).core.isMembershipCommitted()).isFalse();
+
+    group.isLost = message -> true;
+    group.ticks(60);
+
+    assertThat(group.get(4).core.role()).isEqualTo(RaftRole.FOLLOWER);
   }
 
   @Test
