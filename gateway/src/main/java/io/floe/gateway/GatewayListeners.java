@@ -12,11 +12,13 @@ import io.floe.gateway.group.GroupSettings;
 import io.floe.gateway.settings.GatewaySettings;
 import io.floe.gateway.walrus.WalrusGateway;
 import io.floe.gateway.walrus.WalrusSettings;
+import io.floe.model.InvalidSettingsException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,14 @@ public final class GatewayListeners implements Gateway {
 
   /// Named in `META-INF/services`.
   public static final class Provider implements GatewayProvider {
+    @Override
+    public List<String> check(Config config) {
+      return InvalidSettingsException.collect(
+          () -> GatewaySettings.of(config),
+          () -> WalrusSettings.of(config),
+          () -> GroupSettings.of(config));
+    }
+
     @Override
     public Gateway bind(Config config, boolean hasKafkaListener) throws ListenException {
       GatewayListeners listeners = new GatewayListeners(config);

@@ -1,9 +1,18 @@
 package io.floe.server;
 
+import com.typesafe.config.Config;
 import io.floe.actors.node.FloeNode;
+import io.floe.actors.node.HostPort;
+import io.floe.actors.node.NodeSettingsCheck;
 import io.floe.actors.node.NodeStartException;
+import io.floe.api.spi.GatewayProvider;
 import io.floe.api.spi.ListenException;
+import io.floe.model.InvalidSettingsException;
+import io.floe.server.listener.NativeServerSettings;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ServiceLoader;
 
 /// A node with its listeners, started and stopped in the right order. This is the only place that
 /// assembles one.
@@ -39,6 +48,19 @@ public final class Server implements AutoCloseable {
         }
       }
     }
+  }
+
+  /// The mistakes in the settings, one message for each. Starts, binds and writes nothing.
+  public static List<String> check(ServerSettings settings) {
+    Config config = settings.config();
+    String advertised = config.getString("floe.gateway.advertised-host");
+    HostPort kafka = new HostPort(advertised.isBlank() ? "localhost" : advertised, 0);
+    List<String> mistakes = new ArrayList<>(NodeSettingsCheck.mistakes(settings.node(kafka)));
+    ServiceLoader.load(GatewayProvider.class)
+        .findFirst()
+        .ifPresent(gateway -> mistakes.addAll(gateway.check(config)));
+    mistakes.addAll(InvalidSettingsException.collect(() -> NativeServerSettings.of(config)));
+    return mistakes;
   }
 
   private static void serve(Listeners listeners, FloeNode node) throws NodeStartException {

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
+import io.floe.model.InvalidSettingsException;
 import io.floe.model.metadata.MetadataLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +52,7 @@ public record GroupSettings(
     Duration heartbeat = duration(groups, "rebalance-heartbeat-interval", mistakes);
     Map<String, Object> kafka = kafka(groups, mistakes);
     if (!mistakes.isEmpty()) {
-      throw new IllegalArgumentException("floe.groups: " + String.join("; ", mistakes));
+      throw new InvalidSettingsException("floe.groups", mistakes);
     }
     return new GroupSettings(partitions, replicas, checkpointBytes, skipsDamage, heartbeat, kafka);
   }

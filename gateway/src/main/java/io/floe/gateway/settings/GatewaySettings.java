@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.floe.gateway.kafka.session.FetchSessionSettings;
 import io.floe.gateway.network.NetworkSettings;
+import io.floe.model.InvalidSettingsException;
 import io.floe.model.metadata.MetadataLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,7 +97,7 @@ public record GatewaySettings(
               number("default-partitions", 1, MetadataLimits.TOPIC_PARTITIONS_MAX),
               number("default-replication-factor", 1, MetadataLimits.REPLICATION_FACTOR_MAX));
       if (!mistakes.isEmpty()) {
-        throw new IllegalArgumentException("floe.gateway: " + String.join("; ", mistakes));
+        throw new InvalidSettingsException("floe.gateway", mistakes);
       }
       return settings;
     }

@@ -2,6 +2,7 @@ package io.floe.gateway.walrus;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import io.floe.model.InvalidSettingsException;
 import io.floe.model.metadata.MetadataLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +52,7 @@ public record WalrusSettings(
               number("segment-records", 1, Long.MAX_VALUE),
               (int) number("replication-factor", 1, MetadataLimits.REPLICATION_FACTOR_MAX));
       if (!mistakes.isEmpty()) {
-        throw new IllegalArgumentException("floe.walrus: " + String.join("; ", mistakes));
+        throw new InvalidSettingsException("floe.walrus", mistakes);
       }
       return settings;
     }

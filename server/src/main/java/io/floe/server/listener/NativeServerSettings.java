@@ -3,6 +3,7 @@ package io.floe.server.listener;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.floe.actors.node.HostPort;
+import io.floe.model.InvalidSettingsException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,7 @@ public record NativeServerSettings(
     positive(mistakes, "idle-timeout", idleTimeout);
     positive(mistakes, "shutdown-timeout", shutdownTimeout);
     if (!mistakes.isEmpty()) {
-      throw new IllegalArgumentException(CONFIG_PATH + ": " + String.join("; ", mistakes));
+      throw new InvalidSettingsException(CONFIG_PATH, mistakes);
     }
   }
 
