@@ -142,9 +142,12 @@ public final class TopicAdmin {
 
   private TopicDescription.@Nullable QuorumShortfall quorumShortfall(String topic, Config configs) {
     ConfigEntry setting = configs.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
-    int minInsync = setting == null ? 1 : Integer.parseInt(setting.value());
-    // Kafka's own brokers have neither this config nor a list of segments.
-    if (minInsync == 1 || configs.get(AdminConfigs.REPLICAS_WISHED) == null) {
+    int minInsync =
+        setting == null
+            ? 1
+            : Math.min(Integer.parseInt(setting.value()), replicationFactor(configs));
+    // Kafka's own brokers report neither a replication factor nor a list of segments.
+    if (minInsync <= 1) {
       return null;
     }
     int ackQuorum =

@@ -5,6 +5,7 @@ import io.floe.actors.log.LogService;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.group.GroupSettings;
 import io.floe.gateway.settings.GatewaySettings;
+import io.floe.model.metadata.FeatureLevel;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A gateway on a node in memory, on a free port.
 public final class GatewayFixture implements AutoCloseable {
-  public final MemoryLog log = new MemoryLog();
+  public final MemoryLog log;
   public final KafkaGateway gateway;
   public final ConsumerGroups groups;
 
@@ -23,6 +24,17 @@ public final class GatewayFixture implements AutoCloseable {
       @Nullable String rack,
       UnaryOperator<LogService> decorator)
       throws IOException {
+    this(new MemoryLog(), settings, groupSettings, rack, decorator);
+  }
+
+  private GatewayFixture(
+      MemoryLog log,
+      String settings,
+      String groupSettings,
+      @Nullable String rack,
+      UnaryOperator<LogService> decorator)
+      throws IOException {
+    this.log = log;
     GatewaySettings read = settings(settings);
     ListenSocket socket = ListenSocket.bind(read);
     log.register(MemoryLog.NODE, socket.advertisedHost(), socket.advertisedPort(), rack);
@@ -43,6 +55,10 @@ public final class GatewayFixture implements AutoCloseable {
   /// Starts a gateway that sees the log through a decorator.
   public static GatewayFixture startOn(UnaryOperator<LogService> decorator) throws IOException {
     return new GatewayFixture("", "", null, decorator);
+  }
+
+  public static GatewayFixture startAt(FeatureLevel level) throws IOException {
+    return new GatewayFixture(new MemoryLog(level), "", "", null, UnaryOperator.identity());
   }
 
   public static GatewayFixture startInRack(String rack) throws IOException {

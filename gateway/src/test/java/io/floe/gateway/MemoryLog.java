@@ -20,6 +20,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
@@ -64,7 +65,11 @@ public final class MemoryLog implements LogService, Log, AutoCloseable {
   public final MemoryAdmin admin = new MemoryAdmin(this, partitions::get, thread);
 
   public MemoryLog() {
-    apply(new MetadataCommand.FoundCluster("test-cluster"));
+    this(FeatureLevel.HIGHEST);
+  }
+
+  public MemoryLog(FeatureLevel level) {
+    apply(new MetadataCommand.FoundCluster("test-cluster", level));
   }
 
   public void register(NodeId node, String host, int port) {

@@ -11,12 +11,15 @@ import io.floe.api.admin.TopicSpec;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.MinInsyncPolicy;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.TopicConfigNames;
 import io.floe.model.metadata.TopicNames;
@@ -110,15 +113,35 @@ final class MetadataChanges {
     if (validateOnly) {
       return completedStage(
           MetadataMachine.decide(node.metadata().get(), command) instanceof Decision.Refused refused
-              ? result(refused.refusal())
+              ? result(explained(command, refused.refusal()))
               : AdminResult.DONE);
     }
     return submit(command)
         .thenApply(
             reply ->
                 reply instanceof CommandResult.Refused refused
-                    ? result(refused.refusal())
+                    ? result(explained(command, refused.refusal()))
                     : AdminResult.DONE);
+  }
+
+  /// Says so if only the cluster's feature level stands in the way of a topic's settings. The state
+  /// machine cannot: its refusals are those of the release that defined the level.
+  private Refusal explained(MetadataCommand command, Refusal refusal) {
+    MetadataState state = node.metadata().get();
+    String tooEarly =
+        state.featureLevel().problem(FeatureLevel.TOPIC_SETTINGS, refusal.message() + "; that");
+    boolean isOfSettings =
+        refusal.reason() == Refusal.Reason.INVALID_CONFIG
+            && MetadataMachine.levelProblem(state, command) == null;
+    if (tooEarly == null || !isOfSettings) {
+      return refusal;
+    }
+    MetadataState raised =
+        MetadataMachine.apply(
+            state, new MetadataEvent.FeatureLevelRaised(FeatureLevel.TOPIC_SETTINGS));
+    return MetadataMachine.decide(raised, command) instanceof Decision.Refused still
+        ? still.refusal()
+        : new Refusal(refusal.reason(), tooEarly);
   }
 
   CompletionStage<CommandResult> submit(MetadataCommand command) {

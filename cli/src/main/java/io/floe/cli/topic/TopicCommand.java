@@ -13,6 +13,7 @@ import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import io.floe.cli.output.TextTable;
+import io.floe.model.metadata.TopicConfigNotes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -246,7 +247,17 @@ public final class TopicCommand implements Runnable {
 
     public static void writeText(StandardOutput out, TopicDescription topic) {
       out.line(topic.name() + "  " + topic.id());
-      topic.configs().forEach((key, value) -> out.line("  " + key + "=" + value));
+      Map<String, String> notes = configNotes(topic);
+      topic
+          .configs()
+          .forEach(
+              (key, value) ->
+                  out.line(
+                      "  "
+                          + key
+                          + "="
+                          + value
+                          + (notes.containsKey(key) ? " (" + notes.get(key) + ")" : "")));
       topic
           .retentionDefaults()
           .forEach((key, value) -> out.line("  " + key + "=" + value + " (default)"));
@@ -291,6 +302,13 @@ public final class TopicCommand implements Runnable {
       table.lines().forEach(line -> out.line("  " + line));
     }
 
+    /// Kafka's brokers, for which the notes would be wrong, report no replication factor.
+    private static Map<String, String> configNotes(TopicDescription topic) {
+      return topic.replicationFactor() < 0
+          ? Map.of()
+          : TopicConfigNotes.of(topic.configs(), topic.replicationFactor());
+    }
+
     private static String numberOrDash(long number) {
       return number < 0 ? "-" : Long.toString(number);
     }
@@ -302,6 +320,7 @@ public final class TopicCommand implements Runnable {
             json.writeStringField("topic", topic.name());
             json.writeStringField("id", topic.id().toString());
             Json.strings(json, "configs", topic.configs());
+            Json.strings(json, "configNotes", configNotes(topic));
             Json.strings(json, "retentionDefaults", topic.retentionDefaults());
             Json.known(json, "replicationFactor", topic.replicationFactor());
             // An earlier name of the same field.

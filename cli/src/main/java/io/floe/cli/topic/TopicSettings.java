@@ -6,7 +6,7 @@ import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Terminal;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigNames;
-import io.floe.model.metadata.TopicConfigs;
+import io.floe.model.metadata.TopicConfigRules;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +23,8 @@ final class TopicSettings {
           + " take KB, MB, GB, TB (GB is 10^9 bytes) or KiB, MiB, GiB, TiB (GiB and G are 2^30)."
           + " A plain number is milliseconds or bytes.";
 
+  private static final TopicConfigRules RULES = TopicConfigRules.highest();
+
   private TopicSettings() {}
 
   /// The settings to send. Echoes each converted unit, and warns of numbers that seem to lack one.
@@ -37,40 +39,36 @@ final class TopicSettings {
   /// setting that was meant would stay in force.
   static void checkDeleted(List<String> names, Terminal terminal) {
     for (String name : names) {
-      if (isKnown(name)) {
+      if (RULES.named(name) != null) {
         continue;
       }
       String suggestion = TopicConfigNames.suggestion(name);
       if (!suggestion.isEmpty()) {
-        throw CommandFailure.usage(
-            "--delete-config: " + TopicConfigs.problem(name, "") + suggestion);
+        throw CommandFailure.usage("--delete-config: " + RULES.problem(name, "") + suggestion);
       }
       terminal.warn(name + " is not a topic setting that can be deleted");
     }
   }
 
-  private static boolean isKnown(String name) {
-    return TopicConfigs.named(name) != null || TopicConfigs.isOnlyKafkas(name);
-  }
-
   private static String convert(String name, String value, Terminal terminal) {
-    if (!isKnown(name)) {
+    TopicConfig config = RULES.named(name);
+    if (config == null) {
       return value;
     }
     if (name.endsWith(".ms")) {
-      return duration(name, value, terminal);
+      return duration(config, value, terminal);
     }
     if (name.endsWith(".bytes")) {
       return size(name, value, terminal);
     }
-    TopicConfig config = TopicConfigs.named(name);
-    return config == null ? value : words(config, value);
+    return words(config, value);
   }
 
-  private static String duration(String name, String value, Terminal terminal) {
+  private static String duration(TopicConfig config, String value, Terminal terminal) {
+    String name = config.name();
     OptionalLong plain = plainNumber(value);
     if (plain.isPresent()) {
-      if (isUnlikelyAsMillis(name, plain.getAsLong())) {
+      if (config.hasEffect() && isUnlikelyAsMillis(plain.getAsLong())) {
         terminal.warn(
             "%s=%s is in milliseconds and means only %s; if you meant another unit, add it, as in %ss"
                 .formatted(name, value, Durations.describe(plain.getAsLong()), value));
@@ -85,12 +83,9 @@ final class TopicSettings {
     return Long.toString(millis);
   }
 
-  /// Less than a minute, or round only if read as seconds (86400, 604800). Short flush intervals
-  /// are usual.
-  private static boolean isUnlikelyAsMillis(String name, long number) {
-    return !name.equals(TopicConfigs.FLUSH_MS.name())
-        && number > 0
-        && (number < 60_000 || (number % 3_600 == 0 && number % 60_000 != 0));
+  /// Less than a minute, or round only if read as seconds (86400, 604800).
+  private static boolean isUnlikelyAsMillis(long number) {
+    return number > 0 && (number < 60_000 || (number % 3_600 == 0 && number % 60_000 != 0));
   }
 
   private static String size(String name, String value, Terminal terminal) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.floe.cli.output.CapturedTerminal;
 import io.floe.cli.output.CommandFailure;
 import io.floe.model.metadata.TopicConfig;
-import io.floe.model.metadata.TopicConfigs;
+import io.floe.model.metadata.TopicConfigRules;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -49,14 +49,16 @@ final class TopicSettingsTest {
 
   @Test
   void acceptsUnitsOrAnyCaseForEverySetting() {
-    for (TopicConfig config : TopicConfigs.all()) {
+    for (TopicConfig config : TopicConfigRules.highest().all()) {
       String typed = config.defaultValue().toUpperCase(Locale.ROOT);
-      if (config.describe().startsWith("Milliseconds")) {
+      if (config.name().endsWith(".ms")) {
         typed = "2h";
       } else if (config.name().contains("bytes")) {
         typed = "2MB";
       }
-      assertThat(config.problem(convert(config.name(), typed))).as(config.name()).isNull();
+      assertThat(TopicConfigRules.highest().problem(config.name(), convert(config.name(), typed)))
+          .as(config.name())
+          .isNull();
     }
     assertThat(convert("unclean.leader.election.enable", "No")).isEqualTo("false");
     assertThat(convert("unclean.leader.election.enable", "True")).isEqualTo("true");

@@ -13,6 +13,7 @@ import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -218,7 +219,13 @@ public final class Doctor {
         Finding.Kind.QUORUM_BELOW_MIN_INSYNC,
         id,
         List.of(),
-        "the ack quorum is " + ackQuorum + ", below min.insync.replicas=" + minInsync,
+        "the ack quorum is "
+            + ackQuorum
+            + ", below min.insync.replicas="
+            + minInsync
+            + (topic.number(TopicConfigs.MIN_INSYNC_REPLICAS) > minInsync
+                ? " (capped at the replication factor)"
+                : ""),
         metadata.takerCount() < minInsync
             ? "add nodes until " + minInsync + " can hold a replica, or lower min.insync.replicas"
             : "wait for the next segment, which has the larger quorum; it needs "

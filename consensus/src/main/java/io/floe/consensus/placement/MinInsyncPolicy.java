@@ -5,6 +5,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.MetadataCommand.CreateTopic;
 import io.floe.consensus.metadata.core.Refusal;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The replication factor is lowered to the number of nodes, and the ack quorum with it. A user who
 /// asks for three replicas and `min.insync.replicas=2` on one node would get acknowledgements from
-/// one disk.
+/// one disk. A user who asks for one replica gets what was asked for: `min.insync.replicas` is
+/// capped at the replication factor.
 ///
 /// Admin operations apply this policy before they propose a command; the state machine does not,
 /// because every version must decide a committed command in the same way. The cluster can also
@@ -40,7 +42,7 @@ public final class MinInsyncPolicy {
     }
     Integer requested = alter.replicationFactor();
     int factor = requested == null ? topic.replicationFactor() : requested;
-    int minInsync = topic.minInsyncReplicas();
+    int minInsync = parse(topic.configs().get(NAME));
     for (ConfigChange change : alter.changes()) {
       if (change.name().equals(NAME)) {
         minInsync = parse(change.value());
@@ -51,7 +53,7 @@ public final class MinInsyncPolicy {
 
   private static @Nullable Refusal refusal(MetadataState state, int factor, int minInsync) {
     int nodes = Math.max(1, state.takerCount());
-    if (minInsync <= nodes || minInsync > factor) {
+    if (Math.min(minInsync, factor) <= nodes) {
       return null;
     }
     return new Refusal(
@@ -64,7 +66,7 @@ public final class MinInsyncPolicy {
   /// An unset or invalid value counts as the default; the state machine refuses an invalid one.
   private static int parse(@Nullable String value) {
     return Integer.parseInt(
-        value == null || TopicConfigs.MIN_INSYNC_REPLICAS.problem(value) != null
+        value == null || TopicConfigRules.highest().problem(NAME, value) != null
             ? TopicConfigs.MIN_INSYNC_REPLICAS.defaultValue()
             : value.strip());
   }

@@ -18,8 +18,8 @@ public record RetentionPolicy(boolean isDeleting, long keptMillis, long keptByte
   public static RetentionPolicy of(TopicRecord topic) {
     return new RetentionPolicy(
         isDeleting(topic),
-        Long.parseLong(topic.config(TopicConfigs.RETENTION_MS)),
-        Long.parseLong(topic.config(TopicConfigs.RETENTION_BYTES)));
+        topic.number(TopicConfigs.RETENTION_MS),
+        Math.max(FOR_EVER, topic.number(TopicConfigs.RETENTION_BYTES)));
   }
 
   /// Whether records of a topic may be deleted at all: its `cleanup.policy` has `delete`.

@@ -346,9 +346,9 @@ final class AdminClientTest {
     assertThat(replaceConfigs("retention.bytes", "1000").errorCode()).isZero();
     assertThat(fixture.log.topic("t").configs())
         .containsExactly(Map.entry("retention.bytes", "1000"));
-    var refused = replaceConfigs("segment.jitter.ms", "1");
+    var refused = replaceConfigs("remote.storage.enable", "true");
     assertThat(Errors.forCode(refused.errorCode())).isEqualTo(Errors.INVALID_CONFIG);
-    assertThat(refused.errorMessage()).contains("segment.jitter.ms").contains("not supported");
+    assertThat(refused.errorMessage()).contains("remote.storage.enable").contains("not supported");
     assertThat(fixture.log.topic("t").configs()).as("all or none").hasSize(1);
   }
 

@@ -81,6 +81,20 @@ final class MinInsyncRequestsTest {
   }
 
   @Test
+  void capsMinInsyncReplicasAtTheTopicsOwnFactor() throws Exception {
+    assertRefused(create(topic(Optional.of((short) 2), 5)));
+    create(topic(Optional.of((short) 1), 5)).get();
+    assertThat(fixture.log.topic("t").partitions().getFirst().last().ackQuorum()).isEqualTo(1);
+    assertRefused(set(AdminConfigs.REPLICATION_FACTOR, "2"));
+
+    fixture.log.register(new NodeId(3), "127.0.0.1", fixture.port());
+    set(AdminConfigs.REPLICATION_FACTOR, "2").get();
+    assertThat(fixture.log.topic("t").minInsyncReplicas()).isEqualTo(2);
+    assertRefused(set(AdminConfigs.REPLICATION_FACTOR, "3"));
+    set(AdminConfigs.REPLICATION_FACTOR, "1").get();
+  }
+
+  @Test
   void acceptsAChangeOfMinInsyncReplicasAlone() throws Exception {
     create(topic(Optional.empty(), 1)).get();
     set(MIN_INSYNC, "2").get();

@@ -3,14 +3,15 @@ package io.floe.gateway.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.metadata.TopicConfigNames;
-import io.floe.model.metadata.TopicConfigs;
+import io.floe.model.metadata.TopicConfigRules;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class TopicConfigNamesTest {
   private static String refusal(String name) {
-    return TopicConfigNames.withSuggestion(String.valueOf(TopicConfigs.problem(name, "x")));
+    return TopicConfigNames.withSuggestion(
+        String.valueOf(TopicConfigRules.highest().problem(name, "x")));
   }
 
   @ParameterizedTest

@@ -12,7 +12,12 @@ public enum FeatureLevel {
   /// Release f4bb073f.
   INITIAL(1),
 
-  TOPIC_SETTINGS(2, "The metadata log and its snapshots use format version 7.");
+  TOPIC_SETTINGS(
+      2,
+      "The metadata log and its snapshots use format version 7.",
+      "Topics accept the settings of Kafka 3 and 4, among them LogAppendTime, timestamp limits and"
+          + " every compression.type.",
+      "min.insync.replicas may exceed a topic's replication factor, and is capped at it.");
 
   /// The highest level that this release supports.
   public static final FeatureLevel HIGHEST = TOPIC_SETTINGS;

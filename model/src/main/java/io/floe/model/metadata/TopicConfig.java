@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param min smallest allowed number, of numbers only
 /// @param max largest allowed number, of numbers only
 /// @param allowed words that are allowed, of words and lists of words only
-/// @param describe what it means here, and what it does not do yet
+/// @param describe what it means in Floe
 public record TopicConfig(
     String name,
     ValueType type,
@@ -44,15 +44,25 @@ public record TopicConfig(
     return new TopicConfig(name, type, defaultValue, 0, 0, allowed, describe);
   }
 
-  /// Says what is wrong with a value, or null when it may be set.
-  public @Nullable String problem(String value) {
+  static TopicConfig flag(String name, boolean defaultValue, String describe) {
+    return word(
+        name,
+        ValueType.BOOLEAN,
+        Boolean.toString(defaultValue),
+        List.of("true", "false"),
+        describe);
+  }
+
+  /// False for a setting that is accepted only for the sake of Kafka's tools.
+  public boolean hasEffect() {
+    return IgnoredTopicConfigs.ALL.stream().noneMatch(ignored -> ignored.name.equals(name));
+  }
+
+  /// Checks a value against the type and the allowed values. Every level's [TopicConfigRules] build
+  /// on this and on [#normalized], so neither may change.
+  @Nullable String problem(String value) {
     if (value.length() > MetadataLimits.CONFIG_VALUE_LENGTH_MAX) {
-      return name
-          + " has "
-          + value.length()
-          + " characters, at most "
-          + MetadataLimits.CONFIG_VALUE_LENGTH_MAX
-          + " are allowed";
+      return lengthProblem(value, MetadataLimits.CONFIG_VALUE_LENGTH_MAX);
     }
     return switch (type) {
       case INT, LONG -> numberProblem(value);
@@ -63,6 +73,10 @@ public record TopicConfig(
               : name + "=" + value + " is not supported, only " + String.join(", ", allowed);
       case LIST -> listProblem(value);
     };
+  }
+
+  String lengthProblem(String value, int lengthMax) {
+    return name + " has " + value.length() + " characters, at most " + lengthMax + " are allowed";
   }
 
   private @Nullable String numberProblem(String value) {
@@ -99,7 +113,7 @@ public record TopicConfig(
   }
 
   /// The form in which a value is kept, so that equal values are equal text.
-  public String normalized(String value) {
+  String normalized(String value) {
     return switch (type) {
       case INT, LONG -> Long.toString(Long.parseLong(value.strip()));
       case DOUBLE -> value.strip();

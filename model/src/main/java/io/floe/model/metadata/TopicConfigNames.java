@@ -29,6 +29,6 @@ public final class TopicConfigNames {
             .replaceFirst("^log\\.", "")
             .replaceFirst("\\.(seconds|minutes|hours|days)$", ".ms");
     return Spelling.suggestion(
-        topicStyle, TopicConfigs.all().stream().map(TopicConfig::name).toList());
+        topicStyle, TopicConfigRules.highest().all().stream().map(TopicConfig::name).toList());
   }
 }

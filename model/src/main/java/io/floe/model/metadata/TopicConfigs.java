@@ -2,17 +2,31 @@ package io.floe.model.metadata;
 
 import io.floe.model.metadata.TopicConfig.ValueType;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.pcollections.TreePMap;
 
-/// Every setting that a topic can have, in name order. Whatever is not here is refused: a setting
-/// that is silently ignored is a promise that is not kept.
+/// The topic settings that Floe acts on. [IgnoredTopicConfigs] has Kafka's others, and
+/// [TopicConfigRules] says what a cluster accepts at its feature level.
+///
+/// Every node judges a metadata command itself, so a change to a name, a type or the allowed values
+/// needs a new feature level.
 public final class TopicConfigs {
-  private static final String NO_COMPACTION =
-      " Kept; has no effect yet, as nothing compacts a log yet.";
-  private static final String OWN_SYNCS =
-      " Accepted with any value and without effect: when records are synced is what floe.durability"
-          + " says.";
+  /// The value of [#COMPRESSION_TYPE] with which batches are stored as they were sent.
+  public static final String PRODUCER = "producer";
+
+  /// The value of [#FLOE_DURABILITY] with which the sync follows the ack.
+  public static final String WRITTEN = "written";
+
+  /// The value of [#FLOE_WRITER_ROTATION] with which each roll of a full segment changes the
+  /// writer.
+  public static final String AT_EACH_ROLL = "roll";
+
+  /// The value of [#MESSAGE_TIMESTAMP_TYPE] with which the writer sets the timestamps.
+  public static final String LOG_APPEND_TIME = "LogAppendTime";
+
+  /// A larger [#MAX_MESSAGE_BYTES] counts as this.
+  public static final int BATCH_BYTES_MAX = 16 << 20;
+
+  /// A smaller [#SEGMENT_MS] counts as this, because each roll is an entry in the metadata log.
+  public static final long SEGMENT_AGE_MILLIS_MIN = 1_000;
 
   public static final TopicConfig CLEANUP_POLICY =
       TopicConfig.word(
@@ -22,25 +36,40 @@ public final class TopicConfigs {
           List.of("delete", "compact"),
           "What happens to old records: delete whole segments, or keep the last record of each key."
               + " compact is kept and not done yet: with compact alone, records stay for ever.");
+  public static final TopicConfig COMPRESSION_GZIP_LEVEL =
+      TopicConfig.number(
+          "compression.gzip.level",
+          ValueType.INT,
+          -1,
+          -1,
+          9,
+          "The level for batches that the node compresses with gzip: 1 to 9, or -1 for gzip's"
+              + " default.");
+  public static final TopicConfig COMPRESSION_LZ4_LEVEL =
+      TopicConfig.number(
+          "compression.lz4.level",
+          ValueType.INT,
+          9,
+          1,
+          17,
+          "The level for batches that the node compresses with lz4. As in Kafka, 9 selects the fast"
+              + " compressor and every other level selects LZ4 HC.");
   public static final TopicConfig COMPRESSION_TYPE =
       TopicConfig.word(
           "compression.type",
           ValueType.STRING,
-          "producer",
-          List.of("producer"),
-          "Batches stay compressed as the producer sent them.");
-  public static final TopicConfig DELETE_RETENTION_MS =
+          PRODUCER,
+          List.of(PRODUCER, "uncompressed", "gzip", "snappy", "lz4", "zstd"),
+          "The codec of stored batches. The node recompresses a batch that arrives with another"
+              + " codec. With producer, batches are stored as they were sent.");
+  public static final TopicConfig COMPRESSION_ZSTD_LEVEL =
       TopicConfig.number(
-          "delete.retention.ms",
-          ValueType.LONG,
-          86_400_000,
-          0,
-          Long.MAX_VALUE,
-          "Milliseconds that a delete marker outlives compaction." + NO_COMPACTION);
-
-  /// The value of [#FLOE_DURABILITY] with which the sync follows the ack.
-  public static final String WRITTEN = "written";
-
+          "compression.zstd.level",
+          ValueType.INT,
+          3,
+          -131_072,
+          22,
+          "The level for batches that the node compresses with zstd.");
   public static final TopicConfig FLOE_DURABILITY =
       TopicConfig.word(
           "floe.durability",
@@ -51,11 +80,6 @@ public final class TopicConfigs {
               + " written it, with the sync within a second. With written, acknowledged records are"
               + " lost when so many machines as make an ack quorum lose power at once. Counts from"
               + " the next segment on.");
-
-  /// The value of [#FLOE_WRITER_ROTATION] with which each roll of a full segment changes the
-  /// writer.
-  public static final String AT_EACH_ROLL = "roll";
-
   public static final TopicConfig FLOE_SEGMENT_RECORDS =
       TopicConfig.number(
           "floe.segment.records",
@@ -73,81 +97,67 @@ public final class TopicConfigs {
           List.of("none", AT_EACH_ROLL),
           "Who writes the segment after a full one: the same node, or with roll the next live node"
               + " in the order of ids. Each change makes clients refresh their metadata.");
-  public static final TopicConfig FLUSH_MESSAGES =
+  public static final TopicConfig MAX_DECOMPRESSED_MESSAGE_BYTES =
       TopicConfig.number(
-          "flush.messages",
-          ValueType.LONG,
-          Long.MAX_VALUE,
+          "max.decompressed.message.bytes",
+          ValueType.INT,
+          Integer.MAX_VALUE - 8,
           1,
-          Long.MAX_VALUE,
-          "Records between two syncs." + OWN_SYNCS);
-  public static final TopicConfig FLUSH_MS =
-      TopicConfig.number(
-          "flush.ms",
-          ValueType.LONG,
-          Long.MAX_VALUE,
-          0,
-          Long.MAX_VALUE,
-          "Milliseconds between two syncs." + OWN_SYNCS);
-  public static final TopicConfig MAX_COMPACTION_LAG_MS =
-      TopicConfig.number(
-          "max.compaction.lag.ms",
-          ValueType.LONG,
-          Long.MAX_VALUE,
-          1,
-          Long.MAX_VALUE,
-          "Milliseconds after which a record must be considered for compaction." + NO_COMPACTION);
+          Integer.MAX_VALUE - 8,
+          "The largest record, in bytes after decompression, that a compressed batch may hold. A"
+              + " whole batch never decompresses to more than 64 MiB.");
   public static final TopicConfig MAX_MESSAGE_BYTES =
       TopicConfig.number(
           "max.message.bytes",
           ValueType.INT,
           1_048_588,
-          1_024,
-          16 << 20,
-          "Largest batch, in bytes as it was sent, that is accepted.");
+          0,
+          Integer.MAX_VALUE,
+          "The largest batch in bytes, both as it was sent and after recompression. A value above"
+              + " 16 MiB counts as 16 MiB.");
+  public static final TopicConfig MESSAGE_TIMESTAMP_AFTER_MAX_MS =
+      timestampLimit(
+          "message.timestamp.after.max.ms",
+          "Milliseconds by which a record's timestamp may be ahead of the node's clock. Unlike"
+              + " Kafka 4, Floe has no limit by default.");
+  public static final TopicConfig MESSAGE_TIMESTAMP_BEFORE_MAX_MS =
+      timestampLimit(
+          "message.timestamp.before.max.ms",
+          "Milliseconds by which a record's timestamp may be behind the node's clock.");
+  public static final TopicConfig MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS =
+      timestampLimit(
+          "message.timestamp.difference.max.ms",
+          "Milliseconds by which a record's timestamp may differ from the node's clock, as in Kafka"
+              + " 3. It applies where message.timestamp.before.max.ms or"
+              + " message.timestamp.after.max.ms is at its default.");
   public static final TopicConfig MESSAGE_TIMESTAMP_TYPE =
       TopicConfig.word(
           "message.timestamp.type",
           ValueType.STRING,
           "CreateTime",
-          List.of("CreateTime"),
-          "Records keep the timestamps that their producer gave them.");
-  public static final TopicConfig MIN_CLEANABLE_DIRTY_RATIO =
-      new TopicConfig(
-          "min.cleanable.dirty.ratio",
-          ValueType.DOUBLE,
-          "0.5",
-          0,
-          1,
-          List.of(),
-          "Share of a log that must be dirty before it is compacted." + NO_COMPACTION);
-  public static final TopicConfig MIN_COMPACTION_LAG_MS =
-      TopicConfig.number(
-          "min.compaction.lag.ms",
-          ValueType.LONG,
-          0,
-          0,
-          Long.MAX_VALUE,
-          "Milliseconds in which a record is not compacted." + NO_COMPACTION);
+          List.of("CreateTime", LOG_APPEND_TIME),
+          "Whether records keep their producer's timestamps, or get the time at which the writer"
+              + " appends them.");
   public static final TopicConfig MIN_INSYNC_REPLICAS =
       TopicConfig.number(
           "min.insync.replicas",
           ValueType.INT,
           1,
           1,
-          MetadataLimits.REPLICATION_FACTOR_MAX,
+          Integer.MAX_VALUE,
           "Replicas that must have synced a record before its ack. The ack quorum is a majority of"
               + " the replicas anyway, for every acks setting; a larger value raises it from the next"
-              + " segment on, a smaller one changes nothing. At most the replication factor.");
+              + " segment on, a smaller one changes nothing. A value above the replication factor"
+              + " counts as the replication factor.");
   public static final TopicConfig RETENTION_BYTES =
       TopicConfig.number(
           "retention.bytes",
           ValueType.LONG,
           -1,
-          -1,
+          Long.MIN_VALUE,
           Long.MAX_VALUE,
-          "Bytes that each partition keeps; -1 for no bound. Whole segments go, the oldest first,"
-              + " as long as what is left is as much; not the one that is written.");
+          "Bytes that each partition keeps; a negative value means no limit. Whole segments go, the"
+              + " oldest first, as long as what is left is as much; not the one that is written.");
   public static final TopicConfig RETENTION_MS =
       TopicConfig.number(
           "retention.ms",
@@ -172,99 +182,54 @@ public final class TopicConfigs {
           "segment.ms",
           ValueType.LONG,
           604_800_000,
-          1_000,
+          1,
           Long.MAX_VALUE,
           "Milliseconds after which an open segment that holds records is sealed and the next one"
-              + " opened.");
+              + " opened. A value below 1000 counts as 1000.");
+
+  // Only the default of the next two describes Floe; the rules refuse the other value.
+
+  public static final TopicConfig REMOTE_STORAGE_ENABLE =
+      TopicConfig.flag("remote.storage.enable", false, "Only false: Floe has no tiered storage.");
   public static final TopicConfig UNCLEAN_LEADER_ELECTION_ENABLE =
-      TopicConfig.word(
+      TopicConfig.flag(
           "unclean.leader.election.enable",
-          ValueType.BOOLEAN,
-          "false",
-          List.of("false"),
-          "Acknowledged records are never given up for availability.");
+          false,
+          "Only false: Floe never gives up acknowledged records by itself.");
 
-  /// What Kafka 4.3 has besides: refused, by name.
-  private static final List<String> KAFKA_ONLY =
-      List.of(
-          "compression.gzip.level",
-          "compression.lz4.level",
-          "compression.zstd.level",
-          "file.delete.delay.ms",
-          "follower.replication.throttled.replicas",
-          "index.interval.bytes",
-          "leader.replication.throttled.replicas",
-          "local.retention.bytes",
-          "local.retention.ms",
-          "message.timestamp.after.max.ms",
-          "message.timestamp.before.max.ms",
-          "preallocate",
-          "remote.log.copy.disable",
-          "remote.log.delete.on.disable",
-          "remote.storage.enable",
-          "segment.index.bytes",
-          "segment.jitter.ms");
-
-  private static final List<TopicConfig> ALL =
+  static final List<TopicConfig> ALL =
       List.of(
           CLEANUP_POLICY,
+          COMPRESSION_GZIP_LEVEL,
+          COMPRESSION_LZ4_LEVEL,
           COMPRESSION_TYPE,
-          DELETE_RETENTION_MS,
+          COMPRESSION_ZSTD_LEVEL,
           FLOE_DURABILITY,
           FLOE_SEGMENT_RECORDS,
           FLOE_WRITER_ROTATION,
-          FLUSH_MESSAGES,
-          FLUSH_MS,
-          MAX_COMPACTION_LAG_MS,
+          MAX_DECOMPRESSED_MESSAGE_BYTES,
           MAX_MESSAGE_BYTES,
+          MESSAGE_TIMESTAMP_AFTER_MAX_MS,
+          MESSAGE_TIMESTAMP_BEFORE_MAX_MS,
+          MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS,
           MESSAGE_TIMESTAMP_TYPE,
-          MIN_CLEANABLE_DIRTY_RATIO,
-          MIN_COMPACTION_LAG_MS,
           MIN_INSYNC_REPLICAS,
+          REMOTE_STORAGE_ENABLE,
           RETENTION_BYTES,
           RETENTION_MS,
           SEGMENT_BYTES,
           SEGMENT_MS,
           UNCLEAN_LEADER_ELECTION_ENABLE);
 
-  private static final TreePMap<String, TopicConfig> BY_NAME = byName();
-
   private TopicConfigs() {}
 
-  /// Every setting, in name order.
-  public static List<TopicConfig> all() {
-    return ALL;
-  }
-
-  /// The setting, or null when there is none of this name.
-  public static @Nullable TopicConfig named(String name) {
-    return BY_NAME.get(name);
-  }
-
-  /// Whether Kafka has the setting and Floe has not, so that it is never set here.
-  public static boolean isOnlyKafkas(String name) {
-    return KAFKA_ONLY.contains(name);
-  }
-
-  /// Says what is wrong with a setting, or null when it may be set.
-  public static @Nullable String problem(String name, String value) {
-    TopicConfig config = named(name);
-    return config == null
-        ? "topic config "
-            + printable(name)
-            + (isOnlyKafkas(name) ? " is one of Kafka's that is not supported here" : " is unknown")
-        : config.problem(value);
-  }
-
-  private static String printable(String name) {
-    return name.length() <= 100 ? name : name.substring(0, 100) + "…";
-  }
-
-  private static TreePMap<String, TopicConfig> byName() {
-    TreePMap<String, TopicConfig> byName = TreePMap.empty();
-    for (TopicConfig config : ALL) {
-      byName = byName.plus(config.name(), config);
-    }
-    return byName;
+  private static TopicConfig timestampLimit(String name, String describe) {
+    return TopicConfig.number(
+        name,
+        ValueType.LONG,
+        Long.MAX_VALUE,
+        0,
+        Long.MAX_VALUE,
+        describe + " Not checked with LogAppendTime.");
   }
 }

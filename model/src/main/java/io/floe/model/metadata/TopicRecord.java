@@ -29,9 +29,14 @@ public record TopicRecord(
     return configs.getOrDefault(config.name(), config.defaultValue());
   }
 
+  /// The value of a setting that is a whole number.
+  public long number(TopicConfig config) {
+    return Long.parseLong(config(config));
+  }
+
   /// Bytes of the largest batch that it takes.
   public int batchBytesMax() {
-    return Integer.parseInt(config(TopicConfigs.MAX_MESSAGE_BYTES));
+    return (int) Math.min(number(TopicConfigs.MAX_MESSAGE_BYTES), TopicConfigs.BATCH_BYTES_MAX);
   }
 
   /// Whether a record is acknowledged when the ack quorum has written it, and synced later.
@@ -56,8 +61,9 @@ public record TopicRecord(
     return Math.min(copies, Math.max(copies / 2 + 1, minInsyncReplicas()));
   }
 
-  /// The value of `min.insync.replicas`. The ack quorum is below it when there are too few nodes.
+  /// The value of `min.insync.replicas`, capped at the replication factor. The ack quorum is below
+  /// it when there are too few nodes.
   public int minInsyncReplicas() {
-    return Integer.parseInt(config(TopicConfigs.MIN_INSYNC_REPLICAS));
+    return (int) Math.min(number(TopicConfigs.MIN_INSYNC_REPLICAS), replicationFactor);
   }
 }

@@ -39,8 +39,7 @@ import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
-import io.floe.model.metadata.TopicConfig;
-import io.floe.model.metadata.TopicConfigs;
+import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
@@ -276,13 +275,14 @@ public final class MetadataMachine {
     if (state.nodes().isEmpty()) {
       return refused(INVALID_REPLICATION_FACTOR, "no node is registered yet");
     }
+    TopicConfigRules rules = TopicConfigRules.at(state.featureLevel());
     TreeMap<String, String> configs = new TreeMap<>();
     for (Map.Entry<String, String> config : command.configs().entrySet()) {
-      String configProblem = TopicConfigs.problem(config.getKey(), config.getValue());
+      String configProblem = rules.problem(config.getKey(), config.getValue());
       if (configProblem != null) {
         return refused(INVALID_CONFIG, configProblem);
       }
-      configs.put(config.getKey(), normalized(config.getKey(), config.getValue()));
+      configs.put(config.getKey(), rules.normalized(config.getKey(), config.getValue()));
     }
     TopicRecord topic =
         new TopicRecord(
@@ -292,7 +292,7 @@ public final class MetadataMachine {
             TreePMap.from(configs),
             TreePVector.empty(),
             0);
-    String combination = configCombinationProblem(topic);
+    String combination = rules.combinationProblem(topic);
     if (combination != null) {
       return refused(INVALID_CONFIG, combination);
     }
@@ -406,27 +406,29 @@ public final class MetadataMachine {
     if (factorProblem != null) {
       return new Decision.Refused(factorProblem);
     }
+    TopicConfigRules rules = TopicConfigRules.at(state.featureLevel());
     TreeSet<String> names = new TreeSet<>();
     List<ConfigChange> changes = new ArrayList<>();
     TopicRecord altered = MetadataApply.withReplicationFactor(topic, factor);
     for (ConfigChange change : command.changes()) {
       String value = change.value();
-      String problem = TopicConfigs.problem(change.name(), value == null ? "" : value);
-      if (TopicConfigs.named(change.name()) == null || (value != null && problem != null)) {
+      String problem = rules.problem(change.name(), value == null ? "" : value);
+      if (rules.named(change.name()) == null || (value != null && problem != null)) {
         return refused(INVALID_CONFIG, String.valueOf(problem));
       }
       if (!names.add(change.name())) {
         return refused(INVALID_CONFIG, "topic config " + change.name() + " is changed twice");
       }
       ConfigChange normalized =
-          new ConfigChange(change.name(), value == null ? null : normalized(change.name(), value));
+          new ConfigChange(
+              change.name(), value == null ? null : rules.normalized(change.name(), value));
       TopicRecord next = MetadataApply.withConfig(altered, normalized);
       if (!next.configs().equals(altered.configs())) {
         changes.add(normalized);
         altered = next;
       }
     }
-    String combination = configCombinationProblem(altered);
+    String combination = rules.combinationProblem(altered);
     if (combination != null) {
       return refused(INVALID_CONFIG, combination);
     }
@@ -472,31 +474,6 @@ public final class MetadataMachine {
     return after.equals(before)
         ? new Decision.Accepted(List.of())
         : accepted(new MetadataEvent.GroupConfigsAltered(group, command.changes()));
-  }
-
-  private static String normalized(String name, String value) {
-    TopicConfig config = TopicConfigs.named(name);
-    return config == null ? value : config.normalized(value);
-  }
-
-  private static @Nullable String configCombinationProblem(TopicRecord topic) {
-    if (topic.isSyncedLater() && TopicNames.isInternal(topic.name())) {
-      return TopicConfigs.FLOE_DURABILITY.name()
-          + "="
-          + TopicConfigs.WRITTEN
-          + " is not for topic "
-          + topic.name()
-          + ": committed offsets are always synced";
-    }
-    int minInsync = Integer.parseInt(topic.config(TopicConfigs.MIN_INSYNC_REPLICAS));
-    return minInsync > topic.replicationFactor()
-        ? "min.insync.replicas="
-            + minInsync
-            + " is more than the replication factor "
-            + topic.replicationFactor()
-            + " of topic "
-            + topic.name()
-        : null;
   }
 
   private static Decision sealAndOpen(MetadataState state, SealAndOpen command) {

@@ -31,14 +31,13 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
-import io.floe.model.metadata.TopicConfig;
-import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.util.Collections;
@@ -262,15 +261,31 @@ class MetadataMachineTest {
   }
 
   @Test
-  void saysWhatHasNoEffectYet() {
-    assertThat(TopicConfigs.all()).extracting(TopicConfig::name).isSorted();
-    for (TopicConfig config : TopicConfigs.all()) {
-      assertThat(config.problem(config.defaultValue())).isNull();
-    }
-    assertThat(TopicConfigs.MIN_COMPACTION_LAG_MS.describe()).contains("no effect yet");
-    assertThat(TopicConfigs.CLEANUP_POLICY.describe()).contains("compact is kept and not done yet");
-    assertThat(TopicConfigs.problem("segment.jitter.ms", "1"))
-        .isEqualTo("topic config segment.jitter.ms is one of Kafka's that is not supported here");
+  void acceptsMoreSettingsOnlyOnceTheFeatureLevelIsRaised() {
+    CreateTopic create = create("t", "message.timestamp.type", " LogAppendTime");
+    assertThat(cluster.refuse(create).reason()).isEqualTo(INVALID_CONFIG);
+    cluster.state =
+        MetadataMachine.apply(
+            cluster.state, new MetadataEvent.FeatureLevelRaised(FeatureLevel.TOPIC_SETTINGS));
+    cluster.accept(create);
+    assertThat(cluster.topic("t").configs())
+        .containsEntry("message.timestamp.type", "LogAppendTime");
+  }
+
+  @Test
+  void capsMinInsyncReplicasAtWhateverTheReplicationFactorBecomes() {
+    cluster.state =
+        MetadataMachine.apply(
+            cluster.state, new MetadataEvent.FeatureLevelRaised(FeatureLevel.TOPIC_SETTINGS));
+    TopicRecord topic =
+        cluster.createTopic(1, "t", 1, 1, new TreeMap<>(Map.of("min.insync.replicas", "99")));
+    assertThat(topic.minInsyncReplicas()).isEqualTo(1);
+    assertThat(topic.partitions().get(0).last().ackQuorum()).isEqualTo(1);
+    cluster.accept(copies(3));
+    assertThat(cluster.topic("t").ackQuorum(3)).isEqualTo(3);
+    cluster.accept(copies(2));
+    assertThat(cluster.topic("t").minInsyncReplicas()).isEqualTo(2);
+    assertThat(cluster.topic("t").configs()).containsEntry("min.insync.replicas", "99");
   }
 
   @Test

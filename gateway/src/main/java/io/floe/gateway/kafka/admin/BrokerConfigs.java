@@ -5,7 +5,7 @@ import io.floe.api.log.MetadataView;
 import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.TopicConfig;
-import io.floe.model.metadata.TopicConfigs;
+import io.floe.model.metadata.TopicConfigRules;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -89,11 +89,17 @@ public final class BrokerConfigs {
   private static final Map<String, String> BROKER_NAME_OF =
       Map.ofEntries(
           Map.entry("cleanup.policy", "log.cleanup.policy"),
+          Map.entry("compression.gzip.level", "compression.gzip.level"),
+          Map.entry("compression.lz4.level", "compression.lz4.level"),
           Map.entry("compression.type", "compression.type"),
+          Map.entry("compression.zstd.level", "compression.zstd.level"),
           Map.entry("delete.retention.ms", "log.cleaner.delete.retention.ms"),
           Map.entry("flush.messages", "log.flush.interval.messages"),
           Map.entry("flush.ms", "log.flush.interval.ms"),
           Map.entry("max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"),
+          Map.entry("max.decompressed.message.bytes", "max.decompressed.message.bytes"),
+          Map.entry("message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms"),
+          Map.entry("message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms"),
           Map.entry("message.timestamp.type", "log.message.timestamp.type"),
           Map.entry("min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio"),
           Map.entry("min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms"),
@@ -105,9 +111,9 @@ public final class BrokerConfigs {
           Map.entry("unclean.leader.election.enable", "unclean.leader.election.enable"));
 
   /// What a topic gets that does not say.
-  private static List<Entry> ofTopics() {
+  private List<Entry> ofTopics() {
     List<Entry> entries = new ArrayList<>();
-    for (TopicConfig config : TopicConfigs.all()) {
+    for (TopicConfig config : TopicConfigRules.at(log.metadata().featureLevel()).all()) {
       String name = BROKER_NAME_OF.get(config.name());
       if (name != null) {
         entries.add(

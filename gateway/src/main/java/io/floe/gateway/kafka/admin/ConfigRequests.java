@@ -14,7 +14,7 @@ import io.floe.gateway.kafka.admin.TopicStatusConfigs.Entry;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigNames;
-import io.floe.model.metadata.TopicConfigs;
+import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,6 +64,10 @@ public final class ConfigRequests {
     this.brokerConfigs = brokerConfigs;
     tunnel = new AdminTunnel(log, admin);
     this.groups = new GroupConfigRequests(log, admin, groups);
+  }
+
+  private TopicConfigRules rules() {
+    return TopicConfigRules.at(log.metadata().featureLevel());
   }
 
   static ConfigSource source(boolean isSet) {
@@ -144,7 +148,7 @@ public final class ConfigRequests {
     if (topic == null) {
       return fail(result, Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such topic");
     }
-    for (TopicConfig config : TopicConfigs.all()) {
+    for (TopicConfig config : rules().shown(topic.configs())) {
       if (isWanted(resource, config.name())) {
         String set = topic.configs().get(config.name());
         result.configs().add(entry(request, config, set));
@@ -317,7 +321,7 @@ public final class ConfigRequests {
       if (!seen.add(config.name())) {
         return refused(Errors.INVALID_REQUEST, config.name() + " is twice in the request");
       }
-      if (isDelete(config) && TopicConfigs.named(config.name()) == null) {
+      if (isDelete(config) && rules().named(config.name()) == null) {
         continue;
       }
       if (TopicStatusConfigs.contains(config.name())) {
@@ -398,11 +402,13 @@ public final class ConfigRequests {
 
   private static @Nullable ApiError add(
       List<ConfigUpdate> changes, TopicRecord topic, AlterableConfig change) {
-    TopicConfig config = TopicConfigs.named(change.name());
+    // The node says if a setting needs a higher feature level.
+    TopicConfigRules rules = TopicConfigRules.highest();
+    TopicConfig config = rules.named(change.name());
     if (config == null) {
       return new ApiError(
           Errors.INVALID_CONFIG,
-          TopicConfigNames.withSuggestion(String.valueOf(TopicConfigs.problem(change.name(), ""))));
+          TopicConfigNames.withSuggestion(String.valueOf(rules.problem(change.name(), ""))));
     }
     OpType operation = OpType.forId(change.configOperation());
     if (operation == null) {

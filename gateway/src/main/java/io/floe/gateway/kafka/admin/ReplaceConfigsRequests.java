@@ -4,7 +4,7 @@ import io.floe.api.Caller;
 import io.floe.gateway.group.GroupConfigs;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.model.metadata.TopicConfig;
-import io.floe.model.metadata.TopicConfigs;
+import io.floe.model.metadata.TopicConfigRules;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -78,7 +78,7 @@ public final class ReplaceConfigsRequests {
 
   private Collection<String> resettable(AlterConfigsResource resource) {
     return switch (ConfigResource.Type.forId(resource.resourceType())) {
-      case TOPIC -> TopicConfigs.all().stream().map(TopicConfig::name).toList();
+      case TOPIC -> TopicConfigRules.highest().all().stream().map(TopicConfig::name).toList();
       case GROUP -> groups.all().keySet();
       default -> List.of();
     };

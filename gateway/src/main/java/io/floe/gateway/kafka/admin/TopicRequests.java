@@ -14,7 +14,7 @@ import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicConfig;
-import io.floe.model.metadata.TopicConfigs;
+import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
@@ -293,9 +293,9 @@ public final class TopicRequests {
     return result.setNumPartitions(partitions).setReplicationFactor((short) replicas);
   }
 
-  private static List<CreatableTopicConfigs> configs(Map<String, String> set) {
+  private List<CreatableTopicConfigs> configs(Map<String, String> set) {
     List<CreatableTopicConfigs> configs = new ArrayList<>();
-    for (TopicConfig config : TopicConfigs.all()) {
+    for (TopicConfig config : TopicConfigRules.at(log.metadata().featureLevel()).shown(set)) {
       String value = set.get(config.name());
       configs.add(
           new CreatableTopicConfigs()

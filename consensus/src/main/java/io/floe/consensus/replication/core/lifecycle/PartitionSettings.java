@@ -1,6 +1,5 @@
 package io.floe.consensus.replication.core.lifecycle;
 
-import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 
@@ -36,14 +35,10 @@ public record PartitionSettings(
 
   public static PartitionSettings of(TopicRecord topic) {
     return new PartitionSettings(
-        number(topic, TopicConfigs.SEGMENT_BYTES),
-        number(topic, TopicConfigs.SEGMENT_MS),
-        number(topic, TopicConfigs.FLOE_SEGMENT_RECORDS),
+        topic.number(TopicConfigs.SEGMENT_BYTES),
+        Math.max(TopicConfigs.SEGMENT_AGE_MILLIS_MIN, topic.number(TopicConfigs.SEGMENT_MS)),
+        topic.number(TopicConfigs.FLOE_SEGMENT_RECORDS),
         topic.config(TopicConfigs.FLOE_WRITER_ROTATION).equals(TopicConfigs.AT_EACH_ROLL),
         topic.isSyncedLater());
-  }
-
-  private static long number(TopicRecord topic, TopicConfig config) {
-    return Long.parseLong(topic.configs().getOrDefault(config.name(), config.defaultValue()));
   }
 }

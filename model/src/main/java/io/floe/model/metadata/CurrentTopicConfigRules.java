@@ -1,0 +1,101 @@
+package io.floe.model.metadata;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The topic settings from [FeatureLevel#TOPIC_SETTINGS] on: those of Kafka 3 and 4, parsed as
+/// Kafka parses them. A value is refused if accepting it would promise something that Floe does not
+/// do.
+final class CurrentTopicConfigRules extends TopicConfigRules {
+  static final TopicConfigRules INSTANCE = new CurrentTopicConfigRules();
+
+  static final List<TopicConfig> REMOVED_IN_KAFKA_4 =
+      List.of(
+          IgnoredTopicConfigs.MESSAGE_DOWNCONVERSION_ENABLE,
+          IgnoredTopicConfigs.MESSAGE_FORMAT_VERSION,
+          TopicConfigs.MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS);
+
+  /// Kafka's limit on any value. A list of throttled replicas grows with the partitions.
+  private static final int REPLICA_LIST_LENGTH_MAX = Short.MAX_VALUE;
+
+  private static final Pattern REPLICA = Pattern.compile("([0-9]+:[0-9]+)?");
+  private static final Pattern KAFKA_VERSION =
+      Pattern.compile("[0-9]{1,2}(\\.[0-9]{1,2}){1,3}(-IV[0-9])?");
+
+  private CurrentTopicConfigRules() {
+    super(Stream.concat(TopicConfigs.ALL.stream(), IgnoredTopicConfigs.ALL.stream()).toList());
+  }
+
+  @Override
+  String whyAbsent(String name) {
+    return name.equals("internal.segment.bytes")
+        ? "is only for Kafka's own tests: set segment.bytes, which may be as low as 1024"
+        : "is unknown";
+  }
+
+  @Override
+  @Nullable String valueProblem(TopicConfig config, String value) {
+    String parsed = canonical(config, value);
+    if (config.equals(IgnoredTopicConfigs.LEADER_THROTTLED_REPLICAS)
+        || config.equals(IgnoredTopicConfigs.FOLLOWER_THROTTLED_REPLICAS)) {
+      return replicaListProblem(config, parsed);
+    }
+    if (config.equals(IgnoredTopicConfigs.MESSAGE_FORMAT_VERSION)) {
+      return KAFKA_VERSION.matcher(parsed).matches()
+          ? null
+          : setting(config, value) + " is not a Kafka version such as 2.8 or 3.0-IV1";
+    }
+    String problem = config.problem(parsed);
+    return problem != null ? problem : excludedValueProblem(config, config.normalized(parsed));
+  }
+
+  @Override
+  String normalizedValue(TopicConfig config, String value) {
+    return config.normalized(canonical(config, value));
+  }
+
+  /// Kafka ignores white space around a value and around the items of a list, and the case of a
+  /// boolean.
+  private static String canonical(TopicConfig config, String value) {
+    return switch (config.type()) {
+      case BOOLEAN -> value.strip().toLowerCase(Locale.ROOT);
+      case LIST ->
+          Stream.of(value.split(",", -1)).map(String::strip).collect(Collectors.joining(","));
+      case INT, LONG, DOUBLE, STRING -> value.strip();
+    };
+  }
+
+  private static @Nullable String replicaListProblem(TopicConfig config, String list) {
+    if (list.length() > REPLICA_LIST_LENGTH_MAX) {
+      return config.lengthProblem(list, REPLICA_LIST_LENGTH_MAX);
+    }
+    return list.equals("*") || Stream.of(list.split(",", -1)).allMatch(REPLICA.asMatchPredicate())
+        ? null
+        : setting(config, list) + " is neither * nor a list of PARTITION:NODE";
+  }
+
+  private static @Nullable String excludedValueProblem(TopicConfig config, String value) {
+    if (config.equals(TopicConfigs.COMPRESSION_GZIP_LEVEL) && value.equals("0")) {
+      return setting(config, value) + " is neither -1 nor between 1 and 9";
+    }
+    if (config.equals(TopicConfigs.REMOTE_STORAGE_ENABLE) && value.equals("true")) {
+      return setting(config, value)
+          + " is not supported: Floe has no tiered storage, so local disks would have to hold"
+          + " everything that retention.ms and retention.bytes keep";
+    }
+    if (config.equals(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE) && value.equals("true")) {
+      return setting(config, value)
+          + " is not supported: Floe never gives up acknowledged records by itself; an operator can"
+          + " do so with 'floe cluster force-seal'";
+    }
+    return null;
+  }
+
+  private static String setting(TopicConfig config, String value) {
+    return config.name() + "=" + shortened(value);
+  }
+}

@@ -1,0 +1,69 @@
+package io.floe.model.metadata;
+
+import static io.floe.model.metadata.TopicConfig.ValueType.DOUBLE;
+import static io.floe.model.metadata.TopicConfig.ValueType.INT;
+import static io.floe.model.metadata.TopicConfig.ValueType.LIST;
+import static io.floe.model.metadata.TopicConfig.ValueType.LONG;
+import static io.floe.model.metadata.TopicConfig.ValueType.STRING;
+
+import io.floe.model.metadata.TopicConfig.ValueType;
+import java.util.List;
+
+/// Kafka's topic settings that have no effect in Floe. They are validated, stored and shown, so
+/// that tools which set or copy them work, and each description says why it has no effect.
+final class IgnoredTopicConfigs {
+  private static final String NO_EFFECT = "No effect in Floe: ";
+
+  private static final String COMPACTION = "logs are not compacted yet.";
+  private static final String SYNCS = "floe.durability controls syncs.";
+  private static final String INDEX = "the index of a segment needs no tuning.";
+  private static final String THROTTLES = "replication is not throttled by topic.";
+  private static final String TIERED = "it applies only to tiered storage.";
+  private static final String FORMAT = "batches are always stored and served in format v2.";
+
+  static final TopicConfig FOLLOWER_THROTTLED_REPLICAS =
+      text("follower.replication.throttled.replicas", LIST, "", THROTTLES);
+  static final TopicConfig LEADER_THROTTLED_REPLICAS =
+      text("leader.replication.throttled.replicas", LIST, "", THROTTLES);
+  static final TopicConfig MESSAGE_DOWNCONVERSION_ENABLE =
+      TopicConfig.flag("message.downconversion.enable", true, NO_EFFECT + FORMAT);
+  static final TopicConfig MESSAGE_FORMAT_VERSION =
+      text("message.format.version", STRING, "3.0-IV1", FORMAT);
+
+  static final List<TopicConfig> ALL =
+      List.of(
+          atLeast("delete.retention.ms", LONG, 86_400_000, 0, COMPACTION),
+          atLeast(
+              "file.delete.delay.ms", LONG, 60_000, 0, "the node decides when to remove files."),
+          atLeast("flush.messages", LONG, Long.MAX_VALUE, 1, SYNCS),
+          atLeast("flush.ms", LONG, Long.MAX_VALUE, 0, SYNCS),
+          FOLLOWER_THROTTLED_REPLICAS,
+          atLeast("index.interval.bytes", INT, 4_096, 0, INDEX),
+          LEADER_THROTTLED_REPLICAS,
+          atLeast("local.retention.bytes", LONG, -2, -2, TIERED),
+          atLeast("local.retention.ms", LONG, -2, -2, TIERED),
+          atLeast("max.compaction.lag.ms", LONG, Long.MAX_VALUE, 1, COMPACTION),
+          MESSAGE_DOWNCONVERSION_ENABLE,
+          MESSAGE_FORMAT_VERSION,
+          new TopicConfig(
+              "min.cleanable.dirty.ratio", DOUBLE, "0.5", 0, 1, List.of(), NO_EFFECT + COMPACTION),
+          atLeast("min.compaction.lag.ms", LONG, 0, 0, COMPACTION),
+          TopicConfig.flag("preallocate", false, NO_EFFECT + "the node allocates space as needed."),
+          TopicConfig.flag("remote.log.copy.disable", false, NO_EFFECT + TIERED),
+          TopicConfig.flag("remote.log.delete.on.disable", false, NO_EFFECT + TIERED),
+          atLeast("segment.index.bytes", INT, 10 << 20, 4, INDEX),
+          atLeast("segment.jitter.ms", LONG, 0, 0, "segments roll at segment.ms without jitter."));
+
+  private IgnoredTopicConfigs() {}
+
+  private static TopicConfig atLeast(
+      String name, ValueType type, long defaultValue, long min, String reason) {
+    long max = type == INT ? Integer.MAX_VALUE : Long.MAX_VALUE;
+    return TopicConfig.number(name, type, defaultValue, min, max, NO_EFFECT + reason);
+  }
+
+  /// A setting whose values [CurrentTopicConfigRules] checks.
+  private static TopicConfig text(String name, ValueType type, String defaultValue, String reason) {
+    return TopicConfig.word(name, type, defaultValue, List.of(), NO_EFFECT + reason);
+  }
+}
