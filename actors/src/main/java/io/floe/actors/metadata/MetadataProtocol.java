@@ -6,6 +6,8 @@ import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.Refusal;
+import io.floe.consensus.metadata.quorum.LevelChanges;
+import io.floe.consensus.metadata.quorum.NodeSupport;
 import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
@@ -30,6 +32,12 @@ public sealed interface MetadataProtocol {
 
   /// Get the leader's view of the quorum, or this node's if no leader answers.
   record GetStatus(ActorRef<ClusterView> replyTo) implements MetadataProtocol {}
+
+  /// Ask every node which feature levels it supports.
+  record SurveyLevels(ActorRef<List<NodeSupport>> replyTo) implements MetadataProtocol {}
+
+  /// Raise the feature level if every node supports it. Any node accepts the request.
+  record RaiseLevel(int level, ActorRef<LevelChanges.Result> replyTo) implements MetadataProtocol {}
 
   /// If this node leads, transfer leadership to the live voter with the longest log.
   record HandOver(ActorRef<ClusterReply> replyTo) implements MetadataProtocol {}

@@ -1,6 +1,7 @@
 package io.floe.actors.metadata;
 
 import io.floe.consensus.metadata.quorum.Bootstrap;
+import io.floe.consensus.metadata.quorum.LevelRange;
 import io.floe.consensus.metadata.quorum.QuorumSettings;
 import io.floe.consensus.metadata.replica.ReplicatedMetadata;
 import io.floe.consensus.raft.core.MemberId;
@@ -44,7 +45,8 @@ public record MetadataSettings(
 
   QuorumSettings quorum() {
     return new QuorumSettings(
-        new Bootstrap.Setup(self, address, seeds, mayFoundAlone, votersMax),
+        new Bootstrap.Setup(
+            self, address, seeds, mayFoundAlone, votersMax, LevelRange.THIS_RELEASE, foundingLevel),
         dataHost,
         raft,
         ReplicatedMetadata.ANSWERS_MAX,

@@ -165,6 +165,10 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
           member.changes().handOver(reply(handOver.replyTo()), now);
       case MetadataProtocol.Unregistered result ->
           member.changes().unregistered(result.requestId(), result.problem());
+      case MetadataProtocol.SurveyLevels survey ->
+          member.surveys().survey(survey.replyTo()::tell, now);
+      case MetadataProtocol.RaiseLevel raise ->
+          member.levels().raise(raise.level(), raise.replyTo()::tell, now);
       case MetadataProtocol.GetStatus get -> views.request(get.replyTo(), now);
       case MetadataProtocol.ViewAsked asked -> views.asked(asked);
       case MetadataProtocol.ViewTold told -> views.told(told);

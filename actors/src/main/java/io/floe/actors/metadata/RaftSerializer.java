@@ -1,15 +1,19 @@
 package io.floe.actors.metadata;
 
 import io.floe.api.admin.ClusterView;
+import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel.Supporter;
 import io.floe.consensus.metadata.quorum.Bootstrap;
+import io.floe.consensus.metadata.quorum.LevelRange;
 import io.floe.consensus.metadata.quorum.MembershipChanges;
 import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.core.RaftCodec;
 import io.floe.model.NodeId;
+import io.floe.model.ProcessIncarnation;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.bytes.MalformedBytes;
+import io.floe.model.metadata.ReplicaId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -37,17 +41,28 @@ import org.jspecify.annotations.Nullable;
 ///   view?     u8 1, address, i64 nonce
 ///   view      u8 1, i64 nonce, i32 leader (-1: none), i64 term, i64 commit index, u16 n,
 ///             n × {member, u8 isVoter, i64 last index}
-///   probe     u8 1, address, text data host, member, u8 hasCluster [text], i64 memberAt
+///   probe     u8 1, address, text data host, member, u8 hasCluster [text], i64 memberAt,
+///             [levels]
 ///   answer    u8 1, text address, member, u8 hasCluster [text], u8 wouldFound, text problem,
-///             u8 isFatal
+///             u8 isFatal, [levels, u16 missing level]
 ///   ask       u8 1, address, i64 nonce, i64 version
 ///   reached   u8 1, i64 nonce, i32 node
+///   support   u8 1, i64 nonce, i32 node, levels, u8 isRegistered [i64 store, i64 process]
+///   raise     u8 1, address, i64 nonce, u16 level
+///   unraised  u8 1, i64 nonce, text reason
 ///
 ///   address  text host, u16 port     member  i32 node, i64 incarnation     text  modified UTF-8
+///   levels   u16 lowest, u16 highest
 /// ```
+///
+/// Release f4bb073f logs a warning for every unknown manifest, but ignores bytes after the fields
+/// that it knows. So the levels follow a `probe` and an `answer`, and their absence means that
+/// release. A question about levels is an `ask` for version -1 with a negative nonce, which that
+/// release answers with `reached` and later ones with `support`.
 public final class RaftSerializer extends SerializerWithStringManifest {
   private static final int IDENTIFIER = 1_717_002;
   private static final int VERSION = 1;
+  private static final long ASKS_FOR_LEVELS = -1;
 
   @Override
   public int identifier() {
@@ -69,6 +84,10 @@ public final class RaftSerializer extends SerializerWithStringManifest {
             case QuorumMessage.ChangeAnswered answered -> "changed";
             case QuorumMessage.Probe probe -> "probe";
             case QuorumMessage.ProbeAnswered answered -> "answer";
+            case QuorumMessage.SupportAsked asked -> "ask";
+            case QuorumMessage.SupportTold told -> "support";
+            case QuorumMessage.RaiseAsked asked -> "raise";
+            case QuorumMessage.RaiseRefused refused -> "unraised";
           };
       case MetadataProtocol.ViewAsked asked -> "view?";
       case MetadataProtocol.ViewTold told -> "view";
@@ -132,6 +151,7 @@ public final class RaftSerializer extends SerializerWithStringManifest {
         writeMember(out, m.self());
         writeOptional(out, m.clusterId());
         out.writeLong(m.memberAt());
+        writeLevels(out, m.levels());
       }
       case QuorumMessage.ProbeAnswered m -> {
         Bootstrap.Answer answer = m.answer();
@@ -141,6 +161,20 @@ public final class RaftSerializer extends SerializerWithStringManifest {
         out.writeBoolean(answer.wouldFound());
         out.writeUTF(answer.problem());
         out.writeBoolean(answer.isFatal());
+        writeLevels(out, answer.levels());
+        out.writeShort(answer.missingLevel());
+      }
+      case QuorumMessage.SupportAsked m ->
+          writeFields(out, new MetadataProtocol.AskApplied(m.from(), m.nonce(), ASKS_FOR_LEVELS));
+      case QuorumMessage.SupportTold m -> writeSupport(out, m);
+      case QuorumMessage.RaiseAsked m -> {
+        writeAddress(out, m.from());
+        out.writeLong(m.nonce());
+        out.writeShort(m.level());
+      }
+      case QuorumMessage.RaiseRefused m -> {
+        out.writeLong(m.nonce());
+        out.writeUTF(m.reason());
       }
       case MetadataProtocol.ViewAsked m -> {
         writeAddress(out, m.from());
@@ -259,7 +293,12 @@ public final class RaftSerializer extends SerializerWithStringManifest {
       case "view" -> new MetadataProtocol.ViewTold(in.readLong(), readView(in));
       case "probe" ->
           new QuorumMessage.Probe(
-              readAddress(in), in.readUTF(), readMember(in), readOptional(in), in.readLong());
+              readAddress(in),
+              in.readUTF(),
+              readMember(in),
+              readOptional(in),
+              in.readLong(),
+              readOptionalLevels(in));
       case "answer" ->
           new QuorumMessage.ProbeAnswered(
               new Bootstrap.Answer(
@@ -268,12 +307,69 @@ public final class RaftSerializer extends SerializerWithStringManifest {
                   readOptional(in),
                   in.readBoolean(),
                   in.readUTF(),
-                  in.readBoolean()));
-      case "ask" -> new MetadataProtocol.AskApplied(readAddress(in), in.readLong(), in.readLong());
-      case "reached" ->
-          new MetadataProtocol.AppliedReached(in.readLong(), new NodeId(in.readInt()));
+                  in.readBoolean(),
+                  readOptionalLevels(in),
+                  in.available() == 0 ? 0 : in.readUnsignedShort()));
+      case "ask" -> ask(readAddress(in), in.readLong(), in.readLong());
+      case "reached" -> reached(in.readLong(), new NodeId(in.readInt()));
+      case "support" -> readSupport(in);
+      case "raise" ->
+          new QuorumMessage.RaiseAsked(readAddress(in), in.readLong(), in.readUnsignedShort());
+      case "unraised" -> new QuorumMessage.RaiseRefused(in.readLong(), in.readUTF());
       default -> throw new NotSerializableException("unknown manifest " + manifest);
     };
+  }
+
+  private static Object ask(String from, long nonce, long version) {
+    return version == ASKS_FOR_LEVELS
+        ? new QuorumMessage.SupportAsked(from, nonce)
+        : new MetadataProtocol.AskApplied(from, nonce, version);
+  }
+
+  private static Object reached(long nonce, NodeId node) {
+    return nonce < 0
+        ? new QuorumMessage.SupportTold(nonce, node, LevelRange.FIRST_RELEASE, null)
+        : new MetadataProtocol.AppliedReached(nonce, node);
+  }
+
+  private static void writeSupport(DataOutputStream out, QuorumMessage.SupportTold told)
+      throws IOException {
+    out.writeLong(told.nonce());
+    out.writeInt(told.node().value());
+    writeLevels(out, told.levels());
+    Supporter registration = told.registration();
+    out.writeBoolean(registration != null);
+    if (registration != null) {
+      out.writeLong(registration.replica().incarnation().value());
+      out.writeLong(registration.process().value());
+    }
+  }
+
+  private static QuorumMessage.SupportTold readSupport(DataInputStream in) throws IOException {
+    long nonce = in.readLong();
+    NodeId node = new NodeId(in.readInt());
+    return new QuorumMessage.SupportTold(
+        nonce,
+        node,
+        readLevels(in),
+        in.readBoolean()
+            ? new Supporter(
+                new ReplicaId(node, new StoreIncarnation(in.readLong())),
+                new ProcessIncarnation(in.readLong()))
+            : null);
+  }
+
+  private static void writeLevels(DataOutputStream out, LevelRange levels) throws IOException {
+    out.writeShort(levels.lowest());
+    out.writeShort(levels.highest());
+  }
+
+  private static LevelRange readLevels(DataInputStream in) throws IOException {
+    return new LevelRange(in.readUnsignedShort(), in.readUnsignedShort());
+  }
+
+  private static LevelRange readOptionalLevels(DataInputStream in) throws IOException {
+    return in.available() == 0 ? LevelRange.FIRST_RELEASE : readLevels(in);
   }
 
   private static String readAddress(DataInputStream in) throws IOException {

@@ -209,7 +209,6 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     startup.recovered(
         state,
         Objects.requireNonNull(parts.identity().clusterId()),
-        parts.metadata().apply(cluster.address()).foundingLevel(),
         new NodeStartup.Store(
             new ReplicaId(parts.identity().nodeId(), store.incarnation()),
             store.recovered().stream().map(NodeGuardian::recovered).toList(),

@@ -155,7 +155,7 @@ final class MetadataRig implements AutoCloseable {
         seeds.stream().map(HostPort::toString).toList(),
         mayFoundAlone,
         3,
-        FeatureLevel.HIGHEST,
+        FeatureLevel.INITIAL,
         Duration.ofMillis(100),
         snapshotEntries,
         Duration.ZERO,

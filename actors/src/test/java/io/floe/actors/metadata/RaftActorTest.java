@@ -9,6 +9,7 @@ import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.metadata.quorum.Bootstrap;
+import io.floe.consensus.metadata.quorum.LevelRange;
 import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
@@ -153,7 +154,8 @@ class RaftActorTest {
             STRANGER.host(),
             new MemberId(new NodeId(2), new StoreIncarnation(2)),
             "another",
-            0);
+            0,
+            LevelRange.THIS_RELEASE);
     while (true) {
       life.metadata.tell(new MetadataProtocol.Remote(probe));
       try {
@@ -193,7 +195,15 @@ class RaftActorTest {
       life.metadata.tell(
           new MetadataProtocol.Remote(
               new QuorumMessage.ProbeAnswered(
-                  new Bootstrap.Answer(STRANGER.toString(), same, null, false, "", false))));
+                  new Bootstrap.Answer(
+                      STRANGER.toString(),
+                      same,
+                      null,
+                      false,
+                      "",
+                      false,
+                      LevelRange.THIS_RELEASE,
+                      0))));
       life.status();
       life.node.expectNoMessage(Duration.ofMillis(100));
     }

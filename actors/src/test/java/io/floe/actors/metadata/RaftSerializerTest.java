@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.api.admin.ClusterView;
+import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel.Supporter;
 import io.floe.consensus.metadata.quorum.Bootstrap;
+import io.floe.consensus.metadata.quorum.LevelRange;
 import io.floe.consensus.metadata.quorum.MembershipChanges;
 import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.consensus.raft.core.DurableEvent;
@@ -13,8 +15,10 @@ import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.model.NodeId;
+import io.floe.model.ProcessIncarnation;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.bytes.MalformedBytes;
+import io.floe.model.metadata.ReplicaId;
 import java.io.NotSerializableException;
 import java.util.Arrays;
 import java.util.List;
@@ -40,12 +44,24 @@ class RaftSerializerTest {
                 FROM, 8, MembershipChanges.Kind.TRANSFER_LEADERSHIP, new NodeId(9)),
             new QuorumMessage.ChangeAnswered(10, false, "no, sagt Zoë"),
             new QuorumMessage.ChangeAnswered(11, true, ""),
-            new QuorumMessage.Probe(FROM, "data", MEMBER, null, 0),
-            new QuorumMessage.Probe(FROM, "data", MEMBER, CLUSTER, 77),
+            new QuorumMessage.Probe(FROM, "data", MEMBER, null, 0, LevelRange.THIS_RELEASE),
+            new QuorumMessage.Probe(FROM, "data", MEMBER, CLUSTER, 77, LevelRange.THIS_RELEASE),
             new QuorumMessage.ProbeAnswered(
-                new Bootstrap.Answer("a:1", MEMBER, null, true, "", false)),
+                new Bootstrap.Answer(
+                    "a:1", MEMBER, null, true, "", false, LevelRange.THIS_RELEASE, 0)),
             new QuorumMessage.ProbeAnswered(
-                new Bootstrap.Answer("a:1", MEMBER, CLUSTER, false, "in use", true)),
+                new Bootstrap.Answer(
+                    "a:1", MEMBER, CLUSTER, false, "in use", true, LevelRange.THIS_RELEASE, 0)),
+            new QuorumMessage.SupportAsked(FROM, -3),
+            new QuorumMessage.SupportTold(-3, MEMBER.node(), new LevelRange(2, 9), null),
+            new QuorumMessage.SupportTold(
+                -3,
+                MEMBER.node(),
+                new LevelRange(1, 2),
+                new Supporter(
+                    new ReplicaId(MEMBER.node(), MEMBER.incarnation()), new ProcessIncarnation(4))),
+            new QuorumMessage.RaiseAsked(FROM, 5, 9),
+            new QuorumMessage.RaiseRefused(5, "no"),
             new MetadataProtocol.ViewAsked(FROM, 12),
             new MetadataProtocol.ViewTold(13, new ClusterView(null, 1, 2, List.of())),
             new MetadataProtocol.ViewTold(
@@ -89,13 +105,31 @@ class RaftSerializerTest {
       byte[] cut = Arrays.copyOf(bytes, length);
       try {
         Object read = serializer.fromBinary(cut, manifest);
-        // Of opaque bytes any number is a message.
-        assertThat(manifest).isIn("peer", "command");
+        // Of opaque bytes any number is a message, and the first release sends no levels.
+        assertThat(manifest).isIn("peer", "command", "probe", "answer");
         assertThat(serializer.manifest(read)).isEqualTo(manifest);
       } catch (NotSerializableException expected) {
         assertThat(expected).hasMessageContaining(manifest);
       }
     }
+  }
+
+  @Test
+  void takesWhatCarriesNoLevelsForTheFirstRelease() throws NotSerializableException {
+    var probe = new QuorumMessage.Probe(FROM, "data", MEMBER, null, 0, LevelRange.FIRST_RELEASE);
+    byte[] bytes = serializer.toBinary(new MetadataProtocol.Remote(probe));
+    assertThat(serializer.fromBinary(Arrays.copyOf(bytes, bytes.length - 4), "probe"))
+        .isEqualTo(new MetadataProtocol.Remote(probe));
+
+    var question = new MetadataProtocol.Remote(new QuorumMessage.SupportAsked(FROM, -3));
+    assertThat(serializer.manifest(question)).isEqualTo("ask");
+    assertThat(serializer.toBinary(question))
+        .isEqualTo(serializer.toBinary(new MetadataProtocol.AskApplied(FROM, -3, -1)));
+    byte[] reply = serializer.toBinary(new MetadataProtocol.AppliedReached(-3, MEMBER.node()));
+    assertThat(serializer.fromBinary(reply, "reached"))
+        .isEqualTo(
+            new MetadataProtocol.Remote(
+                new QuorumMessage.SupportTold(-3, MEMBER.node(), LevelRange.FIRST_RELEASE, null)));
   }
 
   @Test

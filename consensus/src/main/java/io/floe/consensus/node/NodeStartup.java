@@ -9,7 +9,6 @@ import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
-import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -98,15 +97,10 @@ public final class NodeStartup {
   ///
   /// @param clusterId the cluster that the data directory belongs to
   public void recovered(MetadataState state, String clusterId, Store store) {
-    recovered(state, clusterId, FeatureLevel.INITIAL, store);
-  }
-
-  /// As above, with the level at which this node founds the cluster if nobody has.
-  public void recovered(MetadataState state, String clusterId, FeatureLevel level, Store store) {
     metadata = state;
     if (!state.isFounded()) {
       phase = new Founding(store);
-      effects.propose(new MetadataCommand.FoundCluster(clusterId, level));
+      effects.propose(new MetadataCommand.FoundCluster(clusterId));
     } else if (state.clusterId().equals(clusterId)) {
       open(store);
     } else {

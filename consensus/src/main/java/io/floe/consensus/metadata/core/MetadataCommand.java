@@ -49,7 +49,7 @@ public sealed interface MetadataCommand {
 
     /// One process of a node.
     public record Supporter(ReplicaId replica, ProcessIncarnation process) {
-      static Supporter of(NodeRecord node) {
+      public static Supporter of(NodeRecord node) {
         return new Supporter(node.replica(), node.process());
       }
     }

@@ -1,9 +1,15 @@
 package io.floe.consensus.metadata.quorum;
 
+import io.floe.consensus.metadata.core.CommandCodec;
+import io.floe.consensus.metadata.core.MetadataCommand.FoundCluster;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
+import io.floe.consensus.raft.core.Entry;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;
+import io.floe.consensus.raft.core.Payload;
+import io.floe.consensus.raft.sessions.SessionCommand;
+import io.floe.model.metadata.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One node writes the founding entry, and the others replicate it. Two nodes that both consider
 /// themselves the first seed are therefore refused.
+///
+/// The founder alone chooses the feature level, because only it has heard from every seed. It
+/// writes the choice behind the founding entry. A log without it starts at the first level.
 ///
 /// Thread-safety: none.
 public final class Bootstrap {
@@ -43,8 +52,29 @@ public final class Bootstrap {
   /// @param seeds the same ones in the same order on every node; empty: a cluster of one
   /// @param mayFoundAlone whether an operator says that silent seeds have no cluster
   /// @param votersMax founders at most
+  /// @param levels what this node's release supports
+  /// @param foundingLevel of a cluster that this node founds, unless a seed supports less
   public record Setup(
-      MemberId self, String address, List<String> seeds, boolean mayFoundAlone, int votersMax) {
+      MemberId self,
+      String address,
+      List<String> seeds,
+      boolean mayFoundAlone,
+      int votersMax,
+      LevelRange levels,
+      FeatureLevel foundingLevel) {
+    /// A node of this release whose founding entry is only the membership.
+    public Setup(
+        MemberId self, String address, List<String> seeds, boolean mayFoundAlone, int votersMax) {
+      this(
+          self,
+          address,
+          seeds,
+          mayFoundAlone,
+          votersMax,
+          LevelRange.THIS_RELEASE,
+          FeatureLevel.INITIAL);
+    }
+
     public Setup {
       seeds = List.copyOf(seeds);
       if (votersMax < 1) {
@@ -69,13 +99,17 @@ public final class Bootstrap {
   /// @param wouldFound it founds one itself if there is none
   /// @param problem why it cannot admit the asker as it is; empty if nothing is in the way
   /// @param isFatal whether waiting will not help
+  /// @param levels what its release supports
+  /// @param missingLevel the cluster's feature level if the asker lacks it, otherwise 0
   public record Answer(
       String from,
       MemberId self,
       @Nullable String clusterId,
       boolean wouldFound,
       String problem,
-      boolean isFatal) {}
+      boolean isFatal,
+      LevelRange levels,
+      int missingLevel) {}
 
   sealed interface Decision {
     /// Probe the seeds again.
@@ -135,8 +169,33 @@ public final class Bootstrap {
               + " already"
               + SEED_ADVICE);
     }
-    return new Decision.Begin(
-        ownClusterId == null ? newClusterId : ownClusterId, DurableState.founding(founders()));
+    String clusterId = ownClusterId == null ? newClusterId : ownClusterId;
+    return new Decision.Begin(clusterId, founding(clusterId));
+  }
+
+  private List<DurableEvent> founding(String clusterId) {
+    int highestOfAll =
+        answers.values().stream()
+            .mapToInt(answer -> answer.levels().highest())
+            .reduce(setup.levels().highest(), Math::min);
+    FeatureLevel level =
+        FeatureLevel.of(rules.foundingLevel(setup.foundingLevel().number(), highestOfAll));
+    List<DurableEvent> events = new ArrayList<>(DurableState.founding(founders()));
+    if (level != FeatureLevel.INITIAL) {
+      long session = 2; // The index of the entry that opens it.
+      Payload found = Payload.of(CommandCodec.encode(new FoundCluster(clusterId, level)));
+      events.add(
+          new DurableEvent.Appended(
+              1,
+              List.of(
+                  command(session, new SessionCommand.Open()),
+                  command(session + 1, new SessionCommand.Execute(session, 0, 0, found)))));
+    }
+    return events;
+  }
+
+  private static Entry command(long index, SessionCommand command) {
+    return new Entry(index, 1, Entry.Kind.COMMAND, command.encode());
   }
 
   private @Nullable Decision decideBy(Answer answer) {

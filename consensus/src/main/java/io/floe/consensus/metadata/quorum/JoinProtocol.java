@@ -1,5 +1,6 @@
 package io.floe.consensus.metadata.quorum;
 
+import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.MemberId;
@@ -221,7 +222,8 @@ final class JoinProtocol {
             settings.dataHost(),
             settings.self(),
             identity.clusterId(),
-            memberAt());
+            memberAt(),
+            settings.setup().levels());
     targets.forEach(address -> host.send(address, probe));
     if (bootstrap != null) {
       bootstrap.asked();
@@ -229,6 +231,9 @@ final class JoinProtocol {
   }
 
   void probeAnswered(Bootstrap.Answer answer, long nowNanos) {
+    if (settings.setup().levels().contains(answer.missingLevel())) {
+      return; // Meant for the older release that ran at this address before.
+    }
     if (bootstrap != null) {
       bootstrap.answered(answer);
       tryBootstrap();
@@ -256,6 +261,12 @@ final class JoinProtocol {
       if (bootstrap != null) {
         answer(probe.from(), null, "", false);
       }
+      return;
+    }
+    int level = host.metadata().featureLevel().number();
+    if (!rules.mayAdmit(probe.levels(), level)
+        && (probe.clusterId() == null || clusterId.equals(probe.clusterId()))) {
+      answer(probe.from(), clusterId, QuorumPolicy.unsupported(level, probe.levels()), true, level);
       return;
     }
     if (core.membership().isMember(probe.self())
@@ -289,6 +300,9 @@ final class JoinProtocol {
       RaftCore core, QuorumMessage.Probe probe, @Nullable MemberId previous, long nowNanos) {
     MemberId leader = core.leader();
     if (core.role() == RaftRole.LEADER) {
+      if (!rules.mayAddMember(LevelRaiser.isPending(core, RaiseFeatureLevel.class))) {
+        return "waiting for the cluster to raise its feature level";
+      }
       if (previous != null) {
         return changes.replace(previous, probe, nowNanos);
       }
@@ -319,6 +333,11 @@ final class JoinProtocol {
   }
 
   private void answer(String to, @Nullable String clusterId, String problem, boolean isFatal) {
+    answer(to, clusterId, problem, isFatal, 0);
+  }
+
+  private void answer(
+      String to, @Nullable String clusterId, String problem, boolean isFatal, int missingLevel) {
     host.send(
         to,
         new QuorumMessage.ProbeAnswered(
@@ -328,6 +347,8 @@ final class JoinProtocol {
                 clusterId,
                 settings.setup().wouldFound(),
                 problem,
-                isFatal)));
+                isFatal,
+                settings.setup().levels(),
+                missingLevel)));
   }
 }

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.UUID;
 
 /// One node's part in the metadata quorum. It routes input to the Raft core, [JoinProtocol],
-/// [ProposalClient] and [MembershipChanges]. The Raft actor and the simulator both run this class.
+/// [ProposalClient], [MembershipChanges], [LevelSurveys] and [LevelChanges]. The Raft actor and the
+/// simulator both run this class.
 ///
 /// Units: `nowNanos` is a monotonic clock that the host reads. Thread-safety: none.
 ///
@@ -25,6 +26,8 @@ public final class QuorumMember<A> {
   private final ProposalClient<A> proposals;
   private final MembershipChanges changes;
   private final JoinProtocol join;
+  private final LevelSurveys surveys;
+  private final LevelChanges levels;
   private final QuorumHost host;
 
   /// Creates a member that waits for [#logRead].
@@ -45,6 +48,8 @@ public final class QuorumMember<A> {
     peers = new PeerDirectory(host);
     proposals = new ProposalClient<>(settings, rules, host, raft, peers, firstNonce, nowNanos);
     changes = new MembershipChanges(settings, rules, host, raft, peers, firstNonce);
+    surveys = new LevelSurveys(settings, host, raft, peers, firstNonce);
+    levels = new LevelChanges(settings, rules, host, raft, peers, surveys, firstNonce);
     String clusterId = ClusterId.of(newClusterId);
     join =
         new JoinProtocol(
@@ -65,6 +70,14 @@ public final class QuorumMember<A> {
 
   public MembershipChanges changes() {
     return changes;
+  }
+
+  public LevelSurveys surveys() {
+    return surveys;
+  }
+
+  public LevelChanges levels() {
+    return levels;
   }
 
   /// Whether this node leads or has recently heard from the leader.
@@ -107,6 +120,10 @@ public final class QuorumMember<A> {
       case QuorumMessage.Probe probe -> join.probed(probe, nowNanos);
       case QuorumMessage.ProbeAnswered(Bootstrap.Answer answer) ->
           join.probeAnswered(answer, nowNanos);
+      case QuorumMessage.SupportAsked question -> surveys.asked(question);
+      case QuorumMessage.SupportTold answer -> surveys.told(answer, nowNanos);
+      case QuorumMessage.RaiseAsked request -> levels.asked(request, nowNanos);
+      case QuorumMessage.RaiseRefused(long nonce, String reason) -> levels.refuse(nonce, reason);
     }
   }
 
@@ -144,10 +161,13 @@ public final class QuorumMember<A> {
   public void flush(long nowNanos) {
     proposals.sendDue(nowNanos);
     raft.flush();
+    levels.advance(nowNanos);
   }
 
   public void tick(long nowNanos) {
     raft.step(new RaftEvent.Tick());
+    levels.advance(nowNanos);
+    surveys.tick(nowNanos);
     proposals.sendDue(nowNanos);
     join.tick(nowNanos);
     changes.tick(nowNanos);

@@ -1,5 +1,6 @@
 package io.floe.consensus.metadata.quorum;
 
+import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel.Supporter;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.model.NodeId;
@@ -29,9 +30,32 @@ public sealed interface QuorumMessage {
   ///
   /// @param dataHost the host of the node's data plane, as the metadata records it
   /// @param memberAt see [ClusterIdentity#memberAt()]
+  /// @param levels what the node's release supports
   record Probe(
-      String from, String dataHost, MemberId self, @Nullable String clusterId, long memberAt)
+      String from,
+      String dataHost,
+      MemberId self,
+      @Nullable String clusterId,
+      long memberAt,
+      LevelRange levels)
       implements QuorumMessage {}
 
   record ProbeAnswered(Bootstrap.Answer answer) implements QuorumMessage {}
+
+  /// Asks a node which feature levels it supports.
+  ///
+  /// @param nonce negative
+  record SupportAsked(String from, long nonce) implements QuorumMessage {}
+
+  /// The reply to [SupportAsked].
+  ///
+  /// @param registration the latest one of its store that the node has applied, or null
+  record SupportTold(long nonce, NodeId node, LevelRange levels, @Nullable Supporter registration)
+      implements QuorumMessage {}
+
+  /// An operator's request to raise the feature level, forwarded to the leader.
+  record RaiseAsked(String from, long nonce, int level) implements QuorumMessage {}
+
+  /// The reply to [RaiseAsked] if the leader appended nothing. Success shows in the metadata.
+  record RaiseRefused(long nonce, String reason) implements QuorumMessage {}
 }

@@ -116,6 +116,17 @@ final class QuorumPolicy {
         + " starts with an empty directory";
   }
 
+  /// The error for a node whose release does not support the cluster's feature level.
+  static String unsupported(int level, LevelRange levels) {
+    return "the cluster is at feature level "
+        + level
+        + ", but this release of Floe supports only "
+        + levels
+        + (level > levels.highest()
+            ? ": start this node with a newer release"
+            : ": finalize the cluster's previous upgrade before you install this release");
+  }
+
   static String otherCluster(String address, String theirs, String own) {
     return "node at "
         + address

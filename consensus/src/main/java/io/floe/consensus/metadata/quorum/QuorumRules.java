@@ -32,6 +32,36 @@ public class QuorumRules {
     return silentSeeds == 0;
   }
 
+  /// A new cluster starts at a level that every seed supports.
+  protected int foundingLevel(int configured, int highestOfAllSeeds) {
+    return Math.min(configured, highestOfAllSeeds);
+  }
+
+  /// A node that cannot read the log must not become a member: the quorum would count on it.
+  protected boolean mayAdmit(LevelRange levels, int clusterLevel) {
+    return levels.contains(clusterLevel);
+  }
+
+  /// While a raise is in the log but not applied, the level that a new member needs is not known.
+  protected boolean mayAddMember(boolean isRaisePending) {
+    return !isRaisePending;
+  }
+
+  /// A node that is silent or starting may run an older release.
+  protected boolean blocks(NodeSupport node, int level) {
+    return !node.obstacle(level).isEmpty();
+  }
+
+  /// The older a survey is, the more likely it is that a node has been rolled back since.
+  protected boolean isFresh(long ageNanos) {
+    return ageNanos <= LevelRaiser.FRESH_NANOS;
+  }
+
+  /// A registration that is applied before the raise makes the state machine refuse it.
+  protected boolean mayAppendRaise(boolean isRegistrationPending) {
+    return !isRegistrationPending;
+  }
+
   /// The previous incarnation of a wiped node stays a member while there is a reason to wait.
   protected boolean mayReplace(String reasonToWait) {
     return reasonToWait.isEmpty();

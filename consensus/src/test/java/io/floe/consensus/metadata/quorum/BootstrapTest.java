@@ -33,11 +33,13 @@ class BootstrapTest {
   }
 
   private static Bootstrap.Answer empty(int node, String address) {
-    return new Bootstrap.Answer(address, member(node), null, false, "", false);
+    return new Bootstrap.Answer(
+        address, member(node), null, false, "", false, LevelRange.THIS_RELEASE, 0);
   }
 
   private static Bootstrap.Answer of(int node, String address, @Nullable String clusterId) {
-    return new Bootstrap.Answer(address, member(node), clusterId, false, "", false);
+    return new Bootstrap.Answer(
+        address, member(node), clusterId, false, "", false, LevelRange.THIS_RELEASE, 0);
   }
 
   @Test
@@ -136,7 +138,8 @@ class BootstrapTest {
   @Test
   void twoThatWouldFoundAreRefused() {
     Bootstrap first = node(1, "a:1", false);
-    first.answered(new Bootstrap.Answer("b:1", member(2), null, true, "", false));
+    first.answered(
+        new Bootstrap.Answer("b:1", member(2), null, true, "", false, LevelRange.THIS_RELEASE, 0));
     first.answered(empty(3, "c:1"));
     assertThat(first.decide())
         .isInstanceOfSatisfying(
@@ -148,7 +151,14 @@ class BootstrapTest {
     Bootstrap first = node(1, "a:1", false);
     first.answered(
         new Bootstrap.Answer(
-            "b:1", new MemberId(new NodeId(1), new StoreIncarnation(7)), null, false, "", false));
+            "b:1",
+            new MemberId(new NodeId(1), new StoreIncarnation(7)),
+            null,
+            false,
+            "",
+            false,
+            LevelRange.THIS_RELEASE,
+            0));
     assertThat(first.decide())
         .isInstanceOfSatisfying(
             Decision.Refuse.class, refused -> assertThat(refused.reason()).contains("node id 1"));
@@ -157,7 +167,9 @@ class BootstrapTest {
   @Test
   void whatWaitingDoesNotHelpIsRefused() {
     Bootstrap first = node(1, "a:1", false);
-    first.answered(new Bootstrap.Answer("b:1", member(2), OTHER, false, "no room", true));
+    first.answered(
+        new Bootstrap.Answer(
+            "b:1", member(2), OTHER, false, "no room", true, LevelRange.THIS_RELEASE, 0));
     assertThat(first.decide()).isEqualTo(new Decision.Refuse("no room"));
   }
 
