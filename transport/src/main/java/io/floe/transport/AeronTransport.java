@@ -1,6 +1,7 @@
 package io.floe.transport;
 
 import io.floe.model.NodeId;
+import io.floe.model.ProcessIncarnation;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,16 +21,14 @@ final class AeronTransport implements Transport {
   private static final int CLOSE_RETRY_MILLIS = 5_000;
 
   private final TransportSettings settings;
-  private final DriverHome home;
   private final TransportAgent agent;
   private final AgentRunner runner;
   private final ConcurrentHashMap<NodeId, Peer> peers = new ConcurrentHashMap<>();
   private final Object lifecycle = new Object();
   private volatile boolean isClosed;
 
-  private AeronTransport(TransportSettings settings, DriverHome home, TransportAgent agent) {
+  private AeronTransport(TransportSettings settings, TransportAgent agent) {
     this.settings = settings;
-    this.home = home;
     this.agent = agent;
     this.runner =
         new AgentRunner(
@@ -39,15 +38,19 @@ final class AeronTransport implements Transport {
             agent);
   }
 
-  static AeronTransport start(TransportSettings settings, TransportListener listener)
+  static AeronTransport start(
+      TransportSettings settings,
+      TransportListener listener,
+      DriverSpace space,
+      PeerAddress.Resolver resolver)
       throws TransportException {
-    DriverHome home = DriverHome.create(settings);
+    DriverHome home = DriverHome.create(space.choose(settings, settings.peersExpected()), settings);
     TransportAgent agent = null;
     boolean isStarted = false;
     try {
-      agent = new TransportAgent(settings, listener, home);
+      agent = new TransportAgent(settings, listener, home, space, resolver);
       agent.launch();
-      AeronTransport transport = new AeronTransport(settings, home, agent);
+      AeronTransport transport = new AeronTransport(settings, agent);
       AgentRunner.startOnThread(
           transport.runner,
           task -> {
@@ -91,6 +94,14 @@ final class AeronTransport implements Transport {
       } else {
         agent.execute(() -> agent.move(known, address));
       }
+    }
+  }
+
+  @Override
+  public void registered(NodeId node, ProcessIncarnation process) {
+    Peer peer = peers.get(node);
+    if (peer != null) {
+      agent.execute(() -> agent.registered(peer, process));
     }
   }
 
@@ -188,7 +199,7 @@ final class AeronTransport implements Transport {
         CLOSE_RETRY_MILLIS,
         thread -> LOG.atWarn().log("The transport's thread is busy: {}", where(thread)));
     CloseHelper.quietClose(agent.idle());
-    home.close();
+    agent.home().close();
     LOG.atInfo().addKeyValue("node", settings.node()).log("Transport closed");
   }
 

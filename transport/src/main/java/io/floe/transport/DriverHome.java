@@ -38,29 +38,26 @@ final class DriverHome implements AutoCloseable {
   static final String OWNER = "owner";
   private static final String UNNAMED_PREFIX = ".floe-new-";
   private static final Duration UNNAMED_AGE_MAX = Duration.ofMinutes(1);
-  private static final Path SHARED_MEMORY = Path.of("/dev/shm");
-
-  /// What the driver needs besides the log buffers: counters, command and error buffers.
-  static final long BASE_BYTES = 16L << 20;
 
   /// Of this process. Opening and closing the owner file of one of them would drop its lock, which
   /// is the process's as a whole.
   private static final Set<Path> OURS = ConcurrentHashMap.newKeySet();
 
+  private final Path parent;
   private final Path path;
   private final FileChannel owner;
   private boolean isClosed;
 
-  private DriverHome(Path path, FileChannel owner) {
+  private DriverHome(Path parent, Path path, FileChannel owner) {
+    this.parent = parent;
     this.path = path;
     this.owner = owner;
   }
 
   /// Removes left-overs and makes a directory of its own.
   ///
-  /// @throws TransportException when there is no room
-  static DriverHome create(TransportSettings settings) throws TransportException {
-    Path parent = parent(settings);
+  /// @throws TransportException when the directory cannot be made
+  static DriverHome create(Path parent, TransportSettings settings) throws TransportException {
     try {
       Files.createDirectories(parent);
       removeLeftOvers(parent);
@@ -75,75 +72,9 @@ final class DriverHome implements AutoCloseable {
     return path;
   }
 
-  /// Bytes of log buffers that the peers take, three terms for each lane and direction.
-  static long bytesNeeded(TransportSettings settings) {
-    long terms = 0;
-    for (int lane = 0; lane < Lane.COUNT; lane++) {
-      terms += Lane.termBytes(settings, lane);
-    }
-    return BASE_BYTES + settings.peersExpected() * 2L * 3L * terms;
-  }
-
-  private static Path parent(TransportSettings settings) throws TransportException {
-    long needed = bytesNeeded(settings);
-    Path wanted = settings.directory();
-    if (wanted != null) {
-      long usable = usableBytes(existing(wanted));
-      if (usable < needed) {
-        throw new TransportException(
-            "directory " + wanted + shortage(usable, needed, settings.peersExpected()), null);
-      }
-      return wanted;
-    }
-    long usable = Files.isWritable(SHARED_MEMORY) ? usableBytes(SHARED_MEMORY) : -1;
-    if (usable >= needed) {
-      return SHARED_MEMORY;
-    }
-    Path fallback = Path.of(System.getProperty("java.io.tmpdir", "/tmp"));
-    long fallbackUsable = Files.isWritable(fallback) ? usableBytes(fallback) : 0;
-    String why =
-        usable < 0
-            ? SHARED_MEMORY + " is missing or not writable"
-            : SHARED_MEMORY + shortage(usable, needed, settings.peersExpected());
-    if (fallbackUsable < needed) {
-      throw new TransportException(
-          why
-              + "; and "
-              + fallback
-              + shortage(fallbackUsable, needed, settings.peersExpected())
-              + "; or name a writable directory in floe.replication.directory",
-          null);
-    }
-    LOG.atWarn()
-        .addKeyValue("cause", why)
-        .log("Log buffers of the transport are in {} and may go to its disk", fallback);
-    return fallback;
-  }
-
-  private static String shortage(long usable, long needed, int peers) {
-    return " has room for "
-        + (usable >> 20)
-        + " MiB, "
-        + (needed >> 20)
-        + " MiB are needed for "
-        + peers
-        + " peers: make it larger (containers: --shm-size), or make the terms smaller";
-  }
-
-  private static Path existing(Path path) {
-    Path at = path.toAbsolutePath();
-    while (!Files.exists(at) && at.getParent() != null) {
-      at = at.getParent();
-    }
-    return at;
-  }
-
-  private static long usableBytes(Path path) {
-    try {
-      return Files.getFileStore(path).getUsableSpace();
-    } catch (IOException e) {
-      return -1;
-    }
+  /// The directory that it was made in.
+  Path parent() {
+    return parent;
   }
 
   private static DriverHome make(Path parent, TransportSettings settings) throws IOException {
@@ -167,7 +98,7 @@ final class DriverHome implements AutoCloseable {
       OURS.add(path);
       Files.move(unnamed, path);
       isMade = true;
-      return new DriverHome(path, owner);
+      return new DriverHome(parent, path, owner);
     } finally {
       if (!isMade) {
         OURS.remove(path);

@@ -2,6 +2,7 @@ package io.floe.transport;
 
 import io.aeron.Aeron;
 import io.aeron.AvailableImageHandler;
+import io.aeron.ErrorCode;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.UnavailableImageHandler;
@@ -12,7 +13,9 @@ import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannelTransport;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.RegistrationException;
+import io.aeron.exceptions.StorageSpaceException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.DatagramChannel;
@@ -29,6 +32,7 @@ import org.agrona.concurrent.SystemNanoClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// One life of the embedded media driver and its client. The client runs in the thread that calls
 /// [#work()]; the driver has one thread. When either is broken ([#isBroken()]) another plane is
@@ -38,7 +42,7 @@ import org.slf4j.LoggerFactory;
 final class MediaPlane implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MediaPlane.class);
 
-  private static final int SOCKET_BUFFER_BYTES_WANTED = 2 << 20;
+  private static final int SOCKET_BUFFER_BYTES_MIN = 2 << 20;
   private static final int COUNTERS_BYTES = 1 << 20;
 
   /// How long what is unread of a closed publication is kept for its receiver.
@@ -123,7 +127,8 @@ final class MediaPlane implements AutoCloseable {
       AtomicReference<@Nullable Thread> driverThread,
       WakeableIdle idle,
       Consumer<Throwable> onError) {
-    int socketBufferBytes = socketBufferBytes();
+    int socketBufferBytes =
+        socketBufferBytes(Math.max(SOCKET_BUFFER_BYTES_MIN, settings.receiveWindowBytes()));
     long timeoutNanos = settings.peerTimeout().toNanos();
     long pauseNanos = settings.pauseMax().toNanos();
     return new MediaDriver.Context()
@@ -165,9 +170,11 @@ final class MediaPlane implements AutoCloseable {
         // the thread that touches dies of SIGBUS instead of hearing "no space".
         .termBufferSparseFile(false)
         .performStorageChecks(true)
+        // DriverSpace knows what is needed; Aeron would warn of any directory below 160 MiB.
+        .lowStorageWarningThreshold(0)
         .publicationTermBufferLength(settings.termBytes())
         .mtuLength(settings.mtuBytes())
-        .initialWindowLength(Math.min(settings.receiveWindowBytes(), socketBufferBytes))
+        .initialWindowLength(windowBytes(settings, socketBufferBytes))
         .socketRcvbufLength(socketBufferBytes)
         .socketSndbufLength(socketBufferBytes)
         .counterValuesBufferLength(COUNTERS_BYTES)
@@ -204,13 +211,28 @@ final class MediaPlane implements AutoCloseable {
     }
   }
 
-  /// What the kernel gives of what is wanted; the driver refuses to start with a window beyond it.
-  private static int socketBufferBytes() {
+  /// The driver refuses to start with a window that exceeds the socket buffer.
+  private static int windowBytes(TransportSettings settings, int socketBufferBytes) {
+    int wanted = settings.receiveWindowBytes();
+    if (wanted > socketBufferBytes) {
+      // Linux's default limit is a little below the default window, which is no cause for alarm.
+      LOG.atLevel(wanted > TransportSettings.RECEIVE_WINDOW_BYTES_DEFAULT ? Level.WARN : Level.INFO)
+          .log(
+              "floe.replication.receive-window is lowered from {} to {} bytes, the kernel's limit;"
+                  + " raise net.core.rmem_max and net.core.wmem_max to use all of it",
+              wanted,
+              socketBufferBytes);
+    }
+    return Math.min(wanted, socketBufferBytes);
+  }
+
+  /// What the kernel gives of what is wanted.
+  private static int socketBufferBytes(int wanted) {
     try (DatagramChannel probe = DatagramChannel.open()) {
-      probe.setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BUFFER_BYTES_WANTED);
-      probe.setOption(StandardSocketOptions.SO_SNDBUF, SOCKET_BUFFER_BYTES_WANTED);
+      probe.setOption(StandardSocketOptions.SO_RCVBUF, wanted);
+      probe.setOption(StandardSocketOptions.SO_SNDBUF, wanted);
       return Math.min(
-          SOCKET_BUFFER_BYTES_WANTED,
+          wanted,
           Math.min(
               probe.getOption(StandardSocketOptions.SO_RCVBUF),
               probe.getOption(StandardSocketOptions.SO_SNDBUF)));
@@ -244,13 +266,13 @@ final class MediaPlane implements AutoCloseable {
   /// Begins to make a publication.
   ///
   /// @return its registration, for [#publication]
-  long addPublication(DataAddress peer, int lane) {
-    int wanted = isLoopback(peer.host()) ? settings.loopbackMtuBytes() : settings.mtuBytes();
+  long addPublication(InetAddress ip, int port, int lane) {
+    int wanted = ip.isLoopbackAddress() ? settings.loopbackMtuBytes() : settings.mtuBytes();
     // Aeron's rule: a packet is no longer than the longest message.
     int mtu = Math.min(wanted, Lane.termBytes(settings, lane) / 8);
     return aeron.asyncAddExclusivePublication(
         "aeron:udp?endpoint="
-            + peer
+            + new DataAddress(ip.getHostAddress(), port)
             + "|term-length="
             + Lane.termBytes(settings, lane)
             + "|mtu="
@@ -259,7 +281,7 @@ final class MediaPlane implements AutoCloseable {
   }
 
   /// @return null while it is not ready
-  /// @throws RegistrationException when the driver refused it: no space, unknown host
+  /// @throws RegistrationException when the driver refused it: no space, no route
   @Nullable ExclusivePublication publication(long registration) {
     return aeron.getExclusivePublication(registration);
   }
@@ -274,9 +296,14 @@ final class MediaPlane implements AutoCloseable {
     return aeron.isClosed() ? 0 : driver.context().systemCounters().get(counter).get();
   }
 
-  /// Only what needs no name service: it would block the thread.
-  static boolean isLoopback(String host) {
-    return host.equals("localhost") || host.startsWith("127.") || host.equals("::1");
+  /// The text of an error of Aeron for the log. That of a full directory has advice, and leaves out
+  /// the byte counts, which differ between repetitions.
+  static String describe(Throwable error) {
+    boolean isFull =
+        error instanceof StorageSpaceException
+            || (error instanceof RegistrationException refused
+                && refused.errorCode() == ErrorCode.STORAGE_SPACE);
+    return isFull ? "no room for a log buffer: " + DriverSpace.ADVICE : error.toString();
   }
 
   @Override

@@ -1,7 +1,5 @@
 package io.floe.transport;
 
-import io.aeron.ExclusivePublication;
-import io.aeron.exceptions.RegistrationException;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import java.nio.ByteBuffer;
@@ -48,14 +46,12 @@ final class Peer {
 
   private static final long HANDSHAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-  private static final long PUBLICATION_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// Signs of life in one `peerTimeout`.
   private static final int ALIVE_PER_TIMEOUT = 8;
 
   private static final int ALIVE_BYTES = 32;
 
-  private static final long NO_REGISTRATION = -1;
   private static final ByteBuffer NO_NONCE = ByteBuffer.allocate(Handshake.NONCE_BYTES);
 
   /// What the peers of one transport share.
@@ -67,6 +63,7 @@ final class Peer {
       long cluster,
       SecureRandom random,
       SessionNumbers numbers,
+      PeerAddress.Resolver resolver,
       Runnable wakeThread) {}
 
   /// Gives each session of a transport a number of its own.
@@ -82,9 +79,9 @@ final class Peer {
   private final NodeId node;
   private final SendLane[] send = new SendLane[Lane.COUNT];
   private final ReceiveLane[] received = new ReceiveLane[Lane.COUNT];
-  private final long[] registrations = new long[Lane.COUNT];
-  private final long[] retryNanos = new long[Lane.COUNT];
-  private DataAddress address;
+  private final Publications publications;
+  private PeerAddress address;
+  private long registeredIncarnation;
 
   private ByteBuffer ownNonce;
   private ByteBuffer peerNonce = NO_NONCE;
@@ -96,7 +93,6 @@ final class Peer {
   private long aliveNanos;
   private long peerStampNanos;
   private long peerStampHeardNanos;
-  private @Nullable String problem;
 
   // Read by any thread.
   private volatile boolean hasHeard;
@@ -110,7 +106,7 @@ final class Peer {
   Peer(Shared shared, NodeId node, DataAddress address) {
     this.shared = shared;
     this.node = node;
-    this.address = address;
+    this.address = new PeerAddress(node, address, shared.resolver());
     this.ownNonce = newNonce();
     this.messageBytesMax = shared.settings().messageBytesMax();
     long now = System.nanoTime();
@@ -119,9 +115,8 @@ final class Peer {
     for (int lane = 0; lane < Lane.COUNT; lane++) {
       send[lane] = new SendLane(lane, shared.settings(), shared.cluster());
       received[lane] = new ReceiveLane(shared.settings().heldBytesMax(), shared.wakeThread());
-      registrations[lane] = NO_REGISTRATION;
-      retryNanos[lane] = now;
     }
+    this.publications = new Publications(node, send);
   }
 
   // Any thread.
@@ -162,7 +157,7 @@ final class Peer {
   // The transport's thread.
 
   DataAddress address() {
-    return address;
+    return address.advertised();
   }
 
   long newestIncarnation() {
@@ -233,54 +228,17 @@ final class Peer {
   }
 
   private void preparePublications(MediaPlane plane, long now) {
+    if (current == null && address.refresh(now)) {
+      over("the peer has another IP address");
+      publications.removeAll(plane);
+    }
     for (int lane = 0; lane < Lane.COUNT; lane++) {
       if (send[lane].isBroken()) {
         over("lane " + Lane.name(lane) + " broke");
-        removePublication(plane, lane);
-      }
-      if (registrations[lane] == NO_REGISTRATION) {
-        if (now - retryNanos[lane] >= 0) {
-          registrations[lane] = plane.addPublication(address, lane);
-        }
-      } else if (send[lane].publication() == null) {
-        preparePublication(plane, lane, now);
+        publications.remove(plane, lane);
       }
     }
-  }
-
-  private void preparePublication(MediaPlane plane, int lane, long now) {
-    try {
-      ExclusivePublication publication = plane.publication(registrations[lane]);
-      if (publication != null) {
-        send[lane].publication(publication);
-        problem = null;
-      }
-    } catch (RegistrationException e) {
-      registrations[lane] = NO_REGISTRATION;
-      retryNanos[lane] = now + PUBLICATION_RETRY_NANOS;
-      String text = String.valueOf(e.getMessage());
-      if (!text.equals(problem)) {
-        problem = text;
-        LOG.atWarn()
-            .addKeyValue("peer", node)
-            .addKeyValue("address", address)
-            .addKeyValue("cause", text)
-            .log("The driver cannot send to the peer; retrying every second");
-      }
-    }
-  }
-
-  private void removePublication(@Nullable MediaPlane plane, int lane) {
-    ExclusivePublication publication = send[lane].publication();
-    send[lane].publication(null);
-    if (plane != null && !plane.isBroken()) {
-      if (publication != null) {
-        publication.close();
-      } else if (registrations[lane] != NO_REGISTRATION) {
-        plane.removePublication(registrations[lane]);
-      }
-    }
-    registrations[lane] = NO_REGISTRATION;
+    publications.prepare(plane, address, now);
   }
 
   private void tickUp(long now) {
@@ -336,6 +294,8 @@ final class Peer {
   private void up(Session session, long now) {
     forming = null;
     current = session;
+    address.abandonLookup();
+    publications.onSession();
     ownNonce = newNonce();
     session.becomeUp(shared.numbers().next());
     hasHeard = true;
@@ -351,7 +311,7 @@ final class Peer {
         .addKeyValue("peer", node)
         .addKeyValue("session", session.number())
         .addKeyValue("incarnation", session.peerIncarnation())
-        .log("Session with {}", address);
+        .log("Session with {}", address.advertised());
     tell(
         () ->
             shared
@@ -432,6 +392,7 @@ final class Peer {
   /// A handshake that is authentic and for this node.
   void onHandshake(Handshake handshake) {
     newestIncarnation = Math.max(newestIncarnation, handshake.incarnation());
+    publications.onHandshake();
     if (current != null && (current.id() == handshake.session() || current.isMadeBy(handshake))) {
       // The peer is content, or was when this left it. Not even answered: the answer would be
       // fresh.
@@ -530,7 +491,18 @@ final class Peer {
   void move(@Nullable MediaPlane plane, DataAddress to) {
     over("the peer has another address: " + to);
     removePublications(plane);
-    address = to;
+    address = new PeerAddress(node, to, shared.resolver());
+  }
+
+  /// The metadata names this process of the peer.
+  void registered(@Nullable MediaPlane plane, long incarnation) {
+    boolean isReplacement = registeredIncarnation != 0 && incarnation > registeredIncarnation;
+    registeredIncarnation = Math.max(registeredIncarnation, incarnation);
+    // The new process may have connected before its registration was applied here.
+    if (isReplacement && (current == null || current.peerIncarnation() < incarnation)) {
+      over("the peer registered process " + incarnation);
+      removePublications(plane);
+    }
   }
 
   /// Takes leave and gives its publications back. It is not used any more.
@@ -550,10 +522,7 @@ final class Peer {
   }
 
   void removePublications(@Nullable MediaPlane plane) {
-    for (int lane = 0; lane < Lane.COUNT; lane++) {
-      removePublication(plane, lane);
-      retryNanos[lane] = System.nanoTime();
-    }
+    publications.removeAll(plane);
   }
 
   /// Takes the publications away from all threads: their memory goes.

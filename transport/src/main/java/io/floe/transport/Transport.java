@@ -1,6 +1,8 @@
 package io.floe.transport;
 
 import io.floe.model.NodeId;
+import io.floe.model.ProcessIncarnation;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 
 /// Messages between this node and its peers.
@@ -19,15 +21,20 @@ public interface Transport extends AutoCloseable {
   ///   room for the driver
   static Transport start(TransportSettings settings, TransportListener listener)
       throws TransportException {
-    return AeronTransport.start(settings, listener);
+    return AeronTransport.start(settings, listener, DriverSpace.ofSystem(), InetAddress::getByName);
   }
 
   /// Where it listens: the host of the settings and the port that was bound.
   DataAddress address();
 
   /// Makes a node a peer: sessions with it are sought until it is forgotten. The same address again
-  /// changes nothing; another one loses the session and seeks the peer there.
+  /// changes nothing; another one loses the session and seeks the peer there. A host name is looked
+  /// up again and again while there is no session.
   void peer(NodeId node, DataAddress address);
+
+  /// Says which process of a peer is the current one. If it replaces an earlier process, the
+  /// session and the publications of that process are discarded. Nothing happens if it is no peer.
+  void registered(NodeId node, ProcessIncarnation process);
 
   /// Ends the session and takes no more. A node that comes back after this may do so as an older
   /// process. Nothing happens if it is no peer.

@@ -4,6 +4,7 @@ import io.aeron.Image;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.RegistrationException;
 import io.floe.model.NodeId;
+import io.floe.model.ProcessIncarnation;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -62,7 +63,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
 
   private final TransportSettings settings;
   private final TransportListener listener;
-  private final DriverHome home;
+  private final DriverSpace space;
   private final Peer.Shared shared;
   private final long cluster;
   private final MessagePool pool = new MessagePool(POOL_BYTES);
@@ -77,6 +78,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   /// Written by the thread only.
   private volatile @Nullable MediaPlane plane;
 
+  private volatile DriverHome home;
   private DataAddress address;
   private int planes;
   private long brokenNanos;
@@ -103,10 +105,16 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   private final AtomicLong framesRefused = new AtomicLong();
   private final AtomicLong handshakesRefused = new AtomicLong();
 
-  TransportAgent(TransportSettings settings, TransportListener listener, DriverHome home) {
+  TransportAgent(
+      TransportSettings settings,
+      TransportListener listener,
+      DriverHome home,
+      DriverSpace space,
+      PeerAddress.Resolver resolver) {
     this.settings = settings;
     this.listener = listener;
     this.home = home;
+    this.space = space;
     this.address = settings.bind();
     this.idle = new WakeableIdle(settings, this::wakeDriver);
     this.cluster = Keys.clusterHash(settings.clusterId());
@@ -120,6 +128,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
             cluster,
             new SecureRandom(),
             new Peer.SessionNumbers(),
+            resolver,
             idle::wake);
     for (int lane = 0; lane < Lane.COUNT; lane++) {
       inbounds.add(new ArrayList<>());
@@ -201,6 +210,10 @@ final class TransportAgent implements Agent, Inbound.Receiver {
     return address;
   }
 
+  DriverHome home() {
+    return home;
+  }
+
   boolean isFailed() {
     return isFailed;
   }
@@ -244,6 +257,34 @@ final class TransportAgent implements Agent, Inbound.Receiver {
 
   void add(Peer peer) {
     peers.put(peer.node().value(), peer);
+    if (peers.size() > settings.peersExpected() && !isFailed && !isClosing) {
+      makeRoom(peer);
+    }
+  }
+
+  /// Moves the driver to another directory if a peer does not fit into the present one.
+  private void makeRoom(Peer added) {
+    try {
+      Path parent = space.grow(settings, peers.size(), home);
+      if (!parent.equals(home.parent())) {
+        DriverHome larger = DriverHome.create(parent, settings);
+        closePlane("the media driver moves to " + parent);
+        home.close();
+        home = larger;
+        scheduleLaunch(System.nanoTime());
+      }
+    } catch (TransportException e) {
+      LOG.atError()
+          .addKeyValue("peer", added.node())
+          .addKeyValue("cause", e.getMessage())
+          .log("No room for the log buffers of a new peer; replication with it will fail");
+    }
+  }
+
+  void registered(Peer peer, ProcessIncarnation process) {
+    if (!peer.isForgotten()) {
+      peer.registered(plane, process.value());
+    }
   }
 
   void move(Peer peer, DataAddress to) {
@@ -361,9 +402,8 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   }
 
   private void onAeronError(Throwable e) {
-    // Whether it broke the client is seen at the next round. What comes again and again, such as an
-    // unknown host, is said once.
-    String text = e.toString();
+    // Whether it broke the client is seen at the next round. A repeated error is logged once.
+    String text = MediaPlane.describe(e);
     if (!text.equals(lastAeronError)) {
       lastAeronError = text;
       LOG.atWarn().addKeyValue("cause", text).log("Aeron reports an error");
@@ -383,9 +423,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
     LOG.atWarn().addKeyValue("cause", what).setCause(cause).log("Restarting the media driver");
     closePlane("the media driver failed");
     restarts.incrementAndGet();
-    brokenNanos = now;
-    nextLaunchNanos = now;
-    launchPauseNanos = RESTART_PAUSE_NANOS_MIN;
+    scheduleLaunch(now);
     restartNanos.removeIf(at -> now - at > RESTART_NANOS_MAX);
     restartNanos.add(now);
     if (restartNanos.size() > RESTARTS_PER_MINUTE_MAX) {
@@ -393,6 +431,12 @@ final class TransportAgent implements Agent, Inbound.Receiver {
           new IllegalStateException(
               "the media driver failed " + restartNanos.size() + " times within a minute", cause));
     }
+  }
+
+  private void scheduleLaunch(long now) {
+    brokenNanos = now;
+    nextLaunchNanos = now;
+    launchPauseNanos = RESTART_PAUSE_NANOS_MIN;
   }
 
   private void closePlane(String cause) {

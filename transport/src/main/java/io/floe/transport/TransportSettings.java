@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 ///   what the peer takes
 /// @param heldBytesMax per peer and stream: received and not released bytes beyond which that lane
 ///   is not read; a message is always taken when none is held, however long
-/// @param peersExpected for how many peers there must be room in `/dev/shm`
+/// @param peersExpected for how many peers there must be room at the start
 /// @param peerTimeout how long a silent peer keeps its session
 /// @param pauseMax how long this process may stand still before its driver is started anew; shorter
 ///   pauses cost at most the sessions
@@ -56,6 +56,25 @@ public record TransportSettings(
     Duration pauseMax,
     Duration idlePauseMax) {
 
+  /// Limits of `mtuBytes` and `loopbackMtuBytes`, which are multiples of [#MTU_ALIGNMENT].
+  public static final int MTU_BYTES_MIN = 576;
+
+  public static final int MTU_BYTES_MAX = 65_504;
+  public static final int MTU_ALIGNMENT = 32;
+
+  /// Limits of `termBytes` and `acksTermBytes`, which are powers of two.
+  public static final int TERM_BYTES_MIN = 64 << 10;
+
+  public static final int TERM_BYTES_MAX = 1 << 30;
+
+  /// Limits of `receiveWindowBytes`. Aeron refuses a sender whose MTU exceeds the receiver's
+  /// window, so the smallest window holds the largest MTU, and nodes may differ in both.
+  public static final int RECEIVE_WINDOW_BYTES_MIN = 64 << 10;
+
+  public static final int RECEIVE_WINDOW_BYTES_MAX = 16 << 20;
+
+  static final int RECEIVE_WINDOW_BYTES_DEFAULT = 256 << 10;
+
   private static final int CLUSTER_ID_CHARACTERS_MAX = 64;
 
   public TransportSettings {
@@ -65,14 +84,19 @@ public record TransportSettings(
     } else if (clusterId.chars().anyMatch(c -> c <= ' ' || c > '~')) {
       problems.add("clusterId has characters outside printable ASCII");
     }
-    range(problems, "mtuBytes", mtuBytes, 576, 65_504);
-    range(problems, "loopbackMtuBytes", loopbackMtuBytes, 576, 65_504);
-    if (mtuBytes % 32 != 0 || loopbackMtuBytes % 32 != 0) {
+    range(problems, "mtuBytes", mtuBytes, MTU_BYTES_MIN, MTU_BYTES_MAX);
+    range(problems, "loopbackMtuBytes", loopbackMtuBytes, MTU_BYTES_MIN, MTU_BYTES_MAX);
+    if (mtuBytes % MTU_ALIGNMENT != 0 || loopbackMtuBytes % MTU_ALIGNMENT != 0) {
       problems.add("mtuBytes and loopbackMtuBytes must be multiples of 32");
     }
     term(problems, "termBytes", termBytes);
     term(problems, "acksTermBytes", acksTermBytes);
-    range(problems, "receiveWindowBytes", receiveWindowBytes, 64 << 10, 16 << 20);
+    range(
+        problems,
+        "receiveWindowBytes",
+        receiveWindowBytes,
+        RECEIVE_WINDOW_BYTES_MIN,
+        RECEIVE_WINDOW_BYTES_MAX);
     range(problems, "messageBytesMax", messageBytesMax, 1 << 10, 1 << 30);
     if (heldBytesMax < 1) {
       problems.add("heldBytesMax is " + heldBytesMax + ", at least 1 is needed");
@@ -110,7 +134,7 @@ public record TransportSettings(
     private int loopbackMtuBytes = 16_384;
     private int termBytes = 4 << 20;
     private int acksTermBytes = 1 << 20;
-    private int receiveWindowBytes = 256 << 10;
+    private int receiveWindowBytes = RECEIVE_WINDOW_BYTES_DEFAULT;
     private int messageBytesMax = 17 << 20;
     private long heldBytesMax = 16L << 20;
     private int peersExpected = 2;
@@ -223,7 +247,7 @@ public record TransportSettings(
   }
 
   private static void term(List<String> problems, String name, int value) {
-    range(problems, name, value, 64 << 10, 1 << 30);
+    range(problems, name, value, TERM_BYTES_MIN, TERM_BYTES_MAX);
     if (Integer.bitCount(value) != 1) {
       problems.add(name + " is " + value + ", not a power of two");
     }

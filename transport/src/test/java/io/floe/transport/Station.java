@@ -57,6 +57,13 @@ final class Station implements TransportListener, AutoCloseable {
     transport = Transport.start(settings, this);
   }
 
+  /// With directories and a name service of the test's own.
+  Station(TransportSettings settings, DriverSpace space, PeerAddress.Resolver resolver)
+      throws TransportException {
+    node = settings.node();
+    transport = AeronTransport.start(settings, this, space, resolver);
+  }
+
   static TransportSettings.Builder settings(int node, long incarnation) {
     return TransportSettings.builder(
             new NodeId(node), CLUSTER, new ProcessIncarnation(incarnation), ANY)
