@@ -17,6 +17,7 @@ import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.engine.SegmentStores;
+import io.floe.storage.format.StoreLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -474,10 +475,11 @@ public final class EmbeddedLog implements AutoCloseable {
   }
 
   private interface Visitor {
-    void visit(RecordCursor record) throws IOException;
+    void visit(RecordCursor record) throws IOException, StoreException;
   }
 
-  private static void decode(ByteBuffer batches, Visitor visitor) throws IOException {
+  private static void decode(ByteBuffer batches, Visitor visitor)
+      throws IOException, StoreException {
     BatchReader reader = new BatchReader(1 << 29);
     int at = batches.position();
     while (at < batches.limit()) {
@@ -496,6 +498,7 @@ public final class EmbeddedLog implements AutoCloseable {
   }
 
   private void replay(RecoveredSegment old) throws StoreException {
+    Path file = new StoreLayout(store.directory()).log(old.spec().id());
     long offset = old.spec().baseOffset();
     while (offset < old.endOffset()) {
       try (LogSlice slice =
@@ -507,7 +510,7 @@ public final class EmbeddedLog implements AutoCloseable {
               if (value == null) {
                 throw new IOException("an event without bytes");
               }
-              catalog.apply(Event.decode(value));
+              catalog.apply(Event.decode(value, file));
             });
         offset = slice.nextOffset();
       } catch (IOException | InvalidBatchException e) {
@@ -546,7 +549,7 @@ public final class EmbeddedLog implements AutoCloseable {
           case LOCKED -> Reason.LOCKED;
           case NO_SPACE -> Reason.NO_SPACE;
           case DAMAGED -> Reason.DAMAGED;
-          case WRONG_IDENTITY, FAILED, UNREADABLE, IO -> Reason.FAILED;
+          case WRONG_IDENTITY, UNSUPPORTED_VERSION, FAILED, UNREADABLE, IO -> Reason.FAILED;
         };
     return new EmbeddedException(
         reason, String.valueOf(e.getMessage()), e.readableFrom().orElse(-1), e);

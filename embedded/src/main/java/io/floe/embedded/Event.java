@@ -1,5 +1,7 @@
 package io.floe.embedded;
 
+import io.floe.model.bytes.FormatVersion;
+import io.floe.storage.StoreException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -21,9 +23,13 @@ import java.util.UUID;
 ///   name   as Java's modified UTF-8, with its length(2)
 /// ```
 ///
+/// These kinds are format version 1. An event of a later version begins with kind 0, followed by
+/// the version in one byte.
+///
 /// Big-endian. Each says what is, not what changes: applied twice, or again after newer ones of a
 /// segment that follows, the outcome is the same.
 sealed interface Event {
+  FormatVersion VERSION = new FormatVersion("embedded log catalog", 1);
 
   record TopicMade(UUID id, String name) implements Event {}
 
@@ -83,28 +89,34 @@ sealed interface Event {
     out.writeLong(id.getLeastSignificantBits());
   }
 
+  private static UUID id(DataInputStream in) throws IOException {
+    return new UUID(in.readLong(), in.readLong());
+  }
+
   /// Reads one.
   ///
-  /// @throws IOException for anything that [#encode] did not write
-  static Event decode(ByteBuffer value) throws IOException {
+  /// @param source where the event is stored, for errors
+  /// @throws IOException for an event that is cut short
+  /// @throws StoreException UNSUPPORTED_VERSION
+  static Event decode(ByteBuffer value, Object source) throws IOException, StoreException {
     byte[] bytes = new byte[value.remaining()];
     value.duplicate().get(bytes);
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
     int kind = in.readByte();
-    if (kind == 6) {
-      return new Opened(in.readInt(), in.readLong());
-    }
-    UUID id = new UUID(in.readLong(), in.readLong());
     return switch (kind) {
-      case 1 -> new TopicMade(id, in.readUTF());
-      case 2 -> new TopicDropped(id);
-      case 3 -> new SegmentSealed(id, in.readLong(), in.readLong(), in.readLong());
-      case 4 -> new SegmentDeleted(id, in.readLong());
+      case 0 ->
+          throw StoreException.unsupported(source, VERSION.unsupported(in.readUnsignedByte()));
+      case 1 -> new TopicMade(id(in), in.readUTF());
+      case 2 -> new TopicDropped(id(in));
+      case 3 -> new SegmentSealed(id(in), in.readLong(), in.readLong(), in.readLong());
+      case 4 -> new SegmentDeleted(id(in), in.readLong());
       case 5 -> {
+        UUID id = id(in);
         long offset = in.readLong();
         yield new CursorMoved(id, in.readUTF(), offset);
       }
-      default -> throw new IOException("event of unknown kind " + kind);
+      case 6 -> new Opened(in.readInt(), in.readLong());
+      default -> throw StoreException.unsupported(source, VERSION.undefined("event kind " + kind));
     };
   }
 }

@@ -103,6 +103,8 @@ public final class FloeSnapshotStore extends SnapshotStore {
       try {
         return Optional.of(decode(persistenceId, candidate, open.load(persistenceId, candidate)));
       } catch (StoreException e) {
+        // An older snapshot may stand in for a damaged one only.
+        e.throwIfUnsupported();
         LOG.atError()
             .addKeyValue("persistenceId", persistenceId)
             .addKeyValue("sequence", candidate.sequence())

@@ -1,5 +1,6 @@
 package io.floe.journal;
 
+import io.floe.model.bytes.FormatVersion;
 import io.floe.storage.StoreException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,10 +19,11 @@ import java.util.List;
 /// events: the highest sequence number that was ever used, and up to which events are deleted. A
 /// deletion is a fact; so is what reclaiming a file carries over.
 ///
-/// All numbers are big-endian.
+/// All numbers are big-endian. These two kinds are format version 1; a later version adds kinds.
 sealed interface JournalEntry {
   byte EVENTS = 1;
   byte FACTS = 2;
+  FormatVersion VERSION = new FormatVersion("journal entry", 1);
 
   /// Where the events of one atomic write lie, without their bytes.
   record Events(String persistenceId, long lowest, long highest) implements JournalEntry {}
@@ -85,8 +87,7 @@ sealed interface JournalEntry {
       default ->
           // Its CRC was right: a newer program wrote it.
           throw new StoreException(
-              StoreException.Category.WRONG_IDENTITY,
-              "journal entry has kind " + kind + ", this version supports 1 and 2");
+              StoreException.Category.UNSUPPORTED_VERSION, VERSION.undefined("kind " + kind));
     };
   }
 

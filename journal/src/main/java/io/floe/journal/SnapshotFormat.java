@@ -1,5 +1,6 @@
 package io.floe.journal;
 
+import io.floe.model.bytes.FormatVersion;
 import io.floe.storage.StoreException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -17,10 +18,12 @@ import java.util.zip.CRC32C;
 /// ```
 ///
 /// All numbers are big-endian; the CRC covers everything after itself to the end of the snapshot.
-/// Zeros fill the last block of 4096 bytes.
+/// Zeros fill the last block of 4096 bytes. The CRC does not cover the version, so versions are
+/// limited to 1 to 255 and any other number is damage.
 final class SnapshotFormat {
   private static final long MAGIC = 0x464C4F45534E5000L;
-  private static final int VERSION = 1;
+  private static final FormatVersion VERSION = new FormatVersion("snapshot file", 1);
+  private static final int VERSION_MAX = 255;
   private static final int CRC = 12;
   private static final int BODY = 16;
 
@@ -43,7 +46,7 @@ final class SnapshotFormat {
     long size = BODY + 2L * Long.BYTES + 3L * Integer.BYTES;
     size += (long) id.length + metadata.length + snapshot.length;
     ByteBuffer file = ByteBuffer.allocate(Math.toIntExact(size));
-    file.putLong(MAGIC).putInt(VERSION).putInt(0).putLong(sequence).putLong(timestamp);
+    file.putLong(MAGIC).putInt(VERSION.number()).putInt(0).putLong(sequence).putLong(timestamp);
     file.putInt(id.length).put(id);
     file.putInt(metadata.length).put(metadata);
     file.putInt(snapshot.length).put(snapshot);
@@ -60,10 +63,11 @@ final class SnapshotFormat {
       throw damaged(path, "is not a snapshot");
     }
     int version = file.getInt();
-    if (version > VERSION) {
-      throw new StoreException(
-          StoreException.Category.WRONG_IDENTITY,
-          "snapshot " + path + " has version " + version + ", this version supports " + VERSION);
+    if (version < 1 || version > VERSION_MAX) {
+      throw damaged(path, "is damaged: its version field holds " + version);
+    }
+    if (version != VERSION.number()) {
+      throw StoreException.unsupported(path, VERSION.unsupported(version));
     }
     int crc = file.getInt();
     file.position(BODY + 2 * Long.BYTES);

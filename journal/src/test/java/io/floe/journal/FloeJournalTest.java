@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.BufferedReader;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +21,8 @@ import org.apache.pekko.actor.Status;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.RecoveryCompleted;
+import org.apache.pekko.persistence.serialization.Snapshot;
+import org.apache.pekko.serialization.SerializationExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +64,23 @@ class FloeJournalTest {
     } finally {
       stop(one);
       stop(other);
+    }
+  }
+
+  @Test
+  void doesNotFallBackFromASnapshotOfALaterVersion() throws Exception {
+    Path snapshots = Files.createDirectories(directory.resolve("one/snapshots"));
+    ActorSystem system = system("one");
+    try {
+      byte[] state = SerializationExtension.get(system).serialize(new Snapshot("a")).get();
+      Files.write(snapshots.resolve("p~1~1.snapshot"), snapshotFile(1, state));
+      ByteBuffer later = ByteBuffer.wrap(snapshotFile(2, state));
+      Files.write(snapshots.resolve("p~2~2.snapshot"), later.putInt(8, 2).array());
+
+      assertThatThrownBy(() -> add(system, "p", "b"))
+          .hasMessageContaining("p~2~2.snapshot: snapshot file has format version 2");
+    } finally {
+      stop(system);
     }
   }
 
@@ -145,6 +167,10 @@ class FloeJournalTest {
         }
       }
     }
+  }
+
+  private static byte[] snapshotFile(long sequence, byte[] state) {
+    return Arrays.copyOf(SnapshotFormat.encode("p", sequence, sequence, new byte[0], state), 4096);
   }
 
   private ActorSystem system(String name) {

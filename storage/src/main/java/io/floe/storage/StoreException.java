@@ -11,8 +11,12 @@ public final class StoreException extends Exception {
   public enum Category {
     /// Another process holds the directory.
     LOCKED,
-    /// The directory belongs to another node or cluster, or has a newer format.
+    /// The directory belongs to another node or cluster.
     WRONG_IDENTITY,
+
+    /// A file is intact, but has a format version that this release cannot read. It must not be
+    /// repaired, rebuilt or deleted.
+    UNSUPPORTED_VERSION,
     /// A write or a sync failed: the store takes nothing until it is opened again.
     FAILED,
     /// No space was left; nothing was written.
@@ -38,6 +42,21 @@ public final class StoreException extends Exception {
     super(message, cause);
     this.category = category;
     this.readableFrom = readableFrom;
+  }
+
+  /// A fault of category UNSUPPORTED_VERSION.
+  ///
+  /// @param problem from [io.floe.model.bytes.FormatVersion]
+  public static StoreException unsupported(Object file, String problem) {
+    return new StoreException(Category.UNSUPPORTED_VERSION, file + ": " + problem);
+  }
+
+  /// Throws this exception if its category is UNSUPPORTED_VERSION. Every handler that recovers from
+  /// a damaged file calls this first.
+  public void throwIfUnsupported() throws StoreException {
+    if (category == Category.UNSUPPORTED_VERSION) {
+      throw this;
+    }
   }
 
   /// The same fault of category DAMAGED, with the place where reading may go on.

@@ -134,9 +134,10 @@ public final class Footers implements Finishing {
     }
   }
 
-  /// A copy that cannot be read is made anew from another one; only a store that has failed ends
-  /// the node.
+  /// A copy that cannot be read is made anew from another one; only a failed store or an
+  /// unsupported format version ends the node.
   private static Differs notReadable(StoreException e) throws StoreException {
+    e.throwIfUnsupported();
     if (e.category() == StoreException.Category.FAILED) {
       throw e;
     }

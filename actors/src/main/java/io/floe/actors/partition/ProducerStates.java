@@ -269,27 +269,48 @@ final class ProducerStates {
       throws StoreException {
     try {
       ProducerState table =
-          ProducerState.decode(
+          decode(
+              segment,
               tableAtBase == null
                   ? store.producerStateAtBase(segment).toCompletableFuture().join()
                   : tableAtBase);
       replay(table, segment, endOffset);
       return table;
     } catch (CompletionException | IllegalArgumentException e) {
+      throwIfUnsupported(e);
       throw new StoreException(
           StoreException.Category.DAMAGED,
           "producer state at the base of segment " + segment + ": " + e.getMessage());
     }
   }
 
+  /// Decodes a table of this store. Its file's checksum was right, so another version is not
+  /// damage.
+  private ProducerState decode(SegmentId segment, byte[] bytes) throws StoreException {
+    String unsupported = ProducerState.unsupportedVersion(bytes);
+    if (unsupported != null) {
+      throw StoreException.unsupported(
+          "segment " + segment + " in " + store.directory(), unsupported);
+    }
+    return ProducerState.decode(bytes);
+  }
+
+  private static void throwIfUnsupported(RuntimeException failure) throws StoreException {
+    if (failure.getCause() instanceof StoreException cause) {
+      cause.throwIfUnsupported();
+    }
+  }
+
   /// A table at the segment's end or, for one without a footer, at its base.
-  private @Nullable ProducerState stored(SegmentRecord segment, boolean isWanted) {
+  private @Nullable ProducerState stored(SegmentRecord segment, boolean isWanted)
+      throws StoreException {
     LeftOver leftOver = startupRecovery.get(segment.id());
     // A segment that was sealed a moment ago may get its footer just now.
     boolean hasNoFooter = leftOver != null || store.status(segment.id()) != null;
     try {
       ProducerState table =
-          ProducerState.decode(
+          decode(
+              segment.id(),
               leftOver != null
                   ? leftOver.tableAtBase()
                   : hasNoFooter
@@ -303,6 +324,7 @@ final class ProducerStates {
           .addKeyValue("segment", segment.id())
           .log("producer state is at {}, not at {}", table.endOffset(), expected);
     } catch (CompletionException | IllegalArgumentException e) {
+      throwIfUnsupported(e);
       if (isWanted) {
         LOG.atWarn()
             .addKeyValue("segment", segment.id())

@@ -316,7 +316,7 @@ public final class DataPlane implements AutoCloseable {
   private void received(NodeId from, Received received) {
     ReplicationMessage message;
     ByteBuffer bytes = received.bytes();
-    if (bytes.hasRemaining() && bytes.get(bytes.position()) == PlaneCalls.FIRST_BYTE) {
+    if (PlaneCalls.isCall(bytes)) {
       calls.received(from, received);
       return;
     }

@@ -4,6 +4,7 @@ import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
 import io.floe.model.NodeId;
+import io.floe.model.bytes.FormatVersion;
 import io.floe.transport.Offer;
 import io.floe.transport.Received;
 import io.floe.transport.StreamKind;
@@ -29,12 +30,14 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// Big-endian. The first byte tells it from a replication message, which begins with its version.
+/// That byte is also the format version: 0xC0 is version 1, and 0xC1 to 0xCF are versions 2 to 16.
 ///
 /// Thread-safety: any thread.
 final class PlaneCalls implements PeerRpc {
   static final byte FIRST_BYTE = (byte) 0xC0;
 
   private static final Logger LOG = LoggerFactory.getLogger(PlaneCalls.class);
+  private static final FormatVersion VERSION = new FormatVersion("peer call", 1);
   private static final int HEADER_BYTES = 11;
   private static final byte CALL = 0;
   private static final byte ANSWER = 1;
@@ -130,9 +133,23 @@ final class PlaneCalls implements PeerRpc {
     }
   }
 
-  /// A message that begins with [#FIRST_BYTE]; releases it.
+  /// Whether a message is a call or an answer, of any version.
+  static boolean isCall(ByteBuffer message) {
+    return message.hasRemaining() && (byte) (message.get(message.position()) & 0xF0) == FIRST_BYTE;
+  }
+
+  /// A message for which [#isCall] holds; releases it.
   void received(NodeId from, Received received) {
     ByteBuffer bytes = received.bytes();
+    int version = (bytes.get(bytes.position()) & 0x0F) + 1;
+    if (version != VERSION.number()) {
+      received.release();
+      LOG.atWarn()
+          .addKeyValue("from", from)
+          .addKeyValue("cause", VERSION.unsupported(version))
+          .log("dropping a message");
+      return;
+    }
     if (bytes.remaining() < HEADER_BYTES) {
       received.release();
       LOG.atWarn().addKeyValue("from", from).log("a call of {} bytes", bytes.remaining());

@@ -1,6 +1,7 @@
 package io.floe.actors.replication;
 
 import io.floe.model.SegmentId;
+import io.floe.model.bytes.FormatVersion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /// When each copy was verified last, in a file that outlives the process.
 ///
 /// Only work depends on it: it is replaced as a whole and not synced, and one that is missing or
-/// unreadable is as none.
+/// unreadable is as none. So is one of a later version, which is never overwritten.
 ///
 /// ```
 ///  0        4         8        12                  20                  28
@@ -26,18 +27,20 @@ import org.slf4j.LoggerFactory;
 /// +--------+---------+--------+-------------------+-------------------+ … +--------+
 /// ```
 ///
-/// All numbers are big-endian; the CRC covers what stands before it.
+/// All numbers are big-endian; the CRC covers what stands before it. Every version keeps the first
+/// 8 bytes and the CRC at the end.
 ///
-/// Thread-safety: stateless; one caller writes at a time.
+/// Thread-safety: one caller reads or writes at a time.
 final class ScrubMemory {
   private static final Logger LOG = LoggerFactory.getLogger(ScrubMemory.class);
   private static final int MAGIC = 0x464c5343;
-  private static final int VERSION = 1;
+  private static final FormatVersion VERSION = new FormatVersion("scrub history", 1);
   private static final int HEADER_BYTES = 12;
   private static final int ENTRY_BYTES = 16;
   private static final int CRC_BYTES = 4;
 
   private final Path file;
+  private volatile boolean isOtherVersion;
 
   ScrubMemory(Path file) {
     this.file = file;
@@ -46,7 +49,18 @@ final class ScrubMemory {
   /// Reads it; blocks.
   SortedMap<SegmentId, Long> read() {
     try {
-      return decode(ByteBuffer.wrap(Files.readAllBytes(file)));
+      ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+      int version = version(bytes);
+      isOtherVersion = version != VERSION.number();
+      if (!isOtherVersion) {
+        return decode(bytes);
+      }
+      LOG.atWarn()
+          .addKeyValue("file", file)
+          .addKeyValue("cause", VERSION.unsupported(version))
+          .log(
+              "ignoring the times of the last scrubs, which only schedule the next ones; new times are not saved while this file exists");
+      return new TreeMap<>();
     } catch (NoSuchFileException e) {
       return new TreeMap<>();
     } catch (IOException | IllegalArgumentException e) {
@@ -60,6 +74,9 @@ final class ScrubMemory {
 
   /// Writes it; blocks.
   void write(Map<SegmentId, Long> anchors) throws IOException {
+    if (isOtherVersion) {
+      return;
+    }
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
     Files.write(temporary, encode(anchors).array());
     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
@@ -69,7 +86,7 @@ final class ScrubMemory {
     ByteBuffer bytes =
         ByteBuffer.allocate(HEADER_BYTES + anchors.size() * ENTRY_BYTES + CRC_BYTES)
             .putInt(MAGIC)
-            .putInt(VERSION)
+            .putInt(VERSION.number())
             .putInt(anchors.size());
     anchors.forEach((segment, anchor) -> bytes.putLong(segment.value()).putLong(anchor));
     return bytes.putInt(crc(bytes.array(), bytes.position())).flip();
@@ -77,26 +94,31 @@ final class ScrubMemory {
 
   /// @throws IllegalArgumentException for bytes that are no such file
   static SortedMap<SegmentId, Long> decode(ByteBuffer bytes) {
-    int sizeBytes = bytes.remaining();
-    boolean isFramed =
-        sizeBytes >= HEADER_BYTES + CRC_BYTES
-            && bytes.getInt() == MAGIC
-            && bytes.getInt() == VERSION;
-    int count = isFramed ? bytes.getInt() : -1;
-    if (count < 0 || sizeBytes != (long) HEADER_BYTES + (long) count * ENTRY_BYTES + CRC_BYTES) {
-      throw new IllegalArgumentException("no file of this kind and version");
+    int version = version(bytes);
+    if (version != VERSION.number()) {
+      throw new IllegalArgumentException(VERSION.unsupported(version));
+    }
+    int count = bytes.position(2 * Integer.BYTES).getInt();
+    if (bytes.remaining() != (long) count * ENTRY_BYTES + CRC_BYTES) {
+      throw new IllegalArgumentException("the size does not match " + count + " entries");
     }
     TreeMap<SegmentId, Long> anchors = new TreeMap<>();
-    byte[] covered = new byte[sizeBytes - CRC_BYTES];
-    bytes.duplicate().position(0).get(covered);
-    int crc = bytes.getInt(sizeBytes - CRC_BYTES);
-    if (crc != crc(covered, covered.length)) {
-      throw new IllegalArgumentException("the checksum is wrong");
-    }
     for (int i = 0; i < count; i++) {
       anchors.put(new SegmentId(bytes.getLong()), bytes.getLong());
     }
     return anchors;
+  }
+
+  /// @throws IllegalArgumentException for bytes that are not an intact file of any version
+  private static int version(ByteBuffer bytes) {
+    int covered = bytes.limit() - CRC_BYTES;
+    if (covered < HEADER_BYTES || bytes.getInt(0) != MAGIC) {
+      throw new IllegalArgumentException("the file is not a scrub history");
+    }
+    if (bytes.getInt(covered) != crc(bytes.array(), covered)) {
+      throw new IllegalArgumentException("the checksum is wrong");
+    }
+    return bytes.getInt(Integer.BYTES);
   }
 
   private static int crc(byte[] bytes, int length) {

@@ -1,6 +1,7 @@
 package io.floe.actors.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.actors.replication.Finishing;
 import io.floe.consensus.metadata.core.Decision;
@@ -11,6 +12,7 @@ import io.floe.consensus.replication.core.ProducerState;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
+import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
@@ -20,6 +22,7 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.storage.FenceRequest;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;
+import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.engine.SegmentStores;
 import java.nio.file.Path;
@@ -76,6 +79,33 @@ class ProducerStatesTest {
   void whatIsMissingEverywhereIsForgottenAfterAWhile() throws Exception {
     assertThat(loaded(null, true).get(10, TimeUnit.SECONDS).endOffset()).isEqualTo(5);
     assertThat(asked).hasSizeGreaterThan(100).containsOnly(new NodeId(2));
+  }
+
+  /// A damaged replica would be replaced.
+  @Test
+  void aStoredTableOfALaterVersionIsNotDamage() throws Exception {
+    try (SegmentStore store = SegmentStores.open(StoreSettings.of(dir))) {
+      SegmentId segment = new SegmentId(1);
+      PartitionId partition = new PartitionId(new TopicId(UUID.randomUUID()), 0);
+      store
+          .fence(
+              List.of(
+                  new FenceRequest(
+                      new SegmentSpec(segment, partition, 0, 1, false), 1, new byte[] {3})))
+          .toCompletableFuture()
+          .get(10, TimeUnit.SECONDS);
+      ProducerStates tables =
+          new ProducerStates(
+              store,
+              new ReplicaId(new NodeId(1), store.incarnation()),
+              (from, id, onTable) -> asked.add(from),
+              Runnable::run,
+              Runnable::run);
+
+      assertThatThrownBy(() -> tables.atEnd(segment, 0, null))
+          .hasMessageContainingAll(dir.toString(), "format version 3, this release supports 2")
+          .hasFieldOrPropertyWithValue("category", StoreException.Category.UNSUPPORTED_VERSION);
+    }
   }
 
   private CompletableFuture<ProducerState> loaded(byte @Nullable [] elsewhere) throws Exception {

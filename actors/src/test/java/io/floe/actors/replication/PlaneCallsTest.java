@@ -230,4 +230,19 @@ class PlaneCallsTest {
     // Theirs, and the refusal of the unknown service.
     assertThat(released).hasSize(6);
   }
+
+  @Test
+  void dropsACallOfALaterVersion() {
+    List<NodeId> callers = new ArrayList<>();
+    one.serve(PeerService.WALRUS, (from, request, reply) -> callers.add(from));
+    byte[] call = {
+      PlaneCalls.FIRST_BYTE + 1, 0, (byte) PeerService.WALRUS.code(), 0, 0, 0, 0, 0, 0, 0, 1
+    };
+    assertThat(PlaneCalls.isCall(ByteBuffer.wrap(call))).isTrue();
+
+    one.received(TWO, new Message(TWO, ByteBuffer.wrap(call)));
+
+    assertThat(callers).isEmpty();
+    assertThat(released).hasSize(1);
+  }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,5 +66,22 @@ class ScrubMemoryTest {
     assertThat(memory.read()).isEmpty();
     memory.write(ANCHORS);
     assertThat(memory.read()).isEqualTo(ANCHORS);
+  }
+
+  @Test
+  void aFileOfALaterVersionIsIgnoredAndKept() throws Exception {
+    ByteBuffer later = ScrubMemory.encode(ANCHORS).putInt(4, 2);
+    CRC32C crc = new CRC32C();
+    crc.update(later.slice(0, later.limit() - 4));
+    later.putInt(later.limit() - 4, (int) crc.getValue());
+    Path file = Files.write(dir.resolve("scrubbed"), later.array());
+    ScrubMemory memory = new ScrubMemory(file);
+
+    assertThat(memory.read()).isEmpty();
+    memory.write(ANCHORS);
+
+    assertThat(file).hasBinaryContent(later.array());
+    assertThatThrownBy(() -> ScrubMemory.decode(later))
+        .hasMessageContaining("format version 2, this release supports 1");
   }
 }

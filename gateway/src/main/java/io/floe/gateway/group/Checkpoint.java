@@ -2,6 +2,8 @@ package io.floe.gateway.group;
 
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
+import io.floe.model.bytes.FormatVersion;
+import io.floe.model.metadata.TopicNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +17,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.jspecify.annotations.Nullable;
 
 /// A checkpoint of a partition of the internal topic: the last value of each key, written again,
 /// without anything between, and behind it a *marker* with the offset where that begins. Whoever
@@ -42,7 +45,7 @@ final class Checkpoint {
 
   static final long MARKER_TIME = 1L << 60;
 
-  private static final byte VERSION = 1;
+  private static final FormatVersion VERSION = new FormatVersion("group checkpoint", 1);
   private static final int VALUE_BYTES = 9;
   private static final int BATCH_BYTES = 256 * 1024;
   private static final byte[] NAME = "floe.checkpoint".getBytes(StandardCharsets.US_ASCII);
@@ -76,12 +79,30 @@ final class Checkpoint {
   private static SimpleRecord marker(long startOffset) {
     byte[] key =
         ByteBuffer.allocate(Short.BYTES + NAME.length).putShort(MARKER_TYPE).put(NAME).array();
-    byte[] value = ByteBuffer.allocate(VALUE_BYTES).put(VERSION).putLong(startOffset).array();
+    byte[] value =
+        ByteBuffer.allocate(VALUE_BYTES).put((byte) VERSION.number()).putLong(startOffset).array();
     return new SimpleRecord(MARKER_TIME + startOffset, key, value);
   }
 
   static boolean isMarker(ByteBuffer key) {
     return key.remaining() >= Short.BYTES && key.getShort(key.position()) == MARKER_TYPE;
+  }
+
+  /// Refuses a marker of a later version. The log before its checkpoint is deleted, so loading only
+  /// the records that this release understands could rewind groups.
+  static void checkVersion(@Nullable ByteBuffer marker, long offset) throws IOException {
+    if (marker != null && marker.hasRemaining()) {
+      int version = Byte.toUnsignedInt(marker.get(marker.position()));
+      if (version != VERSION.number()) {
+        throw new IOException(
+            "offset "
+                + offset
+                + " of "
+                + TopicNames.GROUP_OFFSETS
+                + ": "
+                + VERSION.unsupported(version));
+      }
+    }
   }
 
   /// Where to begin loading: at the newest complete checkpoint, or else at the log start. Reads the
@@ -112,8 +133,9 @@ final class Checkpoint {
       for (Record record : MemoryRecords.readableRecords(slice.asBuffer()).records()) {
         if (record.offset() == offset && record.hasKey() && isMarker(record.key())) {
           ByteBuffer value = record.value();
-          return value != null && value.remaining() >= VALUE_BYTES && value.get() == VERSION
-              ? value.getLong()
+          checkVersion(value, offset);
+          return value != null && value.remaining() >= VALUE_BYTES
+              ? value.getLong(value.position() + 1)
               : -1;
         }
       }

@@ -184,9 +184,13 @@ final class OffsetsReplay {
     }
   }
 
-  private void replay(RecordBatch batch, Record record) {
+  private void replay(RecordBatch batch, Record record) throws IOException {
     ByteBuffer key = record.key();
-    if (key == null || Checkpoint.isMarker(key)) {
+    if (key == null) {
+      return;
+    }
+    if (Checkpoint.isMarker(key)) {
+      Checkpoint.checkVersion(record.value(), record.offset());
       return;
     }
     ByteBuffer value = record.value();

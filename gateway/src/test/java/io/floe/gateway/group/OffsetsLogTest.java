@@ -203,6 +203,33 @@ final class OffsetsLogTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void refusesToLoadACheckpointOfALaterVersion(boolean skipsDamage) throws Exception {
+    OffsetsLog writer = active(1 << 20);
+    append(writer, "a=1");
+    byte[] key = ByteBuffer.allocate(Short.BYTES).putShort(Checkpoint.MARKER_TYPE).array();
+    // Read as version 1, it would send the load past itself.
+    byte[] value = ByteBuffer.allocate(9).put((byte) 2).putLong(2).array();
+    MemoryRecords marker =
+        MemoryRecords.withRecords(
+            Compression.NONE, new SimpleRecord(Checkpoint.MARKER_TIME, key, value));
+    var _ = writer.append(NAME, VerificationGuard.SENTINEL, marker, (short) 0);
+    until(() -> partition.highWatermark() == 2);
+
+    OffsetsLog offsets =
+        new OffsetsLog(
+            log, log.admin(), Runnable::run, 1 << 20, skipsDamage, (as, why) -> troubles.add(why));
+    offsets.elect(0, election());
+
+    assertThatThrownBy(() -> load(offsets, new Replayed()))
+        .hasStackTraceContaining(
+            "offset 1 of "
+                + TopicNames.GROUP_OFFSETS
+                + ": group checkpoint has format version 2, this release supports 1");
+    assertThat(partition.logStartOffset()).isZero();
+  }
+
   @Test
   void passesOverDamageOnlyWhenAnOperatorSaysSo() throws Exception {
     OffsetsLog offsets = active(1 << 20);

@@ -36,6 +36,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,6 +107,11 @@ final class StoreOpener {
     JournalRecovery journal = new JournalRecovery(layout, disk, incarnation.value());
     StoreMarks oldMarks =
         Files.exists(layout.marks()) ? readMarks() : new StoreMarks(new TreeMap<>());
+    // A killed process may have left the names of the fence files unsynced.
+    disk.syncDirectory(layout.directory());
+    // Read before recovery writes anything, so that an unsupported version leaves the store as it
+    // is.
+    Collection<StoreFences.Entry> oldFences = fences.load();
     BootMarker bootMarker = new BootMarker(layout, disk, disk.io());
     StoreRecovery recovery = new StoreRecovery(layout, disk, pool, journal.records(), oldMarks);
     recovery.run(
@@ -116,7 +122,7 @@ final class StoreOpener {
     held.addSealed(recovery.sealed());
     marks.adopt(recovery.marks());
     recovery.recovered().forEach(this::adopt);
-    adoptFences();
+    adoptFences(oldFences);
     return new Recovered(
         incarnation,
         journal.nextGeneration(tuning.journalBytes()),
@@ -160,6 +166,7 @@ final class StoreOpener {
     try {
       return StoreMarks.decode(Files.readAllBytes(layout.marks()), layout.marks());
     } catch (StoreException e) {
+      e.throwIfUnsupported();
       throw new StoreException(
           e.category(),
           e.getMessage()
@@ -176,10 +183,7 @@ final class StoreOpener {
 
   /// Restores the fences of unsealed segments. One that was fenced before it had a file exists only
   /// as its fence.
-  private void adoptFences() throws StoreException, IOException {
-    // A killed process may have left the names of the fence files unsynced.
-    disk.syncDirectory(layout.directory());
-    Collection<StoreFences.Entry> loaded = fences.load();
+  private void adoptFences(@Nullable Collection<StoreFences.Entry> loaded) throws StoreException {
     if (loaded == null) {
       for (RecoveredSegment each : recovered) {
         fences.put(new StoreFences.Entry(each.spec(), Fence.UNKNOWN_ATTEMPT, new byte[0]));

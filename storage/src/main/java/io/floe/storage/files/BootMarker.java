@@ -32,8 +32,8 @@ public final class BootMarker {
     this.io = io;
   }
 
-  /// Whether the bytes may be gone. A file that cannot be read says so, too.
-  public boolean wasMachineDown() throws IOException {
+  /// Whether the bytes may be gone. A damaged file says so, too.
+  public boolean wasMachineDown() throws IOException, StoreException {
     if (Files.exists(layout.unsynced())) {
       return true;
     }
@@ -48,6 +48,7 @@ public final class BootMarker {
               .toString();
       return !noted.equals(io.bootId());
     } catch (StoreException e) {
+      e.throwIfUnsupported();
       return true;
     }
   }

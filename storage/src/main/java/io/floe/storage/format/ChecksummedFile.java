@@ -1,5 +1,6 @@
 package io.floe.storage.format;
 
+import io.floe.model.bytes.FormatVersion;
 import io.floe.storage.StoreException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -19,26 +20,32 @@ import java.util.zip.CRC32C;
 /// beside its target, synced and renamed, so that what carries the name is whole or damaged, never
 /// torn.
 ///
+/// Each kind has its own version. Every version keeps this envelope, so that the checksum tells a
+/// later version from damage.
+///
 /// Thread-safety: stateless.
 public final class ChecksummedFile {
   static final int MAGIC = 0x464C4F45;
-  static final short VERSION = 1;
   static final int HEADER_BYTES = 16;
 
   /// What a file holds. The numbers are on disk.
   public enum Kind {
-    META(1),
-    DESCRIPTOR(2),
-    FOOTER(3),
-    MARKS(4),
-    FENCES(5),
-    BOOT(6),
-    CHECKPOINT(7);
+    META(1, "store", 1),
+    DESCRIPTOR(2, "segment descriptor", 1),
+    FOOTER(3, "segment footer", 1),
+    MARKS(4, "marks file", 1),
+    FENCES(5, "fence file", 1),
+    BOOT(6, "boot marker", 1),
+    CHECKPOINT(7, "store checkpoint", 1);
 
     final short number;
+    private final String format;
+    private final short version;
 
-    Kind(int number) {
+    Kind(int number, String format, int version) {
       this.number = (short) number;
+      this.format = format;
+      this.version = (short) version;
     }
   }
 
@@ -46,7 +53,7 @@ public final class ChecksummedFile {
 
   public static byte[] encode(Kind kind, byte[] payload) {
     ByteBuffer file = ByteBuffer.allocate(HEADER_BYTES + payload.length);
-    file.putInt(MAGIC).putShort(VERSION).putShort(kind.number).putInt(0);
+    file.putInt(MAGIC).putShort(kind.version).putShort(kind.number).putInt(0);
     file.putInt(payload.length).put(payload);
     file.putInt(8, crc(file));
     return file.array();
@@ -71,10 +78,10 @@ public final class ChecksummedFile {
     if (file.getInt(8) != crc(file)) {
       throw damaged(name, "fails its checksum");
     }
-    if (file.getShort(4) != VERSION) {
-      throw new StoreException(
-          StoreException.Category.WRONG_IDENTITY,
-          name + " has format version " + file.getShort(4) + ", this version supports " + VERSION);
+    int version = Short.toUnsignedInt(file.getShort(4));
+    if (version != kind.version) {
+      throw StoreException.unsupported(
+          name, new FormatVersion(kind.format, kind.version).unsupported(version));
     }
     if (file.getShort(6) != kind.number) {
       throw damaged(name, "is of kind " + file.getShort(6) + ", not " + kind);

@@ -50,8 +50,10 @@ public record StoreCheckpoint(Map<Long, SparseIndex> indexes) {
     return ChecksummedFile.encode(ChecksummedFile.Kind.CHECKPOINT, payload.array());
   }
 
-  /// What the file says; nothing when it is missing or cannot be read.
-  public static StoreCheckpoint load(Path file) {
+  /// What the file says; nothing when it is missing or damaged.
+  ///
+  /// @throws StoreException UNSUPPORTED_VERSION
+  public static StoreCheckpoint load(Path file) throws StoreException {
     if (!Files.exists(file)) {
       return NONE;
     }
@@ -64,11 +66,18 @@ public record StoreCheckpoint(Map<Long, SparseIndex> indexes) {
         indexes.put(segment, SparseIndex.decode(payload, payload.getInt()));
       }
       return new StoreCheckpoint(indexes);
-    } catch (StoreException | IOException e) {
-      LOG.atWarn()
-          .addKeyValue("cause", e.getMessage())
-          .log("cannot read the checkpoint; reading unsealed segments in full");
-      return NONE;
+    } catch (StoreException e) {
+      e.throwIfUnsupported();
+      return unreadable(e);
+    } catch (IOException e) {
+      return unreadable(e);
     }
+  }
+
+  private static StoreCheckpoint unreadable(Exception cause) {
+    LOG.atWarn()
+        .addKeyValue("cause", cause.getMessage())
+        .log("cannot read the checkpoint; reading unsealed segments in full");
+    return NONE;
   }
 }

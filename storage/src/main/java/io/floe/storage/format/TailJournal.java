@@ -1,5 +1,6 @@
 package io.floe.storage.format;
 
+import io.floe.model.bytes.FormatVersion;
 import io.floe.storage.io.AlignedMemory;
 import io.floe.storage.io.StorageFile;
 import java.lang.foreign.Arena;
@@ -29,12 +30,16 @@ import java.util.zip.CRC32C;
 /// before this one were written and not synced when this one was: after the machine went down their
 /// frames may be missing though this one is there.
 ///
+/// The last character of the magic is the format version. Later versions keep the block size, the
+/// first 24 bytes and the range of the CRC, and begin a new generation.
+///
 /// Thread-safety: the store's thread, except where said.
 public final class TailJournal {
   public static final int BLOCK_BYTES = 4096;
   public static final int BLOCK_HEADER_BYTES = 48;
   public static final int BLOCK_PAYLOAD_BYTES = BLOCK_BYTES - BLOCK_HEADER_BYTES;
   public static final int MAGIC = 0x46544A31;
+  static final FormatVersion VERSION = new FormatVersion("tail journal", 1);
   static final int FLAG_FIRST = 1;
 
   /// A group takes longer than a microsecond, and a second is as long as none is synced.

@@ -1,5 +1,6 @@
 package io.floe.storage.format;
 
+import io.floe.storage.StoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +20,8 @@ import java.util.zip.CRC32C;
 /// *ambiguous*. A garbage block with a whole frame of the same generation behind it was durable
 /// once: the journal is *damaged*. Unless only groups are missing that the frame behind them counts
 /// as not synced when it was written: those a loss of power may take.
+///
+/// An intact block of a later format version is not garbage: the whole journal is refused.
 ///
 /// Thread-safety: none.
 public final class TailJournalReader {
@@ -43,6 +46,7 @@ public final class TailJournalReader {
   }
 
   private final long incarnation;
+  private final StoreLayout layout;
   private final ByteBuffer[] files;
   private final CRC32C crc = new CRC32C();
 
@@ -55,13 +59,20 @@ public final class TailJournalReader {
   private boolean isDamaged;
   private boolean firstFrameIsWhole;
 
-  private TailJournalReader(long incarnation, ByteBuffer[] files) {
+  private TailJournalReader(StoreLayout layout, long incarnation, ByteBuffer[] files) {
+    this.layout = layout;
     this.incarnation = incarnation;
     this.files = files;
   }
 
-  public static TailJournalReader read(long incarnation, ByteBuffer[] files) {
-    TailJournalReader reader = new TailJournalReader(incarnation, files);
+  /// Parses the contents of the two journal files of `layout`.
+  ///
+  /// @throws StoreException UNSUPPORTED_VERSION
+  public static TailJournalReader read(StoreLayout layout, long incarnation, ByteBuffer[] files)
+      throws StoreException {
+    TailJournalReader reader = new TailJournalReader(layout, incarnation, files);
+    reader.checkVersions(0);
+    reader.checkVersions(1);
     reader.parse();
     return reader;
   }
@@ -125,7 +136,38 @@ public final class TailJournalReader {
     return file.capacity() >= TailJournal.BLOCK_BYTES && !isValid(file, 0) && !isBlank(file, 0);
   }
 
-  private void parse() {
+  private void checkVersions(int number) throws StoreException {
+    ByteBuffer file = files[number];
+    for (int at = 0;
+        at + TailJournal.BLOCK_BYTES <= file.capacity();
+        at += TailJournal.BLOCK_BYTES) {
+      int laterBy = file.getInt(at) - TailJournal.MAGIC;
+      int version = TailJournal.VERSION.number() + laterBy;
+      if (laterBy > 0 && version <= 9 && isIntact(file, at) && !hasFlippedVersionBit(file, at)) {
+        throw StoreException.unsupported(
+            layout.journal(number), TailJournal.VERSION.unsupported(version));
+      }
+    }
+  }
+
+  /// The CRC does not cover the magic. But all blocks of a generation have the same version, so a
+  /// block that is one bit away from the rest of its generation is damaged.
+  private boolean hasFlippedVersionBit(ByteBuffer file, int at) {
+    if (Integer.bitCount(file.getInt(at) ^ TailJournal.MAGIC) != 1) {
+      return false;
+    }
+    long itsGeneration = file.getLong(at + 16);
+    for (int other = 0;
+        other + TailJournal.BLOCK_BYTES <= file.capacity();
+        other += TailJournal.BLOCK_BYTES) {
+      if (kind(file, itsGeneration, other) == BlockKind.CURRENT) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void parse() throws StoreException {
     long[] newest = {newestGeneration(files[0]), newestGeneration(files[1])};
     int current = newest[1] > newest[0] ? 1 : 0;
     generation = newest[current];
@@ -152,13 +194,13 @@ public final class TailJournalReader {
       boolean isFirstEver = generation == 1;
       isDamaged = isDamaged || isLost || (!hasBefore && !isFirstEver);
       isAmbiguous = end == End.AMBIGUOUS || endBefore == End.AMBIGUOUS;
-      before.values().forEach(this::take);
-      frames.values().forEach(this::take);
+      take(other, before);
+      take(current, frames);
       return;
     }
     // Garbage at the start of the other file: the first frame of a next generation, torn.
     isAmbiguous = end == End.AMBIGUOUS || startsWithGarbage(files[1 - current]);
-    frames.values().forEach(this::take);
+    take(current, frames);
   }
 
   private long newestGeneration(ByteBuffer file) {
@@ -294,8 +336,11 @@ public final class TailJournalReader {
   }
 
   private boolean isValid(ByteBuffer file, int at) {
-    return file.getInt(at) == TailJournal.MAGIC
-        && file.getLong(at + 8) == incarnation
+    return file.getInt(at) == TailJournal.MAGIC && isIntact(file, at);
+  }
+
+  private boolean isIntact(ByteBuffer file, int at) {
+    return file.getLong(at + 8) == incarnation
         && file.getInt(at + 4) == TailJournal.blockCrc(file, at, crc);
   }
 
@@ -304,7 +349,13 @@ public final class TailJournalReader {
     return file.slice(at, TailJournal.BLOCK_BYTES).mismatch(BLANK.duplicate()) < 0;
   }
 
-  private void take(Frame frame) {
+  private void take(int file, Map<Integer, Frame> frames) throws StoreException {
+    for (Frame frame : frames.values()) {
+      take(file, frame);
+    }
+  }
+
+  private void take(int file, Frame frame) throws StoreException {
     lastGroup = Math.max(lastGroup, frame.group);
     ByteBuffer payload = ByteBuffer.wrap(frame.payload);
     while (payload.hasRemaining()) {
@@ -324,7 +375,8 @@ public final class TailJournalReader {
           known.remove(isSyncedLater && known.get(1).end() > record.fromEnd() ? 1 : 0);
         }
       } else {
-        throw new IllegalStateException("tail record of unknown kind " + kind);
+        throw StoreException.unsupported(
+            layout.journal(file), TailJournal.VERSION.undefined("record kind " + kind));
       }
     }
   }

@@ -246,7 +246,7 @@ public final class SegmentInspection {
       for (int i = 0; i < 2; i++) {
         files[i] = ByteBuffer.wrap(Files.readAllBytes(layout.journal(i)));
       }
-      return new Store(TailJournalReader.read(meta.incarnation().value(), files), null);
+      return new Store(TailJournalReader.read(layout, meta.incarnation().value(), files), null);
     } catch (StoreException | NoSuchFileException e) {
       return new Store(null, "the tail journal cannot be read: " + e.getMessage());
     }

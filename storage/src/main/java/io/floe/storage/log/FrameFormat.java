@@ -1,5 +1,6 @@
 package io.floe.storage.log;
 
+import io.floe.model.bytes.FormatVersion;
 import io.floe.storage.io.AlignedMemory;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -33,6 +34,9 @@ import java.util.zip.CRC32C;
 /// from what a torn group of an earlier run left further on. The **index in the group** says which
 /// sequence was the first of the group, and so what had been synced when the frame was written.
 ///
+/// The header's **version** is also that of the file's frames. Later versions keep the range of the
+/// header's CRC, so that they are told from damage.
+///
 /// The **oldest file** is the number of the first file that the log needed when the header was
 /// written; the entry of a mark is that number, too (4 bytes). The newest of them tells a file that
 /// was given up from one that somebody took away.
@@ -40,6 +44,7 @@ final class FrameFormat {
   static final int BLOCK_BYTES = AlignedMemory.ALIGNMENT_BYTES;
   static final int HEADER_BYTES = 32;
   static final int FRAME_ALIGNMENT = 8;
+  static final FormatVersion VERSION = new FormatVersion("journal file", 1);
 
   /// Set in frames that only say "all before me is durable" and which file is the oldest.
   static final int FLAG_MARK = 1;
@@ -56,7 +61,7 @@ final class FrameFormat {
   static final int FLAGS = 28;
 
   private static final long FILE_MAGIC = 0x464C4F454C4F4700L;
-  private static final int FILE_VERSION = 1;
+  private static final int FILE_VERSION = 8;
   private static final int FILE_CRC = 12;
   private static final int FILE_LOG_ID = 16;
   private static final int FILE_NUMBER = 24;
@@ -76,13 +81,13 @@ final class FrameFormat {
   enum HeaderState {
     VALID,
     NOT_A_LOG,
-    NEWER_VERSION,
+    UNSUPPORTED_VERSION,
     DAMAGED
   }
 
   static void putFileHeader(ByteBuffer block, FileHeader header) {
     block.putLong(0, FILE_MAGIC);
-    block.putInt(8, FILE_VERSION);
+    block.putInt(FILE_VERSION, VERSION.number());
     block.putLong(FILE_LOG_ID, header.logId());
     block.putInt(FILE_NUMBER, header.file());
     block.putInt(FILE_RUN, header.run());
@@ -100,10 +105,14 @@ final class FrameFormat {
     if (!hasMagic(block)) {
       return HeaderState.NOT_A_LOG;
     }
-    if (block.getInt(8) > FILE_VERSION) {
-      return HeaderState.NEWER_VERSION;
+    if (block.getInt(FILE_CRC) != fileCrc(block)) {
+      return HeaderState.DAMAGED;
     }
-    return block.getInt(FILE_CRC) == fileCrc(block) ? HeaderState.VALID : HeaderState.DAMAGED;
+    return version(block) == VERSION.number() ? HeaderState.VALID : HeaderState.UNSUPPORTED_VERSION;
+  }
+
+  static int version(ByteBuffer block) {
+    return block.getInt(FILE_VERSION);
   }
 
   static FileHeader fileHeader(ByteBuffer block) {

@@ -116,10 +116,9 @@ final class LogRecovery {
     switch (state) {
       case VALID -> {}
       case NOT_A_LOG, DAMAGED -> throw damaged(number, 0, "has a header that is not valid");
-      case NEWER_VERSION ->
-          throw new StoreException(
-              StoreException.Category.WRONG_IDENTITY,
-              files.path(number) + " has a newer format than this version supports");
+      case UNSUPPORTED_VERSION ->
+          throw StoreException.unsupported(
+              files.path(number), FrameFormat.VERSION.unsupported(FrameFormat.version(buffer)));
     }
     FrameFormat.FileHeader header = FrameFormat.fileHeader(buffer);
     if (header.file() != number) {
@@ -163,16 +162,33 @@ final class LogRecovery {
       }
       int entryBytes = buffer.getInt(frame + FrameFormat.LENGTH);
       run = buffer.getInt(frame + FrameFormat.RUN);
-      if ((buffer.getInt(frame + FrameFormat.FLAGS) & FrameFormat.FLAG_MARK) == 0) {
-        visitor.onEntry(
-            new EntryPosition(nextSequence, number, frame, entryBytes),
-            buffer.slice(frame + FrameFormat.HEADER_BYTES, entryBytes));
-      } else {
-        oldestNeeded = buffer.getInt(frame + FrameFormat.HEADER_BYTES);
+      int flags = buffer.getInt(frame + FrameFormat.FLAGS);
+      switch (flags) {
+        case 0 ->
+            visit(
+                visitor,
+                new EntryPosition(nextSequence, number, frame, entryBytes),
+                buffer.slice(frame + FrameFormat.HEADER_BYTES, entryBytes));
+        case FrameFormat.FLAG_MARK ->
+            oldestNeeded = buffer.getInt(frame + FrameFormat.HEADER_BYTES);
+        default ->
+            throw StoreException.unsupported(
+                files.path(number), FrameFormat.VERSION.undefined("frame flags " + flags));
       }
       nextSequence++;
       at = frame + FrameFormat.frameBytes(entryBytes);
       end = FrameFormat.blocks(at);
+    }
+  }
+
+  /// Adds the file's name to the visitor's error.
+  private void visit(EntryVisitor visitor, EntryPosition position, ByteBuffer entry)
+      throws StoreException {
+    try {
+      visitor.onEntry(position, entry);
+    } catch (StoreException e) {
+      throw new StoreException(
+          e.category(), files.path(position.file()) + ": " + e.getMessage(), e);
     }
   }
 

@@ -165,9 +165,7 @@ public final class SegmentReader implements SegmentReads {
               + " bytes, its footer says "
               + footer.sizeBytes());
     } catch (StoreException e) {
-      if (e.category() == StoreException.Category.WRONG_IDENTITY) {
-        throw e;
-      }
+      e.throwIfUnsupported();
       return rebuilt(segment, String.valueOf(e.getMessage()));
     } catch (NoSuchFileException e) {
       return rebuilt(segment, e.getMessage() + " is missing");

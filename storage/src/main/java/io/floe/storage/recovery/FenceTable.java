@@ -61,9 +61,7 @@ public final class FenceTable {
       } catch (NoSuchFileException e) {
         LOG.atError().addKeyValue("path", path).log("fence file is missing");
       } catch (StoreException e) {
-        if (e.category() == StoreException.Category.WRONG_IDENTITY) {
-          throw e;
-        }
+        e.throwIfUnsupported();
         LOG.atError().addKeyValue("cause", e.getMessage()).log("cannot read a fence file");
       }
     }

@@ -51,7 +51,7 @@ public final class JournalRecovery {
     disk.sync(files[0]);
     disk.sync(files[1]);
     contents = new ByteBuffer[] {readWhole(files[0]), readWhole(files[1])};
-    journal = TailJournalReader.read(incarnation, contents);
+    journal = TailJournalReader.read(layout, incarnation, contents);
   }
 
   public TailJournalReader records() {

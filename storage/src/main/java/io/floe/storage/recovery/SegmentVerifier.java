@@ -160,9 +160,7 @@ final class SegmentVerifier {
       try {
         descriptor = SegmentDescriptor.decode(Files.readAllBytes(layout.open(id)), layout.open(id));
       } catch (StoreException e) {
-        if (e.category() == StoreException.Category.WRONG_IDENTITY) {
-          throw e;
-        }
+        e.throwIfUnsupported();
         lost = e.getMessage();
       }
     } else {

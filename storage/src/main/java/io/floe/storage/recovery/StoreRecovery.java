@@ -49,6 +49,9 @@ import org.slf4j.LoggerFactory;
 /// 4. *Repair* the blocks whose image in the journal is better than the file.
 /// 5. *Sync* the files that count from now on, then their directories.
 ///
+/// The first two steps write nothing, so a file of an unsupported version stops recovery before it
+/// changes anything.
+///
 /// Until the first frame of the journal's next generation is written, nothing here changes what a
 /// second run would find. A crash at any point therefore leads to the same result.
 ///
@@ -73,6 +76,8 @@ public final class StoreRecovery {
   private final SortedSet<Long> deleted = new TreeSet<>();
   private final SortedSet<Long> copies = new TreeSet<>();
   private final SortedSet<Long> copied = new TreeSet<>();
+  private final SortedSet<Long> copiesToMove = new TreeSet<>();
+  private final SortedSet<Long> copiesToAbandon = new TreeSet<>();
   private final List<Path> temporaries = new ArrayList<>();
   private final Set<Path> toSync = new HashSet<>();
 
@@ -112,7 +117,7 @@ public final class StoreRecovery {
       throws StoreException, IOException {
     list();
     for (long id : List.copyOf(copied)) {
-      finishCopy(new SegmentId(id));
+      planCopy(new SegmentId(id));
     }
     keepOrphans();
     for (long id : footers) {
@@ -137,6 +142,7 @@ public final class StoreRecovery {
                 checkpoint,
                 indexIntervalBytes)
             .verifyAll(List.copyOf(unsealed()));
+    moveCopies();
     saveMarks(verdicts);
     finishCopies();
     for (int from = 0; from < verdicts.size(); from += SYNCS_IN_FLIGHT) {
@@ -182,17 +188,15 @@ public final class StoreRecovery {
     }
   }
 
-  /// Finishes installing a copied replica whose footer is durable. It supersedes the old replica
-  /// and that replica's marks.
-  private void finishCopy(SegmentId id) throws StoreException, IOException {
+  /// Decides whether to install a copied replica whose footer is durable. It supersedes the old
+  /// replica and that replica's marks.
+  private void planCopy(SegmentId id) throws StoreException, IOException {
     boolean isDataMoved = !copies.contains(id.value());
     boolean isReadable = true;
     try {
       SegmentFooter.decode(Files.readAllBytes(layout.copied(id)), layout.copied(id));
     } catch (StoreException e) {
-      if (e.category() == StoreException.Category.WRONG_IDENTITY) {
-        throw e;
-      }
+      e.throwIfUnsupported();
       isReadable = false;
       LOG.atError()
           .addKeyValue("segment", id)
@@ -204,18 +208,28 @@ public final class StoreRecovery {
     }
     if (!isReadable && !isDataMoved) {
       // Nothing was replaced yet.
-      disk.delete(layout.copied(id));
+      copiesToAbandon.add(id.value());
       copied.remove(id.value());
       return;
     }
-    LOG.atInfo().addKeyValue("segment", id).log("finished installing a copied replica");
+    LOG.atInfo().addKeyValue("segment", id).log("finishing the installation of a copied replica");
     if (!isDataMoved) {
-      disk.rename(layout.copy(id), layout.log(id));
-      disk.syncDirectory(layout.segmentDirectory(id));
+      copiesToMove.add(id.value());
       copies.remove(id.value());
     }
     logs.add(id.value());
     footers.add(id.value());
+  }
+
+  private void moveCopies() throws StoreException {
+    for (long number : copiesToAbandon) {
+      disk.delete(layout.copied(new SegmentId(number)));
+    }
+    for (long number : copiesToMove) {
+      SegmentId id = new SegmentId(number);
+      disk.rename(layout.copy(id), layout.log(id));
+      disk.syncDirectory(layout.segmentDirectory(id));
+    }
   }
 
   /// Renames the footers of copied replicas, once the old marks are gone. An unreadable footer is

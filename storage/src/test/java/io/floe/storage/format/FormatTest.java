@@ -183,9 +183,9 @@ class FormatTest {
   void refusesAnotherVersionAndAnotherKind() {
     assertThatThrownBy(() -> StoreMeta.decode(envelope(2, 1, "0102030405060708"), "store.meta"))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("store.meta has format version 2")
+        .hasMessageContaining("store.meta: store has format version 2")
         .extracting(e -> ((StoreException) e).category())
-        .isEqualTo(StoreException.Category.WRONG_IDENTITY);
+        .isEqualTo(StoreException.Category.UNSUPPORTED_VERSION);
     assertThatThrownBy(() -> StoreMarks.decode(envelope(1, 1, "0102030405060708"), "marks"))
         .isInstanceOf(StoreException.class)
         .extracting(e -> ((StoreException) e).category())

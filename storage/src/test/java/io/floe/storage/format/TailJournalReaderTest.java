@@ -2,9 +2,11 @@ package io.floe.storage.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.storage.StoreException;
 import io.floe.storage.io.StorageFile;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /// Which frames a loss of power may take.
@@ -35,12 +37,12 @@ class TailJournalReaderTest {
     files[0].put(position, new byte[TailJournal.BLOCK_BYTES]);
   }
 
-  private boolean isDamaged() {
-    return TailJournalReader.read(STORE, files).isDamaged();
+  private boolean isDamaged() throws StoreException {
+    return TailJournalReader.read(new StoreLayout(Path.of("store")), STORE, files).isDamaged();
   }
 
   @Test
-  void oneThatWasNotSyncedMayBeMissingBeforeAnother() {
+  void oneThatWasNotSyncedMayBeMissingBeforeAnother() throws StoreException {
     write(true);
     int lost = write(false);
     write(false);
@@ -49,7 +51,7 @@ class TailJournalReaderTest {
   }
 
   @Test
-  void oneThatWasSyncedMayNot() {
+  void oneThatWasSyncedMayNot() throws StoreException {
     write(true);
     int lost = write(true);
     write(false);
@@ -59,7 +61,7 @@ class TailJournalReaderTest {
   }
 
   @Test
-  void aLaterSyncCoversTheEarlierOnes() {
+  void aLaterSyncCoversTheEarlierOnes() throws StoreException {
     write(true);
     int lost = write(false);
     write(false);

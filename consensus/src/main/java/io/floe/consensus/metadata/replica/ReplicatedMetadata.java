@@ -15,6 +15,7 @@ import io.floe.consensus.raft.sessions.SessionResult;
 import io.floe.consensus.raft.sessions.SessionTable;
 import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
+import io.floe.model.bytes.FormatVersion;
 import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.MetadataState;
 import java.util.Arrays;
@@ -45,7 +46,7 @@ public final class ReplicatedMetadata {
   /// Commands of a session that were applied and whose answer its owner did not confirm.
   public static final int ANSWERS_MAX = 10_000;
 
-  private static final int VERSION = 2;
+  private static final FormatVersion VERSION = new FormatVersion("metadata snapshot", 2);
   private static final int HEAD_BYTES = 8;
 
   private final SessionTable sessions = new SessionTable(SESSIONS_MAX, ANSWERS_MAX);
@@ -125,7 +126,7 @@ public final class ReplicatedMetadata {
   public record Frozen(long index, Payload sessions, MetadataState state) {
     public Payload encode() {
       ByteWriter out = new ByteWriter(HEAD_BYTES + sessions.sizeBytes());
-      out.u8(VERSION).varBytes(sessions.bytes());
+      out.u8(VERSION.number()).varBytes(sessions.bytes());
       MetadataSnapshot.write(state, chunk -> out.var(chunk.length).varBytes(deflated(chunk)));
       return Payload.of(out.var(0).toBytes());
     }
@@ -169,10 +170,8 @@ public final class ReplicatedMetadata {
 
   private void read(ByteReader in) {
     int version = in.u8();
-    if (version != VERSION) {
-      throw new BrokenInvariant(
-          "replicated metadata",
-          "snapshot of version " + version + ", this program knows " + VERSION);
+    if (version != VERSION.number()) {
+      throw new BrokenInvariant("replicated metadata", VERSION.unsupported(version));
     }
     sessions.restore(Payload.of(in.varBytes()));
     MetadataSnapshot.Assembler assembler = new MetadataSnapshot.Assembler();

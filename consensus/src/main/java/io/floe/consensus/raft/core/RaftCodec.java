@@ -4,6 +4,7 @@ import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
+import io.floe.model.bytes.FormatVersion;
 import io.floe.model.bytes.MalformedBytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,10 @@ public final class RaftCodec {
   /// What an entry takes in a message besides its payload, at most: term, kind, length.
   static final int ENTRY_OVERHEAD_BYTES_MAX = 9 + 1 + 5;
 
-  private static final int VERSION = 1;
+  private static final FormatVersion MESSAGE = new FormatVersion("Raft message", 1);
+  private static final FormatVersion BATCH = new FormatVersion("Raft log batch", 1);
+  private static final FormatVersion STATE = new FormatVersion("Raft log state", 1);
+  private static final FormatVersion MEMBERSHIP = new FormatVersion("Raft membership", 1);
   private static final int HEAD_BYTES = 96;
   private static final int MEMBER_BYTES_MIN = 9;
   private static final int ENTRY_BYTES_MIN = 3;
@@ -60,7 +64,7 @@ public final class RaftCodec {
   // ---- messages
 
   public static byte[] encodeMessage(RaftMessage message) {
-    ByteWriter out = new ByteWriter(HEAD_BYTES + payloadBytes(message)).u8(VERSION);
+    ByteWriter out = new ByteWriter(HEAD_BYTES + payloadBytes(message)).u8(MESSAGE.number());
     switch (message) {
       case RaftMessage.RequestVote m ->
           head(out, REQUEST_VOTE, m)
@@ -117,7 +121,7 @@ public final class RaftCodec {
   }
 
   public static RaftMessage decodeMessage(byte[] bytes) {
-    return decode(bytes, RaftCodec::message);
+    return decode(MESSAGE, bytes, RaftCodec::message);
   }
 
   private static RaftMessage message(ByteReader in) {
@@ -160,7 +164,7 @@ public final class RaftCodec {
 
   /// The events of one [RaftEffect.Persist].
   public static byte[] encodeBatch(List<DurableEvent> events) {
-    ByteWriter out = new ByteWriter(HEAD_BYTES).u8(VERSION).var(events.size());
+    ByteWriter out = new ByteWriter(HEAD_BYTES).u8(BATCH.number()).var(events.size());
     for (DurableEvent event : events) {
       switch (event) {
         case DurableEvent.HardState e -> vote(out.u8(HARD_STATE).var(e.term()), e.votedFor());
@@ -175,6 +179,7 @@ public final class RaftCodec {
 
   public static List<DurableEvent> decodeBatch(byte[] bytes) {
     return decode(
+        BATCH,
         bytes,
         in -> {
           int count = in.varInt();
@@ -207,7 +212,7 @@ public final class RaftCodec {
 
   /// A whole durable state, for a host whose log takes snapshots of itself.
   public static byte[] encodeState(DurableState state) {
-    ByteWriter out = new ByteWriter(HEAD_BYTES).u8(VERSION).var(state.term());
+    ByteWriter out = new ByteWriter(HEAD_BYTES).u8(STATE.number()).var(state.term());
     vote(out, state.votedFor());
     snapshot(out, state.snapshot()).var(state.baseIndex()).var(state.baseTerm());
     return entries(out, state.entries()).toBytes();
@@ -215,6 +220,7 @@ public final class RaftCodec {
 
   public static DurableState decodeState(byte[] bytes) {
     return decode(
+        STATE,
         bytes,
         in -> {
           long term = in.var();
@@ -228,11 +234,12 @@ public final class RaftCodec {
 
   /// The payload of a [Entry.Kind#CONFIG] entry.
   public static Payload encodeMembership(Membership membership) {
-    return Payload.of(membership(new ByteWriter(HEAD_BYTES).u8(VERSION), membership).toBytes());
+    return Payload.of(
+        membership(new ByteWriter(HEAD_BYTES).u8(MEMBERSHIP.number()), membership).toBytes());
   }
 
   public static Membership decodeMembership(Payload payload) {
-    return decode(payload.bytes(), RaftCodec::membership);
+    return decode(MEMBERSHIP, payload.bytes(), RaftCodec::membership);
   }
 
   // ---- fields
@@ -309,12 +316,12 @@ public final class RaftCodec {
     };
   }
 
-  private static <T> T decode(byte[] bytes, Function<ByteReader, T> body) {
+  private static <T> T decode(FormatVersion format, byte[] bytes, Function<ByteReader, T> body) {
     try {
       ByteReader in = new ByteReader(bytes);
       int version = in.u8();
-      if (version != VERSION) {
-        throw new MalformedBytes("version " + version + " is not known, only " + VERSION);
+      if (version != format.number()) {
+        throw new MalformedBytes(format.unsupported(version));
       }
       T decoded = body.apply(in);
       in.end();

@@ -3,6 +3,7 @@ package io.floe.consensus.raft.sessions;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
+import io.floe.model.bytes.FormatVersion;
 import io.floe.model.bytes.MalformedBytes;
 
 /// A command of the log, as the state machine's host proposes it.
@@ -13,6 +14,7 @@ import io.floe.model.bytes.MalformedBytes;
 /// (v): 7 bits a byte, lowest first
 /// ```
 public sealed interface SessionCommand {
+  FormatVersion VERSION = new FormatVersion("session command", 1);
 
   /// Opens a session: its id is the index of this entry. A doubled one opens two; the one that
   /// nobody uses is forgotten.
@@ -36,7 +38,7 @@ public sealed interface SessionCommand {
 
   /// The payload of the log entry.
   default Payload encode() {
-    ByteWriter out = new ByteWriter(40).u8(1);
+    ByteWriter out = new ByteWriter(40).u8(VERSION.number());
     switch (this) {
       case Open open -> out.u8(1);
       case Execute execute ->
@@ -55,9 +57,12 @@ public sealed interface SessionCommand {
   static SessionCommand decode(Payload payload) {
     ByteReader in = new ByteReader(payload.bytes());
     int version = in.u8();
+    if (version != VERSION.number()) {
+      throw new MalformedBytes(VERSION.unsupported(version));
+    }
     int type = in.u8();
-    if (version != 1 || type < 1 || type > 2) {
-      throw new MalformedBytes("session command of version " + version + ", type " + type);
+    if (type < 1 || type > 2) {
+      throw new MalformedBytes(VERSION.undefined("type " + type));
     }
     try {
       SessionCommand command =

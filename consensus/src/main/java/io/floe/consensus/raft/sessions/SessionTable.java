@@ -4,6 +4,7 @@ import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
+import io.floe.model.bytes.FormatVersion;
 import io.floe.model.bytes.MalformedBytes;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,7 +24,7 @@ import java.util.function.UnaryOperator;
 ///
 /// Thread-safety: none. Source: Raft thesis §6.3.
 public final class SessionTable {
-  private static final int VERSION = 1;
+  private static final FormatVersion VERSION = new FormatVersion("session table", 1);
 
   private final int sessionsMax;
   private final int answersMax;
@@ -109,7 +110,7 @@ public final class SessionTable {
 
   /// The stored form. Equal tables have equal bytes.
   public Payload encode() {
-    ByteWriter out = new ByteWriter(1_024).u8(VERSION).var(sessions.size());
+    ByteWriter out = new ByteWriter(1_024).u8(VERSION.number()).var(sessions.size());
     for (Map.Entry<Long, Session> entry : sessions.entrySet()) {
       Session session = entry.getValue();
       out.var(entry.getKey()).var(session.lastUsed).var(session.answeredBelow);
@@ -140,8 +141,8 @@ public final class SessionTable {
 
   private void read(ByteReader in) {
     int version = in.u8();
-    if (version != VERSION) {
-      throw new MalformedBytes("session table of version " + version);
+    if (version != VERSION.number()) {
+      throw new MalformedBytes(VERSION.unsupported(version));
     }
     int count = in.varInt();
     for (int i = 0; i < count; i++) {

@@ -2,6 +2,7 @@ package io.floe.consensus.replication.core;
 
 import io.floe.consensus.BrokenInvariant;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.bytes.FormatVersion;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -74,7 +75,7 @@ public final class ProducerState {
   /// Half of the circle on which sequences run: of two, the later one lies less than that ahead.
   private static final int SEQUENCES_MAX = 1 << 30;
 
-  private static final byte VERSION = 2;
+  private static final FormatVersion VERSION = new FormatVersion("producer state", 2);
   private static final int HEAD_BYTES = 21;
   private static final int PRODUCER_BYTES = 23;
   private static final int BATCH_BYTES = 16;
@@ -203,7 +204,10 @@ public final class ProducerState {
       bytes += PRODUCER_BYTES + p.batches * BATCH_BYTES;
     }
     ByteBuffer out = ByteBuffer.allocate(bytes);
-    out.put(VERSION).putLong(endOffset).putLong(newestTimestamp).putInt(byId.size());
+    out.put((byte) VERSION.number())
+        .putLong(endOffset)
+        .putLong(newestTimestamp)
+        .putInt(byId.size());
     for (Producer p = silent; p != null; p = p.newer) {
       p.encode(out);
     }
@@ -215,9 +219,12 @@ public final class ProducerState {
   /// Errors: `IllegalArgumentException` when the bytes are anything else.
   public static ProducerState decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
+    String unsupported = unsupportedVersion(bytes);
+    if (unsupported != null) {
+      throw new IllegalArgumentException(unsupported);
+    }
     check(bytes.length >= HEAD_BYTES, "has only " + bytes.length + " bytes");
-    byte version = in.get();
-    check(version == VERSION, "has format version " + version + "; this program reads " + VERSION);
+    in.position(1);
     ProducerState state = new ProducerState();
     state.endOffset = in.getLong();
     state.newestTimestamp = in.getLong();
@@ -246,6 +253,13 @@ public final class ProducerState {
     }
     check(!in.hasRemaining(), "has " + in.remaining() + " bytes too many");
     return state;
+  }
+
+  /// The error for a stored form of another format version, or null.
+  public static @Nullable String unsupportedVersion(byte[] bytes) {
+    return bytes.length == 0 || bytes[0] == VERSION.number()
+        ? null
+        : VERSION.unsupported(Byte.toUnsignedInt(bytes[0]));
   }
 
   private static void check(boolean holds, String problem) {
