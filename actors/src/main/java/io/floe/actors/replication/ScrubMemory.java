@@ -89,7 +89,7 @@ final class ScrubMemory {
             .putInt(VERSION.number())
             .putInt(anchors.size());
     anchors.forEach((segment, anchor) -> bytes.putLong(segment.value()).putLong(anchor));
-    return bytes.putInt(crc(bytes.array(), bytes.position())).flip();
+    return bytes.putInt(crc(bytes, bytes.position())).flip();
   }
 
   /// @throws IllegalArgumentException for bytes that are no such file
@@ -115,15 +115,15 @@ final class ScrubMemory {
     if (covered < HEADER_BYTES || bytes.getInt(0) != MAGIC) {
       throw new IllegalArgumentException("the file is not a scrub history");
     }
-    if (bytes.getInt(covered) != crc(bytes.array(), covered)) {
+    if (bytes.getInt(covered) != crc(bytes, covered)) {
       throw new IllegalArgumentException("the checksum is wrong");
     }
     return bytes.getInt(Integer.BYTES);
   }
 
-  private static int crc(byte[] bytes, int length) {
+  private static int crc(ByteBuffer bytes, int length) {
     CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, length);
+    crc.update(bytes.slice(0, length));
     return (int) crc.getValue();
   }
 }

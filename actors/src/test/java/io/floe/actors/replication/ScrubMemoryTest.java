@@ -70,17 +70,18 @@ class ScrubMemoryTest {
 
   @Test
   void aFileOfALaterVersionIsIgnoredAndKept() throws Exception {
-    ByteBuffer later = ScrubMemory.encode(ANCHORS).putInt(4, 2);
+    byte[] bytes = ScrubMemory.encode(ANCHORS).array();
+    ByteBuffer later = ByteBuffer.wrap(bytes).putInt(4, 2);
     CRC32C crc = new CRC32C();
     crc.update(later.slice(0, later.limit() - 4));
     later.putInt(later.limit() - 4, (int) crc.getValue());
-    Path file = Files.write(dir.resolve("scrubbed"), later.array());
+    Path file = Files.write(dir.resolve("scrubbed"), bytes);
     ScrubMemory memory = new ScrubMemory(file);
 
     assertThat(memory.read()).isEmpty();
     memory.write(ANCHORS);
 
-    assertThat(file).hasBinaryContent(later.array());
+    assertThat(file).hasBinaryContent(bytes);
     assertThatThrownBy(() -> ScrubMemory.decode(later))
         .hasMessageContaining("format version 2, this release supports 1");
   }
