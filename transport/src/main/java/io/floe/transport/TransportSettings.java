@@ -67,9 +67,10 @@ public record TransportSettings(
 
   public static final int TERM_BYTES_MAX = 1 << 30;
 
-  /// Limits of `receiveWindowBytes`. Aeron refuses a sender whose MTU exceeds the receiver's
-  /// window, so the smallest window holds the largest MTU, and nodes may differ in both.
-  public static final int RECEIVE_WINDOW_BYTES_MIN = 64 << 10;
+  /// Limits of `receiveWindowBytes`. A receiver advances its window only after a quarter of it has
+  /// been consumed, so a sender whose MTU exceeds the other three quarters stalls for ever. The
+  /// smallest window is safe with the largest MTU, so nodes may differ in both.
+  public static final int RECEIVE_WINDOW_BYTES_MIN = 128 << 10;
 
   public static final int RECEIVE_WINDOW_BYTES_MAX = 16 << 20;
 
