@@ -9,6 +9,8 @@ import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -78,10 +80,17 @@ public final class NodeStartup {
 
   private record Stopped() implements Phase {}
 
+  private static final FeatureLevel LISTENERS_LEVEL = FeatureLevel.TOPIC_SETTINGS;
+
   private final NodeRules rules;
   private final Effects effects;
   private Phase phase = new Recovering();
   private MetadataState metadata = MetadataState.EMPTY;
+
+  /// Of this incarnation. They are registered as soon as the feature level allows them.
+  private List<KafkaEndpoint> namedListeners = List.of();
+
+  private boolean isRegisteringListeners;
 
   public NodeStartup(NodeRules rules, Effects effects) {
     this.rules = rules;
@@ -117,7 +126,13 @@ public final class NodeStartup {
   /// @param self this incarnation and its addresses
   public void opened(NodeRecord self) {
     if (phase instanceof Opening opening) {
-      register(opening.store(), self);
+      namedListeners = self.namedListeners();
+      String problem =
+          metadata.featureLevel().problem(LISTENERS_LEVEL, "advertising " + namedListeners);
+      if (problem != null && !namedListeners.isEmpty()) {
+        effects.report(problem + "; until then clients of these listeners find no brokers");
+      }
+      register(opening.store(), problem == null ? self : self.withNamedListeners(List.of()));
     }
   }
 
@@ -132,6 +147,32 @@ public final class NodeStartup {
         // Most likely a second process has this node's id.
         rejoin("another incarnation of this node has registered");
       }
+    }
+    registerListeners();
+  }
+
+  /// Adds the named listeners of a node that registered below their feature level.
+  private void registerListeners() {
+    if (!(phase instanceof Serving(NodeRecord self))
+        || isRegisteringListeners
+        || namedListeners.isEmpty()
+        || !metadata.featureLevel().isAtLeast(LISTENERS_LEVEL)) {
+      return;
+    }
+    NodeRecord registered = metadata.node(self.id());
+    if (registered != null && registered.namedListeners().isEmpty()) {
+      isRegisteringListeners = true;
+      effects.propose(registration(self.withNamedListeners(namedListeners)));
+    }
+  }
+
+  /// The last proposal got no answer in time.
+  public void unanswered(String cause) {
+    if (phase instanceof Serving) {
+      isRegisteringListeners = false;
+      registerListeners();
+    } else {
+      fail("the metadata log did not answer: " + cause);
     }
   }
 
@@ -174,7 +215,8 @@ public final class NodeStartup {
           fail(refusal.message());
         }
       }
-      case Recovering _, Opening _, Serving _, Stopped _ -> {}
+      case Serving _ -> isRegisteringListeners = false; // If refused, the next entry retries.
+      case Recovering _, Opening _, Stopped _ -> {}
     }
   }
 
@@ -219,6 +261,7 @@ public final class NodeStartup {
     if (from == items.size()) {
       phase = new Serving(sealing.self());
       effects.serve(sealing.self().writer(), sealing.plan());
+      registerListeners();
     } else {
       int to = Math.min(items.size(), from + MetadataLimits.SEALS_PER_ENTRY);
       phase = new Sealing(sealing.store(), sealing.self(), sealing.plan(), to);

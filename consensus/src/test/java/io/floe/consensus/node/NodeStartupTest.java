@@ -2,14 +2,20 @@ package io.floe.consensus.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.Decision;
+import io.floe.consensus.metadata.core.MetadataCodec;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
+import io.floe.consensus.metadata.core.MetadataSnapshot;
 import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.WriterId;
@@ -73,6 +79,55 @@ class NodeStartupTest implements NodeStartup.Effects {
     answerAll();
     assertThat(calls).containsExactly("open 1", "serve");
     assertThat(state.node(new NodeId(1))).isEqualTo(node(2, 1));
+  }
+
+  private static NodeRecord withListener(NodeRecord node) {
+    return node.withNamedListeners(List.of(new KafkaEndpoint("EXTERNAL", "example.com", 9094)));
+  }
+
+  @Test
+  void registersNamedListenersOnlyOnceTheFeatureLevelIsRaised() {
+    commit(new MetadataCommand.FoundCluster("c", FeatureLevel.INITIAL));
+    recover("c");
+    startup.opened(withListener(node(2, 1)));
+    answerAll();
+
+    assertThat(calls.get(1))
+        .contains("EXTERNAL://example.com:9094", "floe cluster upgrade finalize");
+    assertThat(calls).endsWith("serve");
+    assertThat(state.node(new NodeId(1))).isEqualTo(node(2, 1));
+
+    commit(MetadataCommand.RaiseFeatureLevel.supportedByAll(state, FeatureLevel.HIGHEST));
+    proposed.remove();
+    startup.unanswered("timeout");
+    answerAll();
+    // A late repetition of the first registration changes nothing.
+    commit(new MetadataCommand.RegisterNode(node(2, 1)));
+
+    assertThat(state.node(new NodeId(1))).isEqualTo(withListener(node(2, 1)));
+    assertThat(proposed).isEmpty();
+    assertThat(calls).endsWith("serve");
+  }
+
+  @Test
+  void registersNamedListenersAtOnceAtTheirFeatureLevel() {
+    commit(new MetadataCommand.FoundCluster("c", FeatureLevel.HIGHEST));
+    recover("c");
+    startup.opened(withListener(node(2, 1)));
+    MetadataCommand registration = proposed.remove();
+    Decision.Accepted accepted = (Decision.Accepted) commit(registration);
+    startup.answered(accepted);
+
+    assertThat(calls).containsExactly("open 1", "serve");
+    assertThat(proposed).isEmpty();
+    assertThat(state.node(new NodeId(1))).isEqualTo(withListener(node(2, 1)));
+    assertThat(CommandCodec.levelOf(registration)).isEqualTo(FeatureLevel.TOPIC_SETTINGS);
+    assertThat(CommandCodec.decode(CommandCodec.encode(registration))).isEqualTo(registration);
+    MetadataEvent event = accepted.events().getFirst();
+    assertThat(MetadataCodec.decode(MetadataCodec.encode(event))).isEqualTo(event);
+    MetadataSnapshot.Assembler snapshot = new MetadataSnapshot.Assembler();
+    MetadataSnapshot.write(state, snapshot::add);
+    assertThat(snapshot.done().node(new NodeId(1))).isEqualTo(withListener(node(2, 1)));
   }
 
   @Test

@@ -15,6 +15,7 @@ public enum FeatureLevel {
   TOPIC_SETTINGS(
       2,
       "The metadata log and its snapshots use format version 7.",
+      "Nodes advertise their named Kafka listeners (floe.gateway.listeners).",
       "Topics accept the settings of Kafka 3 and 4, among them LogAppendTime, timestamp limits and"
           + " every compression.type.",
       "min.insync.replicas may exceed a topic's replication factor, and is capped at it.");

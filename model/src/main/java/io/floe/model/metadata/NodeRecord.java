@@ -3,11 +3,16 @@ package io.floe.model.metadata;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.StoreIncarnation;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A registered node.
 ///
-/// @param kafkaHost where its Kafka listener is reached, 1 to 255 characters
+/// @param kafkaHost where its default Kafka listener is reached, 1 to 255 characters
 /// @param kafkaPort 0 when it serves none
 /// @param rack failure domain, at most 255 characters, or null
 /// @param dataHost where other nodes reach its data plane (UDP), at most 255 characters; empty when
@@ -15,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param dataPort 0 when there is none
 /// @param isDraining an operator wants it empty: it gets no new copy and no new leadership while
 ///   others can take them. Kept over restarts of the node; set only by its own command
+/// @param namedListeners its Kafka listeners besides the default one, in name order; none below
+///   feature level 2
 public record NodeRecord(
     NodeId id,
     StoreIncarnation store,
@@ -24,7 +31,8 @@ public record NodeRecord(
     @Nullable String rack,
     String dataHost,
     int dataPort,
-    boolean isDraining) {
+    boolean isDraining,
+    List<KafkaEndpoint> namedListeners) {
   private static final int TEXT_LENGTH_MAX = 255;
 
   public NodeRecord {
@@ -54,6 +62,33 @@ public record NodeRecord(
               + id
               + " is neither none nor a host and a port of 1 to 65535");
     }
+    namedListeners =
+        namedListeners.stream().sorted(Comparator.comparing(KafkaEndpoint::listener)).toList();
+    Set<String> names = new HashSet<>(Set.of(KafkaEndpoint.DEFAULT_LISTENER));
+    for (KafkaEndpoint endpoint : namedListeners) {
+      if (!names.add(endpoint.listener())) {
+        throw new IllegalArgumentException(
+            "node " + id + " has two listeners named " + endpoint.listener());
+      }
+    }
+    if (namedListeners.size() > KafkaEndpoint.NAMED_LISTENERS_MAX) {
+      throw new IllegalArgumentException(
+          "node " + id + " has " + namedListeners.size() + " named listeners, at most 16");
+    }
+  }
+
+  /// A node whose only Kafka listener is the default one.
+  public NodeRecord(
+      NodeId id,
+      StoreIncarnation store,
+      ProcessIncarnation process,
+      String kafkaHost,
+      int kafkaPort,
+      @Nullable String rack,
+      String dataHost,
+      int dataPort,
+      boolean isDraining) {
+    this(id, store, process, kafkaHost, kafkaPort, rack, dataHost, dataPort, isDraining, List.of());
   }
 
   /// A node without a data plane that is not draining.
@@ -79,6 +114,49 @@ public record NodeRecord(
 
   public NodeRecord withDraining(boolean draining) {
     return new NodeRecord(
-        id, store, process, kafkaHost, kafkaPort, rack, dataHost, dataPort, draining);
+        id,
+        store,
+        process,
+        kafkaHost,
+        kafkaPort,
+        rack,
+        dataHost,
+        dataPort,
+        draining,
+        namedListeners);
+  }
+
+  public NodeRecord withNamedListeners(List<KafkaEndpoint> listeners) {
+    return new NodeRecord(
+        id, store, process, kafkaHost, kafkaPort, rack, dataHost, dataPort, isDraining, listeners);
+  }
+
+  /// All its Kafka listeners, the default one first.
+  public List<KafkaEndpoint> kafkaEndpoints() {
+    List<KafkaEndpoint> all = new ArrayList<>(namedListeners);
+    if (kafkaPort != 0) {
+      all.add(0, new KafkaEndpoint(KafkaEndpoint.DEFAULT_LISTENER, kafkaHost, kafkaPort));
+    }
+    return all;
+  }
+
+  /// Whether it has a Kafka listener of this name.
+  public boolean hasListener(String listener) {
+    return listener.equals(KafkaEndpoint.DEFAULT_LISTENER)
+        ? kafkaPort != 0
+        : kafkaEndpoint(listener) != null;
+  }
+
+  /// The address of its Kafka listener of this name, or null if it has none.
+  public @Nullable KafkaEndpoint kafkaEndpoint(String listener) {
+    if (listener.equals(KafkaEndpoint.DEFAULT_LISTENER)) {
+      return kafkaPort == 0 ? null : new KafkaEndpoint(listener, kafkaHost, kafkaPort);
+    }
+    for (KafkaEndpoint endpoint : namedListeners) {
+      if (endpoint.listener().equals(listener)) {
+        return endpoint;
+      }
+    }
+    return null;
   }
 }

@@ -214,7 +214,7 @@ public final class CommandCodec {
       case RegisterNode register ->
           register.former() == null
               ? MetadataCodec.versionOf(register.node())
-              : MetadataCodec.VERSION_4;
+              : Math.max(MetadataCodec.VERSION_4, MetadataCodec.versionOf(register.node()));
       case CreateTopic create -> versionOf(create.placing());
       case CreatePartitions create -> versionOf(create.placing());
       case BeginSeals _, ReplaceReplica _, ForceSeal _, SetDraining _ -> MetadataCodec.VERSION_2;

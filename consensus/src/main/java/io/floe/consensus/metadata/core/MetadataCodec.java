@@ -35,6 +35,7 @@ import io.floe.model.bytes.ByteWriter;
 import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
@@ -96,6 +97,7 @@ import org.pcollections.TreePMap;
 ///   replicas   u16 n, n × replica         configs   i32 n, n × {text name, text value}
 ///   node       i32 id, i64 store, i64 process, text host, u16 port, u8 hasRack, text rack if so;
 ///              since version 2: text data host, u16 data port, u8 isDraining
+///              since version 7: u8 n, n × {text listener name, text host, u16 port}
 ///   producers  u8 isSet, i32 length and bytes if so
 ///   gap        i64 segment, i64 from offset, i64 to offset, text reason
 ///   sealed     i64 end offset, i64 digest, replicas, u8 isDamaged
@@ -226,6 +228,9 @@ public final class MetadataCodec {
 
   /// The lowest version that can say all of a node.
   static int versionOf(NodeRecord node) {
+    if (!node.namedListeners().isEmpty()) {
+      return VERSION_7;
+    }
     return node.dataHost().isEmpty() && !node.isDraining() ? VERSION_1 : VERSION_2;
   }
 
@@ -423,6 +428,11 @@ public final class MetadataCodec {
     if (version >= VERSION_2) {
       out.text(node.dataHost()).u16(node.dataPort()).u8(node.isDraining() ? 1 : 0);
     }
+    if (version >= VERSION_7) {
+      out.u8(node.namedListeners().size());
+      node.namedListeners()
+          .forEach(each -> out.text(each.listener()).text(each.host()).u16(each.port()));
+    }
   }
 
   static NodeRecord readNode(ByteReader in) {
@@ -436,7 +446,16 @@ public final class MetadataCodec {
         in.flag() ? in.text() : null,
         isVersion2 ? in.text() : "",
         isVersion2 ? in.u16() : 0,
-        isVersion2 && in.flag());
+        isVersion2 && in.flag(),
+        in.version() >= VERSION_7 ? readListeners(in) : List.of());
+  }
+
+  private static List<KafkaEndpoint> readListeners(ByteReader in) {
+    List<KafkaEndpoint> listeners = new ArrayList<>();
+    for (int left = in.u8(); left > 0; left--) {
+      listeners.add(new KafkaEndpoint(in.text(), in.text(), in.u16()));
+    }
+    return listeners;
   }
 
   static void writeTopicId(ByteWriter out, TopicId id) {

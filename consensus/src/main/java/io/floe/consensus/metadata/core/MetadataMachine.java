@@ -138,6 +138,13 @@ public final class MetadataMachine {
     if (node.equals(known)) {
       return new Decision.Accepted(List.of());
     }
+    if (known != null && node.equals(known.withNamedListeners(node.namedListeners()))) {
+      // A running process adds its listeners once the level allows them. A repetition of its first
+      // registration must not take them away again.
+      return node.namedListeners().isEmpty()
+          ? new Decision.Accepted(List.of())
+          : accepted(new MetadataEvent.NodeRegistered(node));
+    }
     if (known == null && state.nodes().size() >= MetadataLimits.NODES_MAX) {
       return refused(LIMIT_REACHED, "the cluster has " + MetadataLimits.NODES_MAX + " nodes");
     }
