@@ -1,0 +1,314 @@
+package io.floe.consensus.recovery;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import io.floe.model.metadata.ForcedGap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PVector;
+import io.floe.model.PartitionId;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.ProcessIncarnation;
+import io.floe.model.metadata.RecoveryReport;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.SegmentId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
+import java.util.TreeMap;
+import org.pcollections.TreePVector;
+import io.floe.model.metadata.WriterId;
+import io.floe.consensus.recovery.HeldReplica.End;
+import io.floe.model.metadata.RecoveryReport.Cause;
+import io.floe.model.metadata.RecoveryReport.Quarantined;
+import io.floe.model.metadata.RecoveryReport.Range;
+import io.floe.model.metadata.RecoveryReport.Risk;
+
+/// The segments of one partition that survive, and the holes between them.
+///
+/// A segment is kept only if a survivor holds it, whether or not the metadata lists it, and whether
+/// or not it continues the one before it. Its end is that of a footer if there is one. Otherwise it
+/// is the end of the longest replica, cut where a later segment begins: a seal has dropped the rest
+/// and given its offsets to other records. If the survivors know neither that seal nor its
+/// successor, such a tail cannot be recognized, so the report calls the records unconfirmed.
+final class SurvivingChain {
+  /// A replica and the store that holds it.
+  record Held(ReplicaId store, HeldReplica replica) {
+    boolean hasRecords() {
+      return endOffset() > replica.baseOffset();
+    }
+
+    long endOffset() {
+      return replica.end().offset();
+    }
+
+    Quarantined quarantined(Cause cause, String topic, long from) {
+      return new Quarantined(
+          store.node(), replica.id(), cause, topic, replica.partition().index(), from, endOffset());
+    }
+  }
+
+  private record Hole(long from, long to) {}
+
+  private final TopicRecord topic;
+  private final PartitionId id;
+
+  /// Null for a partition that was added after the surviving metadata.
+  private final @Nullable PartitionRecord listed;
+
+  private final long logStart;
+  private final List<SegmentRecord> kept = new ArrayList<>();
+  private final List<Range> doubts = new ArrayList<>();
+  private final List<Quarantined> quarantined = new ArrayList<>();
+
+  /// The base offsets of the listed and the held segments.
+  private final NavigableMap<SegmentId, Long> bases = new TreeMap<>();
+
+  private long knownEnd;
+
+  SurvivingChain(TopicRecord topic, PartitionId id, List<Held> replicas) {
+    this.topic = topic;
+    this.id = id;
+    listed = topic.partition(id.index());
+    logStart = listed == null ? 0 : listed.logStartOffset();
+    if (listed != null) {
+      listed.chain().forEach(segment -> bases.put(segment.id(), segment.baseOffset()));
+    }
+    NavigableMap<SegmentId, List<Held>> bySegment = new TreeMap<>();
+    for (Held held : replicas) {
+      bySegment.computeIfAbsent(held.replica.id(), _ -> new ArrayList<>()).add(held);
+      bases.put(held.replica.id(), held.replica.baseOffset());
+    }
+    // From the last segment back, so that each one knows where the later ones begin.
+    long laterBase = Long.MAX_VALUE;
+    for (Map.Entry<SegmentId, Long> segment : bases.descendingMap().entrySet()) {
+      List<Held> held = bySegment.get(segment.getKey());
+      if (held != null) {
+        keep(held, laterBase);
+      }
+      laterBase = Math.min(laterBase, segment.getValue());
+      knownEnd = Math.max(knownEnd, segment.getValue());
+    }
+    Collections.reverse(kept);
+    shareWriterWithinEpochs();
+    knownEnd = Math.max(knownEnd, Math.max(logStart, kept.isEmpty() ? 0 : endOf(kept.getLast())));
+  }
+
+  private void keep(List<Held> replicas, long laterBase) {
+    HeldReplica segment = replicas.getFirst().replica;
+    SegmentRecord record = listedAs(segment);
+    End end = end(replicas, record, laterBase);
+    if (end == null || end.offset() <= Math.max(segment.baseOffset(), logStart)) {
+      Cause cause = segment.baseOffset() < logStart ? Cause.DELETED : Cause.SUPERSEDED;
+      replicas.forEach(held -> quarantine(held, cause, segment.baseOffset()));
+      return;
+    }
+    List<Held> whole = replicas.stream().filter(h -> h.replica.canEndAt(end.offset())).toList();
+    List<Held> intact = whole.stream().filter(h -> h.replica.isIntactBelow(end.offset())).toList();
+    List<Held> holders = intact.isEmpty() ? whole : intact;
+    for (Held held : replicas) {
+      if (!holders.contains(held)) {
+        quarantine(held, Cause.INCOMPLETE, segment.baseOffset());
+      } else if (held.endOffset() > end.offset()) {
+        quarantine(held, Cause.TAIL_SUPERSEDED, end.offset());
+      }
+    }
+    if (intact.isEmpty()) {
+      holders.stream()
+          .flatMap(held -> held.replica.damaged().stream())
+          .distinct()
+          .forEach(range -> doubt(Risk.DAMAGED, range.from(), range.to()));
+    }
+    doubt(Risk.UNCONFIRMED, confirmedEnd(replicas, record), end.offset());
+    List<ReplicaId> stores = holders.stream().map(Held::store).toList();
+    kept.add(
+        new SegmentRecord(
+            segment.id(),
+            segment.epoch(),
+            segment.baseOffset(),
+            record == null
+                ? new WriterId(stores.getFirst().node(), new ProcessIncarnation(1))
+                : record.writer(),
+            record == null ? stores : record.replicas(),
+            record == null ? 1 : record.ackQuorum(),
+            new SegmentState.Sealed(end.offset(), end.digest(), stores, intact.isEmpty())));
+  }
+
+  /// The metadata's record of a segment. An uncommitted entry may have given the id to another one.
+  private @Nullable SegmentRecord listedAs(HeldReplica replica) {
+    int index = listed == null ? -1 : listed.indexOf(replica.id());
+    SegmentRecord record = listed == null || index < 0 ? null : listed.chain().get(index);
+    return record != null
+            && record.epoch() == replica.epoch()
+            && record.baseOffset() == replica.baseOffset()
+        ? record
+        : null;
+  }
+
+  /// Where a segment ends from now on; null if no batch of it can be kept.
+  private @Nullable End end(List<Held> replicas, @Nullable SegmentRecord record, long laterBase) {
+    for (Held held : replicas) {
+      if (held.replica.isSealed()) {
+        // Only an uncommitted entry can list a later segment that begins before a footer's end.
+        return held.replica.end();
+      }
+    }
+    List<End> candidates = new ArrayList<>();
+    long limit = laterBase;
+    if (record != null && record.state() instanceof SegmentState.Sealed sealed) {
+      limit = Math.min(limit, sealed.endOffset());
+      if (limit == sealed.endOffset()
+          && replicas.stream().anyMatch(held -> held.replica.canEndAt(sealed.endOffset()))) {
+        return new End(sealed.endOffset(), sealed.digest());
+      }
+    }
+    for (Held held : replicas) {
+      End end = held.replica.lastEndUpTo(limit);
+      if (end != null) {
+        candidates.add(end);
+      }
+    }
+    return candidates.stream().max(Comparator.comparingLong(End::offset)).orElse(null);
+  }
+
+  /// The offset below which no seal can have replaced a segment's records: the end of a footer, or
+  /// of what an ack quorum holds.
+  private static long confirmedEnd(List<Held> replicas, @Nullable SegmentRecord record) {
+    if (replicas.stream().anyMatch(held -> held.replica.isSealed())) {
+      return Long.MAX_VALUE;
+    }
+    long base = replicas.getFirst().replica.baseOffset();
+    return record == null
+        ? base
+        : replicas.stream()
+            .filter(held -> record.replicas().contains(held.store))
+            .map(Held::endOffset)
+            .sorted(Comparator.reverseOrder())
+            .skip(record.ackQuorum() - 1L)
+            .findFirst()
+            .orElse(base);
+  }
+
+  /// One epoch has one writer, and the writer of a segment that was not listed is only a guess.
+  private void shareWriterWithinEpochs() {
+    for (int i = 1; i < kept.size(); i++) {
+      SegmentRecord before = kept.get(i - 1);
+      SegmentRecord segment = kept.get(i);
+      if (before.epoch() == segment.epoch() && !before.writer().equals(segment.writer())) {
+        kept.set(
+            i,
+            new SegmentRecord(
+                segment.id(),
+                segment.epoch(),
+                segment.baseOffset(),
+                before.writer(),
+                before.replicas(),
+                before.ackQuorum(),
+                segment.state()));
+      }
+    }
+  }
+
+  private void quarantine(Held held, Cause cause, long from) {
+    if (held.hasRecords()) {
+      quarantined.add(held.quarantined(cause, topic.name(), from));
+    }
+  }
+
+  private void doubt(Risk risk, long from, long to) {
+    if (Math.max(from, logStart) < to) {
+      doubts.add(new Range(risk, Math.max(from, logStart), to));
+    }
+  }
+
+  private static long endOf(SegmentRecord segment) {
+    return ((SegmentState.Sealed) segment.state()).endOffset();
+  }
+
+  /// The highest offset that the partition is known to have reached.
+  long knownEnd() {
+    return knownEnd;
+  }
+
+  /// The stores of the last segment that is kept, which have the latest producer state.
+  List<ReplicaId> lastHolders() {
+    return kept.isEmpty() ? List.of() : ((SegmentState.Sealed) kept.getLast().state()).replicas();
+  }
+
+  List<Quarantined> quarantined() {
+    return quarantined;
+  }
+
+  /// The offsets from the log start up to `end` that no kept segment has.
+  private List<Hole> holes(long end) {
+    List<Hole> holes = new ArrayList<>();
+    long offset = logStart;
+    for (SegmentRecord segment : kept) {
+      if (offset < segment.baseOffset()) {
+        holes.add(new Hole(offset, segment.baseOffset()));
+      }
+      offset = endOf(segment);
+    }
+    if (offset < end) {
+      holes.add(new Hole(offset, end));
+    }
+    return holes;
+  }
+
+  /// The partition's record, with `open` as its last segment and a gap in each hole.
+  PartitionRecord continuedBy(SegmentRecord open, String reason) {
+    PVector<SegmentRecord> chain = TreePVector.from(kept).plus(open);
+    SegmentRecord first = chain.getFirst();
+    List<ForcedGap> earlier = listed == null ? List.of() : listed.gaps();
+    List<ForcedGap> gaps = new ArrayList<>();
+    earlier.stream()
+        .filter(gap -> gap.toOffset() <= Math.min(logStart, first.baseOffset()))
+        .forEach(gaps::add);
+    for (Hole hole : holes(open.baseOffset())) {
+      SegmentId before = segmentBefore(hole, first);
+      long offset = hole.from;
+      for (ForcedGap gap : earlier) {
+        if (gap.fromOffset() >= offset && gap.toOffset() <= hole.to) {
+          if (gap.fromOffset() > offset) {
+            gaps.add(new ForcedGap(before, offset, gap.fromOffset(), reason));
+          }
+          gaps.add(gap);
+          offset = gap.toOffset();
+        }
+      }
+      if (offset < hole.to) {
+        gaps.add(new ForcedGap(before, offset, hole.to, reason));
+      }
+    }
+    return new PartitionRecord(
+        id.index(),
+        Math.max(logStart, first.baseOffset()),
+        chain,
+        TreePVector.from(gaps),
+        listed != null && listed.chain().getFirst().id().equals(first.id())
+            ? listed.producersAtStart()
+            : null);
+  }
+
+  /// The segment that a hole's gap names.
+  private SegmentId segmentBefore(Hole hole, SegmentRecord first) {
+    return kept.stream()
+        .filter(segment -> endOf(segment) == hole.from)
+        .map(SegmentRecord::id)
+        .findFirst()
+        .orElse(bases.isEmpty() ? first.id() : bases.firstKey());
+  }
+
+  RecoveryReport.Partition report(long nextOffset) {
+    List<Range> ranges = new ArrayList<>(doubts);
+    holes(knownEnd).forEach(hole -> ranges.add(new Range(Risk.MISSING, hole.from, hole.to)));
+    ranges.sort(Comparator.comparingLong(Range::from));
+    ranges.add(new Range(Risk.UNKNOWN, knownEnd, nextOffset));
+    long records =
+        kept.stream().mapToLong(each -> endOf(each) - Math.max(logStart, each.baseOffset())).sum();
+    return new RecoveryReport.Partition(topic.name(), id, logStart, records, nextOffset, ranges);
+  }
+}
