@@ -1,10 +1,10 @@
 package io.floe.consensus.recovery;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import io.floe.consensus.replication.message.OffsetRange;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
-import io.floe.consensus.replication.message.OffsetRange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A replica in a surviving store, as its own files describe it. A store creates a replica only for
 /// a segment that the metadata log has committed, so this outranks any [MetadataCopy].
@@ -12,7 +12,7 @@ import io.floe.consensus.replication.message.OffsetRange;
 /// @param isSealed whether it has a footer, which proves that the segment was sealed at `end`
 /// @param damaged ranges below `end` that cannot be read, in order
 /// @param earlierEnds batch boundaries before `end` and before any damage, in order. A replica
-///     without a footer can be cut there if a later segment has taken its last offsets
+///   without a footer can be cut there if a later segment has taken its last offsets
 public record HeldReplica(
     SegmentId id,
     PartitionId partition,

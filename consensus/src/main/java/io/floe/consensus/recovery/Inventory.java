@@ -1,13 +1,16 @@
 package io.floe.consensus.recovery;
 
-import java.util.List;
-import java.util.Map;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.model.NodeId;
-import org.jspecify.annotations.Nullable;
-import io.floe.model.metadata.ReplicaId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.ReplicaId;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// What the data directory of a stopped node holds.
 ///
@@ -16,7 +19,7 @@ import java.util.TreeMap;
 /// @param logProblem why the log cannot be read, or empty
 /// @param isVerified whether the sealed replicas were read and checked
 /// @param replicas in id order
-/// @param unidentified replicas whose partition and offsets cannot be read
+/// @param unreadable replicas without a readable footer or descriptor, or without a readable record
 public record Inventory(
     ReplicaId store,
     @Nullable String clusterId,
@@ -24,10 +27,10 @@ public record Inventory(
     String logProblem,
     boolean isVerified,
     List<HeldReplica> replicas,
-    List<SegmentId> unidentified) {
+    List<SegmentId> unreadable) {
   public Inventory {
     replicas = List.copyOf(replicas);
-    unidentified = List.copyOf(unidentified);
+    unreadable = List.copyOf(unreadable);
   }
 
   public NodeId node() {
@@ -38,17 +41,22 @@ public record Inventory(
     return new MemberId(store.node(), store.incarnation());
   }
 
-  /// Whether both list the same store with the same records. Only damage may differ, because only
-  /// one of them may have looked for it.
-  public boolean hasSameRecords(Inventory other) {
-    return store.equals(other.store)
-        && unidentified.equals(other.unidentified)
-        && ends().equals(other.ends());
-  }
-
-  private Map<SegmentId, HeldReplica.End> ends() {
+  /// Whether a later inventory shows the same directory with the same records. Damage may differ,
+  /// because only one of the two may have looked for it.
+  public boolean isUnchangedIn(Inventory later) {
     Map<SegmentId, HeldReplica.End> ends = new TreeMap<>();
     replicas.forEach(replica -> ends.put(replica.id(), replica.end()));
-    return ends;
+    return store.equals(later.store)
+        && Objects.equals(clusterId, later.clusterId)
+        && segments().equals(later.segments())
+        && later.replicas.stream()
+            .allMatch(
+                replica -> replica.end().equals(ends.getOrDefault(replica.id(), replica.end())));
+  }
+
+  private Set<SegmentId> segments() {
+    Set<SegmentId> ids = new TreeSet<>(unreadable);
+    replicas.forEach(replica -> ids.add(replica.id()));
+    return ids;
   }
 }

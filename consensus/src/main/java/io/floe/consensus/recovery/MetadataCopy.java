@@ -1,22 +1,22 @@
 package io.floe.consensus.recovery;
 
 import io.floe.consensus.BrokenInvariant;
-import java.util.Comparator;
+import io.floe.consensus.metadata.replica.ReplicatedMetadata;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.Entry;
-import java.util.List;
-import io.floe.model.bytes.MalformedBytes;
-import io.floe.model.metadata.MetadataState;
-import org.jspecify.annotations.Nullable;
+import io.floe.consensus.raft.core.Membership;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.core.RaftCodec;
-import io.floe.consensus.metadata.replica.ReplicatedMetadata;
 import io.floe.consensus.raft.core.Snapshot;
-import io.floe.consensus.raft.core.Membership;
+import io.floe.model.bytes.MalformedBytes;
+import io.floe.model.metadata.MetadataState;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// The metadata as a surviving log or a backup has it. It may be stale, and a log's last entries may
-/// never have been committed: a log does not record which were.
+/// The metadata as a surviving log or a backup has it. It may be stale, and a log's last entries
+/// may never have been committed: a log does not record which were.
 ///
 /// @param index of its last entry
 /// @param term of that entry

@@ -1,15 +1,15 @@
 package io.floe.consensus.recovery;
 
-import java.util.stream.Collectors;
+import io.floe.consensus.raft.core.MemberId;
+import io.floe.consensus.raft.core.Membership;
+import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataLimits;
 import java.util.List;
 import java.util.Map;
-import io.floe.consensus.raft.core.MemberId;
-import io.floe.model.metadata.MetadataLimits;
-import io.floe.model.NodeId;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import io.floe.consensus.raft.core.Membership;
+import java.util.stream.Collectors;
 
 /// The copy of the metadata that a recovery starts from.
 ///
@@ -39,7 +39,8 @@ record MetadataSource(MetadataCopy copy, String name, Inventory voter) {
       StringBuilder message = new StringBuilder("no surviving directory has any metadata");
       input.survivors().stream()
           .filter(each -> !each.logProblem().isEmpty())
-          .forEach(each -> message.append(" (node " + each.node() + ": " + each.logProblem() + ")"));
+          .forEach(
+              each -> message.append(" (node " + each.node() + ": " + each.logProblem() + ")"));
       throw new RecoveryRefused(message + ": add another survivor, or a backup with --backup");
     }
     checkMajorityIsLost(input.survivors(), newest.copy.membership());
@@ -89,7 +90,8 @@ record MetadataSource(MetadataCopy copy, String name, Inventory voter) {
       throw new RecoveryRefused(
           owners.entrySet().stream()
               .map(owner -> owner.getValue() + " belongs to cluster " + owner.getKey())
-              .collect(Collectors.joining(", but ", "", ": leave out what is foreign or outdated")));
+              .collect(
+                  Collectors.joining(", but ", "", ": leave out what is foreign or outdated")));
     }
   }
 

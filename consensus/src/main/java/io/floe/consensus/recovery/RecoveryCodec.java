@@ -1,33 +1,34 @@
 package io.floe.consensus.recovery;
 
-import java.util.ArrayList;
-import java.util.function.BiConsumer;
-import io.floe.model.bytes.ByteReader;
-import io.floe.model.bytes.ByteWriter;
-import java.util.zip.CRC32C;
-import io.floe.model.bytes.FileEnvelope;
-import java.util.function.Function;
-import java.util.List;
-import io.floe.model.bytes.MalformedBytes;
 import io.floe.consensus.metadata.core.MetadataSnapshot;
-import io.floe.model.NodeId;
-import org.jspecify.annotations.Nullable;
-import io.floe.model.PartitionId;
+import io.floe.consensus.raft.core.Membership;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.core.RaftCodec;
-import io.floe.model.metadata.ReplicaId;
+import io.floe.consensus.recovery.HeldReplica.End;
+import io.floe.consensus.replication.message.OffsetRange;
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
-import io.floe.consensus.raft.core.Membership;
-import io.floe.consensus.recovery.HeldReplica.End;
-import io.floe.consensus.replication.message.OffsetRange;
+import io.floe.model.bytes.ByteReader;
+import io.floe.model.bytes.ByteWriter;
+import io.floe.model.bytes.FileEnvelope;
+import io.floe.model.bytes.MalformedBytes;
+import io.floe.model.metadata.ReplicaId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// The files that carry a recovery between machines. Each is a [FileEnvelope].
 ///
 /// ```
 /// inventory  i32 node, i64 store, optional text cluster id, optional copy, text log problem,
-///            u8 isVerified, list of replicas, list of i64 unidentified segment
+///            u8 isVerified, list of replicas, list of i64 unreadable segment
 /// replica    i64 segment, uuid topic, i32 partition, i32 epoch, i64 base offset, end, u8 isSealed,
 ///            list of damaged {i64 from, i64 to}, list of ends
 /// end        i64 offset, i64 digest
@@ -102,7 +103,7 @@ public final class RecoveryCodec {
     writeCopy(out, inventory.log());
     out.text(inventory.logProblem()).flag(inventory.isVerified());
     writeList(out, inventory.replicas(), RecoveryCodec::writeReplica);
-    writeList(out, inventory.unidentified(), (to, id) -> to.i64(id.value()));
+    writeList(out, inventory.unreadable(), (to, id) -> to.i64(id.value()));
   }
 
   private static Inventory readInventory(ByteReader in) {

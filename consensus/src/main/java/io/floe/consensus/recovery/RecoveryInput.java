@@ -1,8 +1,8 @@
 package io.floe.consensus.recovery;
 
+import io.floe.model.NodeId;
 import java.util.Comparator;
 import java.util.List;
-import io.floe.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that a [RecoveryPlan] is computed from. Every machine derives the same plan from it.

@@ -1,8 +1,8 @@
 package io.floe.consensus.recovery;
 
-import java.util.List;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.RecoveryReport;
+import java.util.List;
 
 /// How a cluster is recovered. Each survivor saves the replicas that the report quarantines, and
 /// then replaces its metadata log by `metadata`. In the other order, its next start would delete

@@ -1,35 +1,35 @@
 package io.floe.consensus.recovery;
 
-import java.util.ArrayList;
+import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.metadata.core.MetadataInvariants;
+import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.quorum.ClusterId;
+import io.floe.consensus.raft.core.MemberId;
+import io.floe.consensus.raft.core.Membership;
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.ProcessIncarnation;
+import io.floe.model.SegmentId;
+import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataLimits;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.RecoveryReport;
+import io.floe.model.metadata.RecoveryReport.Cause;
+import io.floe.model.metadata.RecoveryReport.Quarantined;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import io.floe.consensus.raft.core.MemberId;
-import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.metadata.core.MetadataInvariants;
-import io.floe.model.metadata.MetadataLimits;
-import io.floe.consensus.metadata.core.MetadataMachine;
-import io.floe.model.metadata.MetadataState;
 import java.util.NavigableMap;
-import io.floe.model.NodeId;
-import io.floe.model.metadata.NodeRecord;
-import org.pcollections.PVector;
-import io.floe.model.PartitionId;
-import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.ProcessIncarnation;
-import io.floe.model.metadata.RecoveryReport;
-import io.floe.model.metadata.ReplicaId;
-import io.floe.model.SegmentId;
-import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.SegmentState;
-import io.floe.model.TopicId;
-import io.floe.model.metadata.TopicRecord;
 import java.util.TreeMap;
+import org.pcollections.PVector;
 import org.pcollections.TreePVector;
-import io.floe.consensus.raft.core.Membership;
-import io.floe.model.metadata.RecoveryReport.Cause;
-import io.floe.model.metadata.RecoveryReport.Quarantined;
 
 /// Plans the recovery of a cluster from its surviving data directories and, optionally, a backup.
 ///
@@ -154,9 +154,9 @@ public final class RecoveryPlanner {
             found.quarantined(Cause.UNKNOWN_TOPIC, topic.toString(), replica.baseOffset()));
       }
     }
-    for (SegmentId id : survivor.unidentified()) {
+    for (SegmentId id : survivor.unreadable()) {
       draft.nextSegmentId = Math.max(draft.nextSegmentId, id.value() + 1);
-      quarantined.add(new Quarantined(survivor.node(), id, Cause.UNIDENTIFIED, null, -1, -1, -1));
+      quarantined.add(new Quarantined(survivor.node(), id, Cause.UNREADABLE, null, -1, -1, -1));
     }
   }
 

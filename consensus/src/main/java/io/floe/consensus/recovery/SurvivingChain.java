@@ -1,31 +1,31 @@
 package io.floe.consensus.recovery;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import io.floe.model.metadata.ForcedGap;
-import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import org.jspecify.annotations.Nullable;
-import org.pcollections.PVector;
-import io.floe.model.PartitionId;
-import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.ProcessIncarnation;
-import io.floe.model.metadata.RecoveryReport;
-import io.floe.model.metadata.ReplicaId;
-import io.floe.model.SegmentId;
-import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.SegmentState;
-import io.floe.model.metadata.TopicRecord;
-import java.util.TreeMap;
-import org.pcollections.TreePVector;
-import io.floe.model.metadata.WriterId;
 import io.floe.consensus.recovery.HeldReplica.End;
+import io.floe.model.PartitionId;
+import io.floe.model.ProcessIncarnation;
+import io.floe.model.SegmentId;
+import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.RecoveryReport;
 import io.floe.model.metadata.RecoveryReport.Cause;
 import io.floe.model.metadata.RecoveryReport.Quarantined;
 import io.floe.model.metadata.RecoveryReport.Range;
 import io.floe.model.metadata.RecoveryReport.Risk;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.model.metadata.WriterId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PVector;
+import org.pcollections.TreePVector;
 
 /// The segments of one partition that survive, and the holes between them.
 ///

@@ -1,9 +1,9 @@
 package io.floe.model.bytes;
 
-import java.util.Arrays;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
 
 /// The frame of a file that operators keep and copy between machines. It tells a file of another
 /// kind, a damaged file and a file of a later release apart.
@@ -18,11 +18,16 @@ import java.nio.charset.StandardCharsets;
 /// Every version keeps this frame, so the checksum is verified before the version is believed.
 ///
 /// @param name what the file is, for messages
-/// @param magic eight ASCII characters
+/// @param magic `FLOE` and four more ASCII characters
 /// @param version the only version that this release reads and writes
 public record FileEnvelope(String name, String magic, int version) {
-  private static final int MAGIC_BYTES = 8;
+  public static final int MAGIC_BYTES = 8;
   private static final int HEAD_BYTES = MAGIC_BYTES + 1;
+
+  /// Whether a file that starts with these bytes may be an envelope of any kind.
+  public static boolean isEnvelope(byte[] start) {
+    return new String(start, StandardCharsets.US_ASCII).startsWith("FLOE");
+  }
 
   public byte[] wrap(byte[] payload) {
     ByteBuffer file = ByteBuffer.allocate(HEAD_BYTES + payload.length + Integer.BYTES);

@@ -1,16 +1,16 @@
 package io.floe.model.metadata;
 
-import java.util.List;
 import io.floe.model.NodeId;
-import org.jspecify.annotations.Nullable;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What a recovery from the loss of the metadata majority keeps and may lose.
 ///
-/// An acknowledged record of a listed partition is readable at its offset afterwards, unless it lies
-/// below the partition's `deletedBelow` or in one of its `ranges`. Nothing is known of topics and
-/// partitions that are not listed.
+/// An acknowledged record of a listed partition is readable at its offset afterwards, unless it
+/// lies below the partition's `deletedBelow` or in one of its `ranges`. Nothing is known of topics
+/// and partitions that are not listed.
 ///
 /// @param source where the metadata came from, in words
 /// @param sourceIndex the last entry of the metadata log that the source contains
@@ -75,8 +75,8 @@ public record RecoveryReport(
 
   /// A replica whose files are saved outside the store.
   ///
-  /// @param topic the topic's name, or its id if the metadata lacks it; null if the replica does
-  ///     not identify itself, and then the numbers that follow are -1
+  /// @param topic the topic's name, or its id if the metadata lacks it; null for an unreadable
+  ///   replica, and then the numbers that follow are -1
   /// @param from the first offset that the recovered log does not take from this replica
   public record Quarantined(
       NodeId node,
@@ -99,7 +99,7 @@ public record RecoveryReport(
     TAIL_SUPERSEDED,
     /// Another survivor has a longer or undamaged replica.
     INCOMPLETE,
-    /// Its footer or descriptor cannot be read.
-    UNIDENTIFIED
+    /// Its footer, its descriptor or all its records cannot be read.
+    UNREADABLE
   }
 }
