@@ -97,6 +97,8 @@ public final class ClusterRecovery implements AutoCloseable {
     }
   }
 
+  /// Locks the directories and plans their recovery.
+  ///
   /// @param progress hears what is about to be done
   public static ClusterRecovery prepare(Request request, Consumer<String> progress)
       throws RecoveryException {

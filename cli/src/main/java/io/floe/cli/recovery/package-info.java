@@ -1,0 +1,5 @@
+/// `floe metadata backup` and `floe cluster recover`.
+@NullMarked
+package io.floe.cli.recovery;
+
+import org.jspecify.annotations.NullMarked;
