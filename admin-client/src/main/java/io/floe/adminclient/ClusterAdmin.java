@@ -1,9 +1,12 @@
 package io.floe.adminclient;
 
 import io.floe.actors.node.HostPort;
+import io.floe.adminclient.RemoteException.Kind;
 import io.floe.api.admin.ClusterHealth;
+import io.floe.api.admin.MetadataBackup;
 import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.api.admin.tunnel.ReportCodec;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,11 @@ import org.apache.kafka.common.Uuid;
 ///
 /// Thread-safety: any thread. Errors: every method throws [RemoteException] and nothing else.
 public final class ClusterAdmin {
+  /// Ten seconds in all, which outlasts the election of a leader.
+  private static final int BACKUP_ATTEMPTS = 20;
+
+  private static final Duration BACKUP_PAUSE = Duration.ofMillis(500);
+
   private final Admin admin;
   private final TunnelClient tunnel;
 
@@ -106,5 +114,32 @@ public final class ClusterAdmin {
   /// What is wrong with the cluster and what is safe to do, as the connected node sees it.
   public ClusterHealth health() {
     return tunnel.report("diagnose the cluster", AdminConfigs.DOCTOR, ReportCodec::decodeHealth);
+  }
+
+  /// Copies the metadata, with every change that completed before the call.
+  public MetadataBackup backupMetadata() {
+    String action = "back up the metadata";
+    for (int attempt = 0; attempt < BACKUP_ATTEMPTS; attempt++) {
+      try {
+        Optional<MetadataBackup> backup =
+            tunnel.report(action, AdminConfigs.BACKUP, ReportCodec::decodeBackup);
+        if (backup.isPresent()) {
+          return backup.get();
+        }
+        Thread.sleep(BACKUP_PAUSE);
+      } catch (RemoteException e) {
+        throw e.kind() == Kind.UNKNOWN_TOPIC
+            ? new RemoteException(
+                action + ": the node that answered runs a release without backups",
+                Kind.UNSUPPORTED,
+                e)
+            : e;
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new RemoteException(action + ": interrupted", Kind.INTERRUPTED, e);
+      }
+    }
+    throw new RemoteException(
+        action + ": the metadata quorum has no leader; 'floe doctor' says why", Kind.TIMEOUT);
   }
 }

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
 
 /// A connection to a cluster over Kafka's protocol, for tools. The clients that it hands out are
 /// usable until it is closed.
@@ -32,6 +33,11 @@ public final class ClusterConnection implements AutoCloseable {
   ///
   /// @param addresses as [BootstrapServers#parse] reads them
   public static ClusterConnection connect(String addresses) {
+    return connect(addresses, CALL_TIMEOUT);
+  }
+
+  /// Like [#connect(String)], for calls that may take longer than usual.
+  public static ClusterConnection connect(String addresses, Duration callTimeout) {
     BootstrapServers servers = BootstrapServers.parse(addresses);
     requireSomeoneListens(servers);
     // Kafka's producer and consumer load the same libraries.
@@ -40,15 +46,17 @@ public final class ClusterConnection implements AutoCloseable {
     Map<String, Object> settings = new HashMap<>();
     settings.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
     settings.put(AdminClientConfig.CLIENT_ID_CONFIG, "floe-tool");
-    settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) CALL_TIMEOUT.toMillis());
-    settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) CALL_TIMEOUT.toMillis());
+    settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) callTimeout.toMillis());
+    settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) callTimeout.toMillis());
     settings.put(AdminClientConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
     settings.put(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, false);
     Admin admin =
         RemoteFailures.translating("connect to " + bootstrap, () -> Admin.create(settings));
     ClusterConnection connection = new ClusterConnection(bootstrap, admin);
     try {
-      RemoteFailures.await("connect to " + bootstrap, admin.describeCluster().clusterId());
+      DescribeClusterOptions options =
+          new DescribeClusterOptions().timeoutMs((int) CALL_TIMEOUT.toMillis());
+      RemoteFailures.await("connect to " + bootstrap, admin.describeCluster(options).clusterId());
     } catch (RemoteException e) {
       connection.close();
       throw e.kind() == Kind.TIMEOUT

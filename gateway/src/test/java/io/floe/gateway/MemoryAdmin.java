@@ -12,10 +12,13 @@ import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.NodeStatus;
+import io.floe.consensus.raft.core.Membership;
+import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
@@ -23,6 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +70,13 @@ public final class MemoryAdmin implements MetadataQuorum {
   @Override
   public CompletionStage<?> awaitApplied(long version, Set<NodeId> nodes) {
     return CompletableFuture.completedStage(true);
+  }
+
+  @Override
+  public CompletionStage<Optional<MetadataCopy>> read() {
+    MetadataState state = log.metadata();
+    return CompletableFuture.completedStage(
+        Optional.of(new MetadataCopy(state.version(), 1, Membership.NONE, state)));
   }
 
   private CommandResult apply(MetadataCommand command) {

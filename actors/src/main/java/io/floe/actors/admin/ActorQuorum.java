@@ -6,8 +6,10 @@ import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.model.NodeId;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -48,5 +50,10 @@ record ActorQuorum(ActorRef<MetadataProtocol> actor, Scheduler scheduler)
         replyTo -> new MetadataProtocol.ChangeMembership(change, node, replyTo),
         CHANGE_TIMEOUT,
         scheduler);
+  }
+
+  @Override
+  public CompletionStage<Optional<MetadataCopy>> read() {
+    return AskPattern.ask(actor, MetadataProtocol.Read::new, TIMEOUT, scheduler);
   }
 }

@@ -5,7 +5,9 @@ import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.model.NodeId;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -18,6 +20,9 @@ public interface MetadataQuorum {
   CompletionStage<?> awaitApplied(long version, Set<NodeId> nodes);
 
   CompletionStage<ClusterView> describe();
+
+  /// Reads this node's metadata linearizably. Empty if no leader confirms the read.
+  CompletionStage<Optional<MetadataCopy>> read();
 
   CompletionStage<ClusterReply> change(ClusterChange change, NodeId node);
 }

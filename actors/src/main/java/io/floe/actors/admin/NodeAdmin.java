@@ -13,6 +13,7 @@ import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterView;
 import io.floe.api.admin.ConfigUpdate;
+import io.floe.api.admin.MetadataBackup;
 import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.PlannedMove;
 import io.floe.api.admin.Reassignment;
@@ -27,6 +28,7 @@ import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.LivenessView;
+import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -163,6 +165,24 @@ public final class NodeAdmin implements Admin {
         .describe()
         .handleAsync(
             (view, _) -> Reports.health(node.liveness(), view, node.status().get()), BACKGROUND);
+  }
+
+  @Override
+  public CompletionStage<Optional<MetadataBackup>> backupMetadata(Caller caller) {
+    return quorum.read().thenApplyAsync(read -> read.map(NodeAdmin::backup), BACKGROUND);
+  }
+
+  private static MetadataBackup backup(MetadataCopy copy) {
+    MetadataState state = copy.state();
+    return new MetadataBackup(
+        state.clusterId(),
+        System.currentTimeMillis(),
+        copy.index(),
+        copy.term(),
+        state.topicCount(),
+        state.partitionCount(),
+        state.segmentCount(),
+        copy.encodeState());
   }
 
   @Override

@@ -12,9 +12,11 @@ import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.Payload;
+import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataState;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,9 @@ public sealed interface MetadataProtocol {
 
   /// Raise the feature level if every node supports it. Any node accepts the request.
   record RaiseLevel(int level, ActorRef<LevelChanges.Result> replyTo) implements MetadataProtocol {}
+
+  /// Get the metadata with everything that is committed, or nothing if no leader confirms that.
+  record Read(ActorRef<Optional<MetadataCopy>> replyTo) implements MetadataProtocol {}
 
   /// If this node leads, transfer leadership to the live voter with the longest log.
   record HandOver(ActorRef<ClusterReply> replyTo) implements MetadataProtocol {}

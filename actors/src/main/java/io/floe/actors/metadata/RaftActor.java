@@ -21,6 +21,8 @@ import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.Entry;
 import io.floe.consensus.raft.core.GroupId;
 import io.floe.consensus.raft.core.MemberId;
+import io.floe.consensus.raft.core.Membership;
+import io.floe.consensus.raft.core.Outcome;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.core.RaftCore;
 import io.floe.consensus.raft.core.RaftEffect;
@@ -28,12 +30,14 @@ import io.floe.consensus.raft.core.RaftEvent;
 import io.floe.consensus.raft.core.RaftTrace;
 import io.floe.consensus.raft.core.Snapshot;
 import io.floe.consensus.raft.sessions.SessionResult;
+import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataState;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -89,6 +93,9 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
 
   /// The last entry that the node knows of. Entries are applied again after a failed write.
   private long reportedIndex;
+
+  /// The term of the last entry that `metadata` has applied.
+  private long appliedTerm;
 
   private long waitingLoggedNanos = System.nanoTime();
 
@@ -170,6 +177,7 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
       case MetadataProtocol.RaiseLevel raise ->
           member.levels().raise(raise.level(), raise.replyTo()::tell, now);
       case MetadataProtocol.GetStatus get -> views.request(get.replyTo(), now);
+      case MetadataProtocol.Read read -> read(read.replyTo());
       case MetadataProtocol.ViewAsked asked -> views.asked(asked);
       case MetadataProtocol.ViewTold told -> views.told(told);
       case MetadataProtocol.AwaitEverywhere await -> everywhere.await(await, now);
@@ -229,6 +237,25 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
 
   private static MembershipChanges.Reply reply(ActorRef<ClusterReply> replyTo) {
     return (isDone, message) -> replyTo.tell(new ClusterReply(isDone, message));
+  }
+
+  private void read(ActorRef<Optional<MetadataCopy>> replyTo) {
+    if (member.raft().core() == null) {
+      replyTo.tell(Optional.empty());
+      return;
+    }
+    member
+        .raft()
+        .request(
+            RaftEvent.Read::new,
+            outcome ->
+                replyTo.tell(
+                    outcome instanceof Outcome.ReadAt ? Optional.of(copy()) : Optional.empty()));
+  }
+
+  private MetadataCopy copy() {
+    return new MetadataCopy(
+        metadata.appliedIndex(), appliedTerm, Membership.NONE, metadata.state());
   }
 
   private void logRead(DurableState durable, long nowNanos) {
@@ -296,6 +323,7 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
 
   private void restore(Snapshot snapshot) {
     metadata.restore(snapshot);
+    appliedTerm = snapshot.lastTerm();
     snapshotter.restored(snapshot.lastIndex());
     if (snapshot.lastIndex() > reportedIndex) {
       reportedIndex = snapshot.lastIndex();
@@ -315,6 +343,7 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
 
   private void apply(Entry entry, List<AppliedEntry> report) {
     ReplicatedMetadata.Applied applied = metadata.apply(entry);
+    appliedTerm = entry.term();
     ActorRef<MetadataProtocol.Outcome> caller =
         member.proposals().applied(applied.command(), applied.result());
     if (entry.index() <= reportedIndex) {

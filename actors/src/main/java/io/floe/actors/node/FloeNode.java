@@ -129,6 +129,7 @@ public final class FloeNode implements AutoCloseable {
     FloeNode started = null;
     try {
       lock = DirectoryLock.acquire(settings.dataDir());
+      StoppedNode.requireNoPendingRecovery(settings.dataDir());
       NodeIdentity.requireNumber(settings);
       NodeIdentity found = NodeIdentity.loadOrMake(settings.dataDir(), settings.nodeId());
       prepareCodecs(settings.dataDir());
@@ -249,7 +250,14 @@ public final class FloeNode implements AutoCloseable {
     LogService service = null;
     try {
       TerminationDeadline.install(system);
-      join(Cluster.get(system), settings.seeds());
+      Cluster cluster = Cluster.get(system);
+      if (identity.clusterId() == null || settings.isAlone()) {
+        join(cluster, settings.seeds());
+      } else {
+        // The directory may belong to another cluster, or to one that has since been recovered.
+        // Pekko would admit its node all the same, and the members would count it.
+        var _ = identity.whenConfirmed().thenRun(() -> join(cluster, settings.seeds()));
+      }
       service = ready.get(startTimeout.toMillis(), TimeUnit.MILLISECONDS);
       return new FloeNode(
           identity,

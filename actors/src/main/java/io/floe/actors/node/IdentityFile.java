@@ -6,6 +6,8 @@ import io.floe.model.StoreIncarnation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /// The identity of a data directory, as it comes to be.
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class IdentityFile implements ClusterIdentity {
   private final Path dataDir;
   private final String store;
+  private final CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
   private volatile NodeIdentity identity;
 
   /// The identity of a directory with this store.
@@ -59,6 +62,16 @@ final class IdentityFile implements ClusterIdentity {
   @Override
   public void joined() {
     write(new NodeIdentity(identity.nodeId(), identity.clusterId(), store, 0));
+  }
+
+  @Override
+  public void confirmed() {
+    confirmed.complete(true);
+  }
+
+  /// Completes at the first [#confirmed()].
+  CompletionStage<Boolean> whenConfirmed() {
+    return confirmed;
   }
 
   @Override

@@ -67,6 +67,10 @@ public interface Admin {
   /// Reports what is wrong with the cluster, and which nodes are safe to stop.
   CompletionStage<ClusterHealth> health(Caller caller);
 
+  /// Copies the metadata, with every change that completed before the call. Empty if no leader of
+  /// the metadata quorum confirms that this node is up to date.
+  CompletionStage<Optional<MetadataBackup>> backupMetadata(Caller caller);
+
   /// Measures the disk usage of this node. The stage fails if the file system does not answer.
   CompletionStage<StoreUsage> storeUsage(Caller caller);
 

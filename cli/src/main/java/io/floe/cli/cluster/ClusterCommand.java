@@ -9,6 +9,7 @@ import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.TextTable;
+import io.floe.cli.recovery.RecoverCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Spec;
       ClusterCommand.Drain.class,
       RebalanceCommand.class,
       ForceSealCommand.class,
+      RecoverCommand.class,
     },
     footer = {"", "Examples:", "  floe cluster status", "  floe cluster drain 2"})
 public final class ClusterCommand implements Runnable {
@@ -43,8 +45,8 @@ public final class ClusterCommand implements Runnable {
     if (spec != null) {
       throw new ParameterException(
           spec.commandLine(),
-          "expected a subcommand: status, add-voter, remove-node, transfer-leader, drain, rebalance or"
-              + " force-seal");
+          "expected a subcommand: status, add-voter, remove-node, transfer-leader, drain, rebalance,"
+              + " force-seal or recover");
     }
   }
 

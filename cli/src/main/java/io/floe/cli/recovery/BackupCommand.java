@@ -1,22 +1,22 @@
 package io.floe.cli.recovery;
 
-import io.floe.cli.options.BootstrapOption;
-import io.floe.adminclient.ClusterConnection;
-import picocli.CommandLine.Command;
-import io.floe.cli.output.CommandFailure;
-import io.floe.actors.node.DurableFiles;
-import java.time.Duration;
-import io.floe.cli.options.HelpOption;
-import java.io.IOException;
-import java.time.Instant;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.floe.actors.node.DurableFiles;
+import io.floe.adminclient.ClusterConnection;
 import io.floe.api.admin.MetadataBackup;
+import io.floe.cli.options.BootstrapOption;
+import io.floe.cli.options.HelpOption;
+import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.Json;
+import io.floe.cli.output.StandardOutput;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import java.nio.file.Path;
-import io.floe.cli.output.StandardOutput;
-import io.floe.cli.output.Json;
 
 /// `floe metadata backup`.
 @Command(

@@ -1,10 +1,10 @@
 package io.floe.cli.recovery;
 
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import io.floe.cli.options.HelpOption;
-import picocli.CommandLine.Mixin;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 

@@ -1,25 +1,25 @@
 package io.floe.cli.recovery;
 
-import java.util.ArrayList;
 import io.floe.actors.node.ClusterRecovery;
-import picocli.CommandLine.Command;
-import io.floe.cli.output.CommandFailure;
-import io.floe.cli.options.HelpOption;
-import io.floe.cli.output.Json;
-import java.util.List;
-import io.floe.model.metadata.MetadataLimits;
-import picocli.CommandLine.Mixin;
-import io.floe.model.NodeId;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import picocli.CommandLine.Option;
-import java.nio.file.Path;
+import io.floe.actors.node.ClusterRecovery.Stage;
 import io.floe.actors.node.RecoveryException;
-import io.floe.model.metadata.RecoveryReport;
-import java.util.SortedMap;
+import io.floe.cli.options.HelpOption;
+import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
-import io.floe.actors.node.ClusterRecovery.Stage;
+import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataLimits;
+import io.floe.model.metadata.RecoveryReport;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /// `floe cluster recover`.
 @Command(
@@ -230,7 +230,8 @@ public final class RecoverCommand implements Runnable {
 
   private List<String> nextSteps(ClusterRecovery recovery, Stage found) {
     if (recovery.stage() == Stage.INTERRUPTED) {
-      return List.of("This recovery was interrupted. To finish it, add --accept-loss and --reason.");
+      return List.of(
+          "This recovery was interrupted. To finish it, add --accept-loss and --reason.");
     }
     if (recovery.stage() == Stage.PLANNED) {
       Path file = planToSave == null ? plan : planToSave;

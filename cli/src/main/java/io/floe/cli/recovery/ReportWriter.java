@@ -1,26 +1,26 @@
 package io.floe.cli.recovery;
 
-import java.util.ArrayList;
-import java.io.ByteArrayOutputStream;
-import java.util.stream.Collectors;
-import java.util.function.Consumer;
-import java.util.EnumSet;
-import java.io.IOException;
-import io.floe.cli.output.Json;
 import com.fasterxml.jackson.core.JsonGenerator;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import io.floe.model.NodeId;
-import io.floe.model.metadata.RecoveryReport;
-import java.util.Set;
+import io.floe.actors.node.ClusterRecovery.Stage;
+import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.TextTable;
-import io.floe.actors.node.ClusterRecovery.Stage;
+import io.floe.model.NodeId;
+import io.floe.model.metadata.RecoveryReport;
 import io.floe.model.metadata.RecoveryReport.Partition;
 import io.floe.model.metadata.RecoveryReport.Quarantined;
 import io.floe.model.metadata.RecoveryReport.Range;
 import io.floe.model.metadata.RecoveryReport.Risk;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// Prints a [RecoveryReport] as text or JSON.
 ///
@@ -93,7 +93,9 @@ record ReportWriter(RecoveryReport report, boolean isKept) {
   }
 
   private static String range(Range range) {
-    return (range.risk() == Risk.UNKNOWN ? "from " + range.from() : offsets(range.from(), range.to()))
+    return (range.risk() == Risk.UNKNOWN
+            ? "from " + range.from()
+            : offsets(range.from(), range.to()))
         + " "
         + word(range.risk());
   }
@@ -109,7 +111,8 @@ record ReportWriter(RecoveryReport report, boolean isKept) {
       case UNCONFIRMED ->
           "kept and readable. If the survivor was cut off before the loss, the last of these may"
               + " never have been acknowledged, and other records may have had their offsets.";
-      case UNKNOWN -> "the survivors know nothing from here on; whatever was written there is lost.";
+      case UNKNOWN ->
+          "the survivors know nothing from here on; whatever was written there is lost.";
     };
   }
 

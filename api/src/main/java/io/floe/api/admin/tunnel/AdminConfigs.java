@@ -16,6 +16,7 @@ public final class AdminConfigs {
 
   public static final String DOCTOR = "floe:doctor";
   public static final String REBALANCE = "floe:rebalance";
+  public static final String BACKUP = "floe:backup";
 
   /// Followed by the name of a topic.
   public static final String SEGMENTS_OF = "floe:segments:";

@@ -2,6 +2,7 @@ package io.floe.api.admin.tunnel;
 
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterHealth.Finding;
+import io.floe.api.admin.MetadataBackup;
 import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.PlannedMove;
 import io.floe.api.admin.ReplicaCheck;
@@ -13,15 +14,18 @@ import io.floe.api.admin.TopicSegments.State;
 import io.floe.api.admin.VerificationReport;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
+import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -388,5 +392,20 @@ public final class ReportCodec {
 
   private static IllegalArgumentException unknown(String... fields) {
     return new IllegalArgumentException("unexpected '" + String.join(" ", fields) + "'");
+  }
+
+  /// The backup's file in base64, or nothing if there is none.
+  public static String encodeBackup(Optional<MetadataBackup> backup) {
+    return backup.map(taken -> Base64.getEncoder().encodeToString(taken.encode())).orElse("");
+  }
+
+  public static Optional<MetadataBackup> decodeBackup(String text) {
+    try {
+      return text.isEmpty()
+          ? Optional.empty()
+          : Optional.of(MetadataBackup.decode(Base64.getDecoder().decode(text)));
+    } catch (MalformedBytes malformed) {
+      throw new IllegalArgumentException(malformed.getMessage(), malformed);
+    }
   }
 }

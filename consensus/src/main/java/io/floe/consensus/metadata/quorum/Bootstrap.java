@@ -204,7 +204,9 @@ public final class Bootstrap {
     }
     String found = answer.clusterId();
     if (found != null) {
-      return ownClusterId == null || ownClusterId.equals(found)
+      return ownClusterId == null
+              || ownClusterId.equals(found)
+              || ClusterId.succeeds(found, ownClusterId)
           ? new Decision.Begin(found, List.of(new DurableEvent.HardState(1, null)))
           : new Decision.Refuse(QuorumPolicy.otherCluster(answer.from(), found, ownClusterId));
     }

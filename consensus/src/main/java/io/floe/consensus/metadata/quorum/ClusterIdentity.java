@@ -19,6 +19,10 @@ public interface ClusterIdentity {
   /// Records that the log has been started.
   void joined();
 
+  /// Notes that the cluster still has this id: one of its nodes has answered, or this node has
+  /// caught up. It is not stored, and may be repeated.
+  default void confirmed() {}
+
   /// The commit index at which this node first saw itself as a member, or 0.
   long memberAt();
 

@@ -3,6 +3,7 @@ package io.floe.consensus.metadata.quorum;
 import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
+import io.floe.consensus.raft.core.GroupId;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Outcome;
 import io.floe.consensus.raft.core.RaftCore;
@@ -175,6 +176,7 @@ final class JoinProtocol {
           isReading = false;
           if (outcome instanceof Outcome.ReadAt) {
             isCaughtUp = true;
+            identity.confirmed();
             host.caughtUp();
           }
         });
@@ -234,11 +236,22 @@ final class JoinProtocol {
     if (settings.setup().levels().contains(answer.missingLevel())) {
       return; // Meant for the older release that ran at this address before.
     }
+    String clusterId = identity.clusterId();
+    String theirs = answer.clusterId();
+    if (ClusterId.succeeds(clusterId, theirs)) {
+      return; // The sender missed a recovery. It is refused, and cannot refuse this node.
+    }
     if (bootstrap != null) {
       bootstrap.answered(answer);
       tryBootstrap();
+    } else if (theirs != null && ClusterId.succeeds(theirs, clusterId)) {
+      missedRecovery(theirs);
+      return;
     } else if (answer.isFatal()) {
       host.failed(answer.problem());
+    }
+    if (theirs != null && theirs.equals(clusterId) && !answer.isFatal()) {
+      identity.confirmed();
     }
     if (answer.problem().isEmpty()) {
       peers.learn(answer.self().node(), answer.from(), nowNanos);
@@ -248,7 +261,40 @@ final class JoinProtocol {
     }
   }
 
+  /// A wiped node that was started before the recovery has only taken the cluster's previous id, so
+  /// it can take the new one. Any other node has state that the recovered cluster must not see.
+  private void missedRecovery(String recoveredId) {
+    RaftCore core = raft.core();
+    if (core == null) {
+      return; // The log is being read; the next probe asks again.
+    }
+    if (core.term() > 1 || core.lastIndex() > 0) {
+      host.failed(QuorumPolicy.recovered(recoveredId));
+      return;
+    }
+    raft.stop();
+    obstacle = "";
+    identity.joining(recoveredId);
+    DurableState unchanged = new DurableState();
+    unchanged.apply(new DurableEvent.HardState(1, null));
+    startRaft(unchanged);
+  }
+
   // ---- other nodes
+
+  /// Rejects a Raft message of another cluster, whose sender must not be taken for a member with
+  /// the same node id. Returns whether it did.
+  boolean rejectsOtherCluster(GroupId group, String address) {
+    String clusterId = identity.clusterId();
+    if (clusterId == null || group.equals(ClusterId.group(clusterId))) {
+      return false;
+    }
+    if (ClusterId.succeeds(clusterId, ClusterId.of(group.value()))) {
+      // Voters that were only cut off have a leader, so they send no probes.
+      answer(address, clusterId, QuorumPolicy.recovered(clusterId), true);
+    }
+    return true;
+  }
 
   void probed(QuorumMessage.Probe probe, long nowNanos) {
     if (probe.self().equals(settings.self()) && probe.from().equals(settings.address())) {

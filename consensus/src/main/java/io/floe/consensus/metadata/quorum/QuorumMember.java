@@ -136,7 +136,8 @@ public final class QuorumMember<A> {
       return;
     }
     MemberId sender = message.header().from();
-    if (!join.rejectsDuplicate(sender, from, nowNanos)) {
+    if (!join.rejectsOtherCluster(message.header().group(), from)
+        && !join.rejectsDuplicate(sender, from, nowNanos)) {
       peers.heard(sender.node(), from, nowNanos);
       changes.heard(sender.node());
       raft.queue(new RaftEvent.Received(message));

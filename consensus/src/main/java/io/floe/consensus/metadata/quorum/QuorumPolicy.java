@@ -55,6 +55,10 @@ final class QuorumPolicy {
   /// @param isKnownAlive whether it heard from that node recently
   static Verdict judge(
       Asked asked, Asker asker, @Nullable String knownAddress, boolean isKnownAlive) {
+    if (ClusterId.succeeds(asked.clusterId(), asker.clusterId())) {
+      // A node that has never been a member may have nothing yet, and then follows by itself.
+      return new Verdict(recovered(asked.clusterId()), asker.memberAt() > 0, false);
+    }
     if (asker.clusterId() != null && !asked.clusterId().equals(asker.clusterId())) {
       return new Verdict(
           otherCluster(asked.address(), asked.clusterId(), asker.clusterId()), true, false);
@@ -125,6 +129,14 @@ final class QuorumPolicy {
         + (level > levels.highest()
             ? ": start this node with a newer release"
             : ": finalize the cluster's previous upgrade before you install this release");
+  }
+
+  /// The error for a node whose data directory took no part in its cluster's recovery.
+  static String recovered(String clusterId) {
+    return "the cluster was recovered as cluster "
+        + clusterId
+        + " without this data directory, which can no longer be used and is left as it is: move it"
+        + " away, and start this node with an empty one";
   }
 
   static String otherCluster(String address, String theirs, String own) {

@@ -71,6 +71,8 @@ final class AdminTunnel {
     return switch (name) {
       case AdminConfigs.DOCTOR ->
           admin.health(caller).thenApply(ReportCodec::encodeHealth).thenApply(Optional::of);
+      case AdminConfigs.BACKUP ->
+          admin.backupMetadata(caller).thenApply(ReportCodec::encodeBackup).thenApply(Optional::of);
       case AdminConfigs.REBALANCE ->
           admin.planRebalance(caller).thenApply(ReportCodec::encodeMoves).thenApply(Optional::of);
       default -> CompletableFuture.completedStage(Optional.empty());
