@@ -23,6 +23,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 public final class OfflineLog {
   private OfflineLog() {}
 
+  /// Returns what the log holds.
+  ///
   /// @param config the node's, with the directories of its journal and snapshot store
   public static DurableState read(Config config) throws IOException {
     return run(config, List.of());
