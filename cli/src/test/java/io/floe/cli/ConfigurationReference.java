@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /// keys nor which keys share a comment. A key without a comment shares that of the key before it.
 final class ConfigurationReference {
   private static final List<String> MODULES =
-      List.of("actors", "gateway", "server", "streams", "journal");
+      List.of("cli", "actors", "gateway", "server", "streams", "journal");
 
   private static final Pattern SECTION = Pattern.compile("([\\w.-]+) \\{");
   private static final Pattern SETTING = Pattern.compile("([\\w.-]+) = (.*)");
@@ -29,9 +29,9 @@ final class ConfigurationReference {
 
       <!-- Generated from the reference.conf files by `./floe dev docs`. Do not edit. -->
 
-      Set a node's settings with `floe start --set KEY=VALUE`, and an application's in its
-      `application.conf`. Sizes take suffixes such as `KiB` and `MiB`; durations take `ms`, `s`, `m`,
-      `h` and `d`. Topic settings are in [Kafka compatibility](kafka-compatibility.md).
+      A node takes its settings from a [file, variables or options](../operating/configure.md), and an
+      application from its `application.conf`. Sizes take suffixes such as `KiB` and `MiB`; durations
+      take `ms`, `s`, `m`, `h` and `d`. Topic settings are in [Kafka compatibility](kafka-compatibility.md).
       """;
 
   private record Row(List<String> keys, List<String> defaults, String description) {}
@@ -57,7 +57,7 @@ final class ConfigurationReference {
       Matcher setting = SETTING.matcher(line);
       if (section.matches()) {
         path.add(section.group(1));
-        sections.put(String.join(".", path), new ArrayList<>());
+        sections.putIfAbsent(String.join(".", path), new ArrayList<>());
         introductions.put(String.join(".", path), String.join("\n", comment));
       } else if (line.equals("}")) {
         path.removeLast();

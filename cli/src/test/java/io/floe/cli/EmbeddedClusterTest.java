@@ -2,11 +2,12 @@ package io.floe.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
+import io.floe.actors.node.NodeConfig;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.TopicDescription;
-import io.floe.cli.start.ConfigOverrides;
 import io.floe.cli.start.RunningNode;
 import io.floe.client.Consumer;
 import io.floe.client.ConsumerRecord;
@@ -23,7 +24,6 @@ import io.floe.model.NodeId;
 import io.floe.server.ServerSettings;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +56,7 @@ final class EmbeddedClusterTest {
                 false,
                 anyPort,
                 true,
-                ConfigOverrides.apply(Map.of()))
+                NodeConfig.of(ConfigFactory.empty()))
             .withKafka(anyPort));
   }
 

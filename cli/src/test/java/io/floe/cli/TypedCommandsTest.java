@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.HostPort;
+import io.floe.actors.node.NodeConfig;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
 import io.floe.adminclient.GroupDescription.Progress;
 import io.floe.adminclient.ProduceOptions;
 import io.floe.adminclient.RemoteProducer;
 import io.floe.cli.output.ExitCodes;
-import io.floe.cli.start.ConfigOverrides;
 import io.floe.cli.start.RunningNode;
 import io.floe.server.ServerSettings;
 import java.nio.file.Files;
@@ -52,7 +53,7 @@ final class TypedCommandsTest {
                     false,
                     any,
                     true,
-                    ConfigOverrides.apply(Map.of()))
+                    NodeConfig.of(ConfigFactory.empty()))
                 .withKafka(any)
                 .withNative(ServerSettings.OFF));
     log = ClusterConnection.connect(node.ready().kafka());

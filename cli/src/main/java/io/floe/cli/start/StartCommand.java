@@ -3,26 +3,20 @@ package io.floe.cli.start;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeRejoinException;
 import io.floe.actors.node.NodeStartException;
+import io.floe.cli.config.NodeOptions;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.ExitCodes;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.process.ReadyLine;
 import io.floe.server.ServerSettings;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /// `floe start`: a node in this process, until a signal ends it.
 @Command(
@@ -34,10 +28,14 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  floe start",
+      "  floe start --config /etc/floe/floe.conf",
       "  floe start --data-dir /var/lib/floe --kafka 0.0.0.0:9092",
       "  floe start --native 0.0.0.0:9094",
       "  floe start --kafka 127.0.0.1:0 --set floe.store.io=file_channel",
       "  floe start --walrus 127.0.0.1:9091",
+      "",
+      "Precedence: options, --set, FLOE_SET_... variables, the file, defaults.",
+      "'floe config check' shows the result. A mistake in it gives exit code 2.",
       "",
       "The READY line on standard output holds a JSON object: nodeId, kafka, cluster,",
       "data, dataDir, io (io_uring or file_channel), native unless that is off, and",
@@ -50,87 +48,7 @@ public final class StartCommand implements Callable<Integer> {
 
   @Mixin HelpOption help = new HelpOption();
 
-  @Option(
-      names = {"-d", "--data-dir"},
-      paramLabel = "DIR",
-      defaultValue = "${env:FLOE_DATA_DIR:-data}",
-      description = "The data directory (default: $FLOE_DATA_DIR or ./data).")
-  Path dataDir = Path.of("data");
-
-  @Option(
-      names = "--node-id",
-      paramLabel = "N",
-      description =
-          "Id of a new node; required with --seeds (default: the id in the data"
-              + " directory, or 1).")
-  @Nullable Integer nodeId;
-
-  @Option(
-      names = "--kafka",
-      paramLabel = "HOST:PORT",
-      description =
-          "The Kafka listener; port 0 picks a free port (default:"
-              + " floe.gateway.listen-host and listen-port, which are 127.0.0.1:9092).")
-  @Nullable HostPort kafka;
-
-  @Option(
-      names = "--walrus",
-      paramLabel = "HOST:PORT",
-      description = "The Walrus listener (default: floe.walrus.listen, which is off).")
-  @Nullable HostPort walrus;
-
-  @Option(
-      names = "--native",
-      paramLabel = "HOST:PORT",
-      description =
-          "The native listener, for Pekko Streams clients and for streams inside other"
-              + " nodes, or 'off' (default: floe.native.listen, or a free port on the host of"
-              + " --cluster).")
-  @Nullable String nativeClients;
-
-  @Option(
-      names = "--cluster",
-      paramLabel = "HOST:PORT",
-      defaultValue = "127.0.0.1:25520",
-      description =
-          "The Pekko Cluster address, for membership and metadata (default:"
-              + " ${DEFAULT-VALUE}).")
-  HostPort cluster = new HostPort("127.0.0.1", 25520);
-
-  @Option(
-      names = "--data",
-      paramLabel = "HOST:PORT",
-      description =
-          "The UDP address for replication (default: a free port on the host of" + " --cluster).")
-  @Nullable HostPort data;
-
-  @Option(
-      names = "--seeds",
-      paramLabel = "HOST:PORT[,HOST:PORT...]",
-      description =
-          "The --cluster addresses of the cluster's first nodes, in the same order on"
-              + " every node (default: none, a single-node cluster).")
-  List<String> seedLists = new ArrayList<>();
-
-  @Option(
-      names = "--rack",
-      paramLabel = "NAME",
-      description =
-          "Failure domain of the node; replicas are spread over racks (default: floe.node.rack).")
-  @Nullable String rack;
-
-  @Option(
-      names = "--found-cluster",
-      description =
-          "Found a new cluster even if some seeds are unreachable. Use it only if no seed"
-              + " belongs to a cluster yet.")
-  boolean foundCluster;
-
-  @Option(
-      names = "--set",
-      paramLabel = "KEY=VALUE",
-      description = "Override a setting (docs/reference/configuration.md); may be repeated.")
-  Map<String, String> overrides = new LinkedHashMap<>();
+  @Mixin NodeOptions options = new NodeOptions();
 
   private static final Duration START_PAUSE = Duration.ofSeconds(5);
 
@@ -162,43 +80,7 @@ public final class StartCommand implements Callable<Integer> {
   }
 
   ServerSettings settings() {
-    if (nodeId != null && nodeId < 1) {
-      throw CommandFailure.usage("--node-id " + nodeId + ": must be at least 1");
-    }
-    if (rack != null) {
-      overrides.put("floe.node.rack", rack);
-    }
-    ServerSettings settings =
-        new ServerSettings(
-            dataDir.toAbsolutePath().normalize(),
-            nodeId,
-            cluster,
-            seeds(),
-            foundCluster,
-            data == null ? new HostPort(cluster.host(), 0) : data,
-            true,
-            ConfigOverrides.apply(overrides));
-    settings = kafka == null ? settings : settings.withKafka(kafka);
-    settings = walrus == null ? settings : settings.withWalrus(walrus.toString());
-    return nativeClients == null ? settings : settings.withNative(checkedNative(nativeClients));
-  }
-
-  private static String checkedNative(String listen) {
-    try {
-      return listen.isEmpty() || listen.equals(ServerSettings.OFF)
-          ? listen
-          : HostPort.parse(listen).toString();
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.usage("--native: " + e.getMessage() + ", nor " + ServerSettings.OFF);
-    }
-  }
-
-  List<HostPort> seeds() {
-    try {
-      return seedLists.stream().flatMap(list -> HostPort.parseList(list).stream()).toList();
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.usage("--seeds: " + e.getMessage());
-    }
+    return options.load().server();
   }
 
   /// A node that the cluster removed, after a long pause say, comes back in the same process, on

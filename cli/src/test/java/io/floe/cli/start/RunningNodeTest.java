@@ -25,8 +25,6 @@ import picocli.CommandLine;
 /// What `floe start` makes of its command line, in this process.
 @Timeout(120)
 final class RunningNodeTest {
-  private static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
-
   @TempDir Path dir;
 
   private static StartCommand parse(String... arguments) {
@@ -36,10 +34,9 @@ final class RunningNodeTest {
   }
 
   private RunningNode start(String... arguments) {
-    StartCommand start = parse(arguments);
-    start.dataDir = dir;
-    start.cluster = ANY_PORT;
-    return RunningNode.start(start.settings());
+    Stream<String> own = Stream.of("--data-dir", dir.toString(), "--cluster", "127.0.0.1:0");
+    String[] all = Stream.concat(Stream.of(arguments), own).toArray(String[]::new);
+    return RunningNode.start(parse(all).settings());
   }
 
   @Test
@@ -67,10 +64,13 @@ final class RunningNodeTest {
 
   @Test
   void readsSeedsWithSpacesAndATrailingCommaButNotAnEmptyList() {
-    assertThat(parse("start", "--seeds", "a:1, [::1]:2, ", "--seeds", "c:3").seeds())
+    assertThat(
+            parse("start", "--node-id", "1", "--seeds", "a:1, [::1]:2, ", "--seeds", "c:3")
+                .settings()
+                .seeds())
         .map(HostPort::toString)
         .containsExactly("a:1", "[::1]:2", "c:3");
-    assertThatThrownBy(() -> parse("start", "--seeds", " ").seeds())
+    assertThatThrownBy(() -> parse("start", "--seeds", " ").settings())
         .hasMessageStartingWith("--seeds: ");
   }
 

@@ -1,0 +1,94 @@
+package io.floe.cli.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValue;
+import io.floe.actors.node.HostPort;
+import io.floe.server.ServerSettings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The keys behind the options of `floe start`, and the [ServerSettings] that they make.
+final class StartSettings {
+  static final String DATA_DIR = "floe.node.data-dir";
+  static final String NODE_ID = "floe.node.id";
+  static final String CLUSTER = "floe.cluster.listen";
+  static final String SEEDS = "floe.cluster.seeds";
+  static final String FOUND = "floe.cluster.found";
+  static final String DATA = "floe.replication.listen";
+  static final String NATIVE = "floe.native.listen";
+  static final String WALRUS = "floe.walrus.listen";
+
+  private static final Set<String> OFF = Set.of("", ServerSettings.OFF);
+
+  private StartSettings() {}
+
+  /// @param config whole, of values that have passed [#check]
+  static ServerSettings read(Config config) {
+    HostPort cluster = HostPort.parse(config.getString(CLUSTER));
+    String data = config.getString(DATA);
+    String walrus = config.getString(WALRUS);
+    return new ServerSettings(
+            Path.of(config.getString(DATA_DIR)).toAbsolutePath().normalize(),
+            nodeId(config.getString(NODE_ID)),
+            cluster,
+            seeds(config.getStringList(SEEDS)),
+            config.getBoolean(FOUND),
+            data.isEmpty() ? new HostPort(cluster.host(), 0) : HostPort.parse(data),
+            true,
+            config)
+        .withWalrus(OFF.contains(walrus) ? "" : HostPort.parse(walrus).toString());
+  }
+
+  /// Checks the form of one value, which has the type of its default.
+  ///
+  /// @throws IllegalArgumentException with what is wrong, without the key
+  static void check(String key, ConfigValue value) {
+    Config one = value.atKey("it");
+    switch (key) {
+      case DATA_DIR -> {
+        if (one.getString("it").isBlank()) {
+          throw new IllegalArgumentException("the data directory must not be empty");
+        }
+      }
+      case NODE_ID -> nodeId(one.getString("it"));
+      case CLUSTER -> HostPort.parse(one.getString("it"));
+      case SEEDS -> seeds(one.getStringList("it"));
+      case DATA -> {
+        if (!one.getString("it").isEmpty()) {
+          HostPort.parse(one.getString("it"));
+        }
+      }
+      case NATIVE, WALRUS -> requireAddressOrOff(one.getString("it"));
+      default -> {}
+    }
+  }
+
+  private static @Nullable Integer nodeId(String text) {
+    if (text.isEmpty()) {
+      return null;
+    }
+    if (!text.matches("\\d{1,10}")
+        || Long.parseLong(text) < 1
+        || Long.parseLong(text) > Integer.MAX_VALUE) {
+      throw new IllegalArgumentException(
+          "'" + text + "' is not a whole number from 1 to " + Integer.MAX_VALUE);
+    }
+    return Integer.valueOf(text);
+  }
+
+  private static List<HostPort> seeds(List<String> lists) {
+    return lists.stream().flatMap(list -> HostPort.parseList(list).stream()).toList();
+  }
+
+  private static void requireAddressOrOff(String listen) {
+    try {
+      if (!OFF.contains(listen)) {
+        HostPort.parse(listen);
+      }
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(e.getMessage() + ", nor " + ServerSettings.OFF, e);
+    }
+  }
+}
