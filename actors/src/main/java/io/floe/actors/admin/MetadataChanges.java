@@ -220,6 +220,7 @@ final class MetadataChanges {
           case UNKNOWN_NODE -> Reason.UNKNOWN_NODE;
           case CONFLICT -> Reason.CONFLICT;
           case LIMIT_REACHED -> Reason.LIMIT_REACHED;
+          case INVALID_ASSIGNMENT -> Reason.INVALID_REQUEST;
           case NOT_STORED -> Reason.NOT_STORED;
         };
     return new AdminResult.Refused(reason, TopicConfigNames.withSuggestion(refusal.message()));

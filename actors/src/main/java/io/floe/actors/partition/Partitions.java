@@ -82,6 +82,7 @@ public final class Partitions {
         case MetadataEvent.NodeRegistered registered -> {}
         case MetadataEvent.NodeUnregistered unregistered -> {}
         case MetadataEvent.NodeDrainingSet set -> {}
+        case MetadataEvent.ReplicasAssigned assigned -> {}
         case MetadataEvent.ProducerIdsAllocated allocated -> {}
         case MetadataEvent.GroupConfigsAltered altered -> {}
       }

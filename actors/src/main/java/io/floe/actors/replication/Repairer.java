@@ -285,7 +285,9 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     beginCopies(now);
     remove(plan.removals());
     for (RollWanted wantedRoll : plan.rolls()) {
-      roll(wantedRoll.partition(), wantedRoll.segment(), wantedRoll.why().toString(), null);
+      if (isCalm || wantedRoll.why() != RollWanted.Why.PREFERRED_LEADER) {
+        roll(wantedRoll.partition(), wantedRoll.segment(), wantedRoll.why().toString(), null);
+      }
     }
     boolean isDraining = state.nodes().stream().anyMatch(node -> node.isDraining());
     if (isDraining || isCalm) {

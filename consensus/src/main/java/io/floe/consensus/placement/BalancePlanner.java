@@ -7,6 +7,7 @@ import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// Makes a [BalancePlan]: first leaders off nodes that drain, then leaders, then open copies.
 ///
 /// A leader moves only to a live replica of its segment, which has the data at hand. A new node is
-/// in no replica set: it gets copies first, and leaders when it has them.
+/// in no replica set: it gets copies first, and leaders when it has them. A partition with
+/// preferred replicas counts as load, but moves only off a node that drains.
 final class BalancePlanner {
   private final LivenessView livenessView;
   private final MetadataState metadata;
@@ -31,9 +33,6 @@ final class BalancePlanner {
   private final SuccessorPlanner successors;
   private final List<NodeRecord> takers;
   private final List<BalancePlan.Move> moves = new ArrayList<>();
-
-  /// Who is to write next: those that are to be spared last, else whoever has the fewest leaders.
-  private final Comparator<NodeRecord> lightestFirst;
 
   /// Of every registered node; changed as moves are decided.
   private final TreeMap<NodeId, Integer> leaders = new TreeMap<>();
@@ -44,8 +43,10 @@ final class BalancePlanner {
 
   /// A partition whose open segment a live node writes.
   ///
-  /// @param isPinned whether its writer stays unless its node drains: the partition is internal
-  private record Led(PartitionId id, SegmentRecord last, boolean isPinned) {}
+  /// @param isPinned whether its writer stays unless its node drains: the partition is internal or
+  ///   has preferred replicas
+  private record Led(
+      PartitionId id, SegmentRecord last, boolean isPinned, ReplicaAssignment assignment) {}
 
   BalancePlanner(LivenessView livenessView, BalancePlan.Settings settings) {
     this.livenessView = livenessView;
@@ -53,10 +54,6 @@ final class BalancePlanner {
     metadata = livenessView.metadata();
     successors = new SuccessorPlanner(livenessView);
     takers = livenessView.openTakers();
-    lightestFirst =
-        Comparator.<NodeRecord, Boolean>comparing(node -> livenessView.isExcluded(node.id()))
-            .thenComparing(node -> livenessView.isDeprioritized(node.id()))
-            .thenComparingInt(node -> count(leaders, node.id()));
     for (NodeRecord node : metadata.nodes()) {
       leaders.put(node.id(), metadata.load(node.id()).leaders());
       copies.put(node.id(), metadata.load(node.id()).openCopies());
@@ -78,7 +75,8 @@ final class BalancePlanner {
               new Led(
                   new PartitionId(topic.id(), partition.index()),
                   last,
-                  TopicNames.isInternal(topic.name())));
+                  TopicNames.isInternal(topic.name()) || !partition.assignment().isAutomatic(),
+                  partition.assignment()));
         }
       }
     }
@@ -172,6 +170,11 @@ final class BalancePlanner {
   private @Nullable NodeRecord lightest(Led segment) {
     NodeId writer = segment.last.writer().node();
     boolean isToLeave = livenessView.isDraining(writer);
+    Comparator<NodeRecord> lightestFirst =
+        Comparator.<NodeRecord, Boolean>comparing(node -> livenessView.isExcluded(node.id()))
+            .thenComparing(node -> livenessView.isDeprioritized(node.id()))
+            .thenComparingInt(node -> segment.assignment.rank(node.id()))
+            .thenComparingInt(node -> count(leaders, node.id()));
     NodeRecord best = null;
     for (ReplicaId replica : segment.last.replicas()) {
       NodeRecord node = metadata.node(replica.node());
@@ -240,7 +243,8 @@ final class BalancePlanner {
   private @Nullable Led movable(NodeId from, NodeId to) {
     for (List<Led> ofWriter : led.values()) {
       for (Led segment : ofWriter) {
-        if (!segment.last.writer().node().equals(from)
+        if (segment.assignment.isAutomatic()
+            && !segment.last.writer().node().equals(from)
             && isOn(segment, from)
             && !isOn(segment, to)
             && isNoWorse(segment, from, to)) {

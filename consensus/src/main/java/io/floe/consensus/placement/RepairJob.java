@@ -41,7 +41,9 @@ public record RepairJob(
     /// A node that holds it drains.
     DRAINING,
     /// All its copies are in one rack, and there are others.
-    ONE_RACK
+    ONE_RACK,
+    /// A preferred node takes the place of one that is not.
+    ASSIGNMENT
   }
 
   public RepairJob {

@@ -9,6 +9,7 @@ import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -19,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a [RepairPlan].
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// whether the node is up just now does not count, or a restart would copy everything. A sealed
 /// segment gets a copy when fewer stay than the topic wishes. Targets are drawn by segment and
 /// node, not by load: so they stay the same while others finish.
+///
+/// A partition's preferred nodes ([ReplicaAssignment]) come before racks, and replace other
+/// replicas as soon as they are live.
 final class RepairPlanner {
   private final LivenessView livenessView;
   private final MetadataState metadata;
@@ -57,10 +62,11 @@ final class RepairPlanner {
     for (TopicRecord topic : metadata.topics()) {
       for (PartitionRecord partition : topic.partitions()) {
         PartitionId id = new PartitionId(topic.id(), partition.index());
+        ReplicaAssignment assignment = partition.assignment();
         for (SegmentRecord segment : partition.chain()) {
           switch (segment.state()) {
-            case SegmentState.Sealed sealed -> sealed(topic, id, segment, sealed);
-            case SegmentState.Open _ -> open(topic, id, segment);
+            case SegmentState.Sealed sealed -> sealed(topic, id, assignment, segment, sealed);
+            case SegmentState.Open _ -> open(topic, id, assignment, segment);
             case SegmentState.Sealing _ -> {}
           }
         }
@@ -79,49 +85,92 @@ final class RepairPlanner {
   }
 
   private void sealed(
-      TopicRecord topic, PartitionId id, SegmentRecord segment, SegmentState.Sealed sealed) {
+      TopicRecord topic,
+      PartitionId id,
+      ReplicaAssignment assignment,
+      SegmentRecord segment,
+      SegmentState.Sealed sealed) {
     int wish = topic.copies(metadata.takerCount());
     List<ReplicaId> staying = staying(sealed.replicas());
     if (staying.size() == sealed.replicas().size() && staying.size() >= wish) {
       // Of one that is damaged everywhere, each copy may have what the others lack.
       boolean isSound = !sealed.damaged() && staying.stream().allMatch(livenessView::isGood);
       if (staying.size() > wish && isSound) {
-        shed(id, segment, sealed);
+        shed(id, assignment, segment, sealed);
+      } else if (!assignment.isAutomatic()) {
+        moveToPreferred(id, assignment, segment, sealed);
       } else if (isInOneRackOfSeveral(staying)) {
         // Another node of the same rack would be no help, idle or not.
-        copy(id, segment, sealed, staying, node -> false);
+        copy(id, assignment, segment, sealed, staying, node -> false);
       }
       return;
     }
     if (staying.size() < wish) {
-      copy(id, segment, sealed, staying, isIdle);
+      copy(id, assignment, segment, sealed, staying, isIdle);
     } else {
       remove(id, segment, sealed, staying, wish);
     }
   }
 
+  /// Replaces a replica on a node that is not preferred, one that is down first.
+  private void moveToPreferred(
+      PartitionId id,
+      ReplicaAssignment assignment,
+      SegmentRecord segment,
+      SegmentState.Sealed sealed) {
+    ReplicaId remove =
+        sealed.replicas().stream()
+            .filter(replica -> !assignment.prefers(replica.node()))
+            .min(Comparator.comparing(livenessView::isGood))
+            .orElse(null);
+    if (remove != null) {
+      targets(sealed)
+          .filter(node -> assignment.prefers(node.id()))
+          .min(
+              Comparator.<NodeRecord, Boolean>comparing(node -> isIdle.test(node.id()))
+                  .thenComparingInt(node -> assignment.rank(node.id())))
+          .ifPresent(
+              target -> addJob(id, segment, sealed, remove, target, RepairJob.Reason.ASSIGNMENT));
+    }
+  }
+
   private void copy(
       PartitionId id,
+      ReplicaAssignment assignment,
       SegmentRecord segment,
       SegmentState.Sealed sealed,
       List<ReplicaId> staying,
       Predicate<NodeId> isLast) {
-    List<ReplicaId> sources =
-        sealed.replicas().stream()
-            .filter(livenessView::isGood)
-            .sorted(Comparator.comparingLong(source -> draw(segment, source.node())))
-            .toList();
-    NodeRecord target = sources.isEmpty() ? null : target(segment, sealed, staying, isLast);
-    if (target == null || isDeferred.test(segment.id())) {
+    NodeRecord target = target(assignment, segment, sealed, staying, isLast);
+    if (target == null) {
       return;
     }
     ReplicaId remove = toRemove(sealed, target);
     boolean isForRack =
         remove == null
+            && assignment.isAutomatic()
             && isInOneRackOfSeveral(staying)
             && RackSpread.copiesInRack(nodesOf(staying), target) == 0;
     if (isForRack) {
       remove = Collections.max(staying, Comparator.comparingLong(r -> draw(segment, r.node())));
+    }
+    addJob(id, segment, sealed, remove, target, reason(remove, isForRack));
+  }
+
+  private void addJob(
+      PartitionId id,
+      SegmentRecord segment,
+      SegmentState.Sealed sealed,
+      @Nullable ReplicaId remove,
+      NodeRecord target,
+      RepairJob.Reason reason) {
+    List<ReplicaId> sources =
+        sealed.replicas().stream()
+            .filter(livenessView::isGood)
+            .sorted(Comparator.comparingLong(source -> draw(segment, source.node())))
+            .toList();
+    if (sources.isEmpty() || isDeferred.test(segment.id())) {
+      return;
     }
     copies.add(
         new RepairJob(
@@ -135,7 +184,7 @@ final class RepairPlanner {
             target.replica(),
             sources,
             sources.size(),
-            reason(remove, isForRack)));
+            reason));
   }
 
   private RepairJob.Reason reason(@Nullable ReplicaId remove, boolean isForRack) {
@@ -168,9 +217,10 @@ final class RepairPlanner {
         && takers.stream().anyMatch(node -> RackSpread.copiesInRack(nodes, node) == 0);
   }
 
-  /// A live node that holds no copy: in the rack with the fewest, then one that was of the replica
-  /// set, as it may have most of it, then the one that is drawn.
+  /// A live node that holds no copy: a preferred one, then in the rack with the fewest, then one
+  /// that was of the replica set, as it may have most of it, then the one that is drawn.
   private @Nullable NodeRecord target(
+      ReplicaAssignment assignment,
       SegmentRecord segment,
       SegmentState.Sealed sealed,
       List<ReplicaId> staying,
@@ -178,16 +228,20 @@ final class RepairPlanner {
     List<NodeRecord> others = nodesOf(staying);
     Comparator<NodeRecord> order =
         Comparator.<NodeRecord, Boolean>comparing(node -> isLast.test(node.id()))
+            .thenComparingInt(node -> assignment.rank(node.id()))
             .thenComparingInt(node -> RackSpread.copiesInRack(others, node))
             .thenComparing(node -> !segment.replicas().contains(node.replica()))
             .thenComparing(node -> !isOnNode(sealed.replicas(), node.id()))
             .thenComparingLong(node -> draw(segment, node.id()))
             .thenComparing(NodeRecord::id);
+    return targets(sealed).min(order).orElse(null);
+  }
+
+  /// The nodes that could take a replica of the segment now.
+  private Stream<NodeRecord> targets(SegmentState.Sealed sealed) {
     return takers.stream()
         .filter(node -> !sealed.replicas().contains(node.replica()))
-        .filter(node -> !livenessView.isExcluded(node.id()))
-        .min(order)
-        .orElse(null);
+        .filter(node -> !livenessView.isExcluded(node.id()));
   }
 
   private static boolean isOnNode(List<ReplicaId> replicas, NodeId node) {
@@ -261,10 +315,14 @@ final class RepairPlanner {
             isSurplus));
   }
 
-  /// There is a copy too many, as after the topic's number of copies was lowered. One of the rack
-  /// that has the most goes; that of the node that wrote the segment, and most often still writes
-  /// the partition, goes last, since clients read there.
-  private void shed(PartitionId id, SegmentRecord segment, SegmentState.Sealed sealed) {
+  /// There is a copy too many, as after the topic's number of copies was lowered. Preferred nodes
+  /// keep theirs. One of the rack that has the most goes; that of the node that wrote the segment,
+  /// and most often still writes the partition, goes last, since clients read there.
+  private void shed(
+      PartitionId id,
+      ReplicaAssignment assignment,
+      SegmentRecord segment,
+      SegmentState.Sealed sealed) {
     if (removals.size() >= bounds.removalsMax() || isDeferred.test(segment.id())) {
       return;
     }
@@ -273,7 +331,8 @@ final class RepairPlanner {
     ReplicaId surplus =
         Collections.max(
                 nodes,
-                Comparator.<NodeRecord>comparingInt(node -> RackSpread.copiesInRack(nodes, node))
+                Comparator.<NodeRecord>comparingInt(node -> assignment.rank(node.id()))
+                    .thenComparingInt(node -> RackSpread.copiesInRack(nodes, node))
                     .thenComparing(node -> !node.id().equals(writer))
                     .thenComparingLong(node -> draw(segment, node.id())))
             .replica();
@@ -282,14 +341,17 @@ final class RepairPlanner {
     remove(id, segment, sealed, keepers, surplus, true);
   }
 
-  private void open(TopicRecord topic, PartitionId id, SegmentRecord segment) {
+  private void open(
+      TopicRecord topic, PartitionId id, ReplicaAssignment assignment, SegmentRecord segment) {
     int wish = topic.copies(metadata.takerCount());
     int ackQuorum = topic.ackQuorum(metadata.takerCount());
     List<ReplicaId> staying = staying(segment.replicas());
     boolean isFull =
         staying.size() == segment.replicas().size()
             && staying.size() == wish
-            && RackSpread.racks(nodesOf(staying)) >= Math.min(wish, rackCount);
+            && (assignment.isAutomatic()
+                ? RackSpread.racks(nodesOf(staying)) >= Math.min(wish, rackCount)
+                : isAsAssigned(assignment, segment));
     NodeId writer = segment.writer().node();
     if ((isFull && segment.ackQuorum() == ackQuorum)
         || !livenessView.isLive(writer)
@@ -303,14 +365,23 @@ final class RepairPlanner {
     if (!(new SuccessorPlanner(livenessView).onRoll(id, good) instanceof NextSegment next)) {
       return;
     }
-    RollWanted.Why why = why(segment, staying, next, wish);
+    RollWanted.Why why = why(assignment, segment, staying, next, wish);
     if (why != null) {
       rolls.add(new RollWanted(id, segment.id(), writer, good.size(), why));
     }
   }
 
+  private static boolean isAsAssigned(ReplicaAssignment assignment, SegmentRecord open) {
+    return assignment.rank(open.writer().node()) == 0
+        && assignment.preferred().stream().allMatch(node -> isOnNode(open.replicas(), node));
+  }
+
   private RollWanted.@Nullable Why why(
-      SegmentRecord segment, List<ReplicaId> staying, NextSegment next, int wish) {
+      ReplicaAssignment assignment,
+      SegmentRecord segment,
+      List<ReplicaId> staying,
+      NextSegment next,
+      int wish) {
     List<ReplicaId> nextStaying = staying(next.replicas());
     boolean isRidOfDraining =
         next.replicas().size() - nextStaying.size()
@@ -323,14 +394,33 @@ final class RepairPlanner {
     if (nextStaying.size() > staying.size()) {
       return RollWanted.Why.MORE_COPIES;
     }
-    if (nextStaying.size() == staying.size()
+    if (assignment.isAutomatic()
+        && nextStaying.size() == staying.size()
         && RackSpread.racks(nodesOf(nextStaying)) > RackSpread.racks(nodesOf(staying))) {
       return RollWanted.Why.RACKS;
     }
     if (next.ackQuorum() != segment.ackQuorum()) {
       return RollWanted.Why.ACK_QUORUM;
     }
-    return staying.size() > wish && nextStaying.size() == wish ? RollWanted.Why.FEWER_COPIES : null;
+    return staying.size() > wish && nextStaying.size() == wish
+        ? RollWanted.Why.FEWER_COPIES
+        : whyAssigned(assignment, segment, next);
+  }
+
+  private static RollWanted.@Nullable Why whyAssigned(
+      ReplicaAssignment assignment, SegmentRecord segment, NextSegment next) {
+    for (ReplicaId replica : next.replicas()) {
+      if (assignment.prefers(replica.node()) && !segment.replicas().contains(replica)) {
+        return RollWanted.Why.ASSIGNMENT;
+      }
+    }
+    NodeId writer = segment.writer().node();
+    if (assignment.rank(next.writer().node()) >= assignment.rank(writer)) {
+      return null;
+    }
+    return assignment.isReassigning() || !assignment.prefers(writer)
+        ? RollWanted.Why.ASSIGNMENT
+        : RollWanted.Why.PREFERRED_LEADER;
   }
 
   private static long draw(SegmentRecord segment, NodeId node) {
@@ -339,7 +429,8 @@ final class RepairPlanner {
 
   private List<RepairJob> boundedCopies() {
     copies.sort(
-        Comparator.comparingInt(RepairJob::goodCopies)
+        Comparator.<RepairJob, Boolean>comparing(job -> job.reason() == RepairJob.Reason.ASSIGNMENT)
+            .thenComparingInt(RepairJob::goodCopies)
             .thenComparing(job -> job.reason())
             .thenComparing(RepairJob::segment));
     TreeMap<NodeId, Integer> byTarget = new TreeMap<>();
@@ -381,7 +472,12 @@ final class RepairPlanner {
   }
 
   private List<RollWanted> boundedRolls() {
-    rolls.sort(Comparator.comparingInt(RollWanted::liveCopies).thenComparing(RollWanted::segment));
+    // Rolls that may have to wait must not use up the bound.
+    rolls.sort(
+        Comparator.<RollWanted, Boolean>comparing(
+                roll -> roll.why() == RollWanted.Why.PREFERRED_LEADER)
+            .thenComparingInt(RollWanted::liveCopies)
+            .thenComparing(RollWanted::segment));
     TreeMap<NodeId, Integer> byWriter = new TreeMap<>();
     List<RollWanted> bounded = new ArrayList<>();
     for (RollWanted roll : rolls) {

@@ -24,6 +24,12 @@ public record RollWanted(
     /// of nodes.
     ACK_QUORUM,
     /// The replica set is larger than the topic wishes, since it wishes fewer copies now.
-    FEWER_COPIES
+    FEWER_COPIES,
+    /// A preferred node could take a replica, or could take over from a writer that is not
+    /// preferred or that an operator asked to move.
+    ASSIGNMENT,
+    /// The writer could hand over to a node that is earlier in the assignment. This can wait until
+    /// no node has failed or returned for a while.
+    PREFERRED_LEADER
   }
 }

@@ -8,6 +8,7 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeLoad;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// - Only live nodes; those that drain, and after them those that are to be spared
 ///   ([LivenessView#deprioritized]), only to reach the ack quorum; last of all those that take
 ///   nothing.
-/// - Racks first, then the stores of the segment before, then those with the fewest open copies.
+/// - The partition's preferred nodes first ([ReplicaAssignment]), then racks, then the stores of
+///   the segment before, then those with the fewest open copies.
 ///
 /// Thread-safety: none; make one for each batch of decisions.
 public final class SuccessorPlanner {
@@ -44,9 +46,10 @@ public final class SuccessorPlanner {
     metadata = livenessView.metadata();
   }
 
-  /// A planned roll. The writer stays, unless its node drains or is to be spared, and another live
-  /// store holds the segment. A full disk it leaves only where the others can acknowledge without
-  /// it: here records are refused at once, there they would time out.
+  /// A planned roll. The writer stays, unless another live store holds the segment and either ranks
+  /// before it in the partition's assignment, or the writer's node drains or is to be spared. A
+  /// full disk it leaves only where the others can acknowledge without it: here records are refused
+  /// at once, there they would time out.
   ///
   /// @param holders stores that hold all of the segment
   public NextPlacement onRoll(PartitionId id, Collection<ReplicaId> holders) {
@@ -62,13 +65,13 @@ public final class SuccessorPlanner {
               + place.last.id()
               + " is registered no more; it is sealed as after a failure");
     }
-    if (!isToLeave(present)) {
-      return place.around(present, true);
-    }
     NodeRecord other = place.writerOf(holders);
-    return other == null || !isBetterOff(id, other, present)
-        ? place.around(present, true)
-        : place.around(other, false);
+    boolean isHandedOver =
+        other != null
+            && (isToLeave(present)
+                ? isBetterOff(id, other, present)
+                : !isToLeave(other) && place.rank(other) < place.rank(present));
+    return other != null && isHandedOver ? place.around(other, false) : place.around(present, true);
   }
 
   /// A planned roll that gives the next segment to another writer.
@@ -118,8 +121,8 @@ public final class SuccessorPlanner {
     return place.around(writer, true, pool);
   }
 
-  /// A seal after a failure: the writer is a live store that holds the segment, the one with the
-  /// fewest leaders.
+  /// A seal after a failure: the writer is a live store that holds the segment, the first in the
+  /// partition's assignment or else the one with the fewest leaders.
   ///
   /// @param holders stores that hold all of the segment after the repair, or that could be it
   public NextPlacement onFailure(PartitionId id, Collection<ReplicaId> holders) {
@@ -155,6 +158,7 @@ public final class SuccessorPlanner {
     others.removeIf(node -> finals.contains(node.replica()));
     others.sort(
         Comparator.<NodeRecord, Boolean>comparing(NodeRecord::isDraining)
+            .thenComparingInt(place::rank)
             .thenComparingInt(this::openReplicas)
             .thenComparingLong(place::draw)
             .thenComparing(NodeRecord::id));
@@ -201,7 +205,7 @@ public final class SuccessorPlanner {
   private @Nullable Place place(PartitionId id) {
     TopicRecord topic = metadata.topic(id.topic());
     PartitionRecord partition = metadata.partition(id);
-    return topic == null || partition == null ? null : new Place(topic, partition.last());
+    return topic == null || partition == null ? null : new Place(topic, partition);
   }
 
   private int[] placed(NodeId node) {
@@ -221,10 +225,22 @@ public final class SuccessorPlanner {
   private final class Place {
     private final TopicRecord topic;
     private final SegmentRecord last;
+    private final ReplicaAssignment assignment;
 
-    Place(TopicRecord topic, SegmentRecord last) {
+    Place(TopicRecord topic, PartitionRecord partition) {
       this.topic = topic;
-      this.last = last;
+      last = partition.last();
+      assignment = partition.assignment();
+    }
+
+    private int rank(NodeRecord node) {
+      return assignment.rank(node.id());
+    }
+
+    /// Whether a preferred node could replace a writer that is not preferred.
+    private boolean isStandIn(NodeRecord writer, List<NodeRecord> pool) {
+      return !assignment.prefers(writer.id())
+          && pool.stream().anyMatch(node -> assignment.prefers(node.id()));
     }
 
     private long draw(NodeRecord node) {
@@ -236,6 +252,7 @@ public final class SuccessorPlanner {
           Comparator.<NodeRecord, Boolean>comparing(node -> livenessView.isExcluded(node.id()))
               .thenComparing(node -> livenessView.isDeprioritized(node.id()))
               .thenComparing(NodeRecord::isDraining)
+              .thenComparingInt(this::rank)
               .thenComparingInt(SuccessorPlanner.this::leaders)
               .thenComparingLong(this::draw)
               .thenComparing(NodeRecord::id);
@@ -269,16 +286,17 @@ public final class SuccessorPlanner {
       }
       int replicationFactor = topic.copies(metadata.takerCount());
       // The only copy is on a node that is to leave: it gets a second one, to hand over to.
+      boolean isLeaving = isToLeave(writer) || isStandIn(writer, pool);
       int replicas =
-          Math.min(
-              isToLeave(writer) ? Math.max(replicationFactor, 2) : replicationFactor, pool.size());
+          Math.min(isLeaving ? Math.max(replicationFactor, 2) : replicationFactor, pool.size());
       Comparator<NodeRecord> preference =
           Comparator.<NodeRecord, Boolean>comparing(NodeRecord::isDraining)
               .thenComparing(node -> !last.replicas().contains(node.replica()))
               .thenComparingInt(SuccessorPlanner.this::openReplicas)
               .thenComparingLong(this::draw)
               .thenComparing(NodeRecord::id);
-      List<NodeRecord> chosen = RackSpread.around(writer, pool, replicas, preference);
+      List<NodeRecord> chosen =
+          RackSpread.around(writer, assignment.preferred(), pool, replicas, preference);
       count(writer, chosen);
       return new NextSegment(
           writer.writer(),

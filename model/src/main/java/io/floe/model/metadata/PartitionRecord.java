@@ -15,21 +15,27 @@ import org.pcollections.TreePVector;
 ///   most often empty
 /// @param producersAtStart producer table at the base of the first segment, at most, when the
 ///   segment that had it went before another one was sure to have it; most often null
+/// @param assignment the nodes that a user chose for it, if any
 public record PartitionRecord(
     int index,
     long logStartOffset,
     PVector<SegmentRecord> chain,
     PVector<ForcedGap> gaps,
-    @Nullable StoredProducers producersAtStart) {
+    @Nullable StoredProducers producersAtStart,
+    ReplicaAssignment assignment) {
   public PartitionRecord {
     if (chain.isEmpty()) {
       throw new IllegalArgumentException("partition " + index + " has no segment");
     }
   }
 
-  /// Without gaps.
+  /// Without gaps, and placed automatically.
   public PartitionRecord(int index, long logStartOffset, PVector<SegmentRecord> chain) {
-    this(index, logStartOffset, chain, TreePVector.empty(), null);
+    this(index, logStartOffset, chain, TreePVector.empty(), null, ReplicaAssignment.AUTOMATIC);
+  }
+
+  public PartitionRecord withAssignment(ReplicaAssignment other) {
+    return new PartitionRecord(index, logStartOffset, chain, gaps, producersAtStart, other);
   }
 
   /// The last segment: the open one, or the one that is being sealed.

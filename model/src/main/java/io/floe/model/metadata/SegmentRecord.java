@@ -34,6 +34,11 @@ public record SegmentRecord(
     }
   }
 
+  /// The stores that hold it now: its final replicas once it is sealed.
+  public List<ReplicaId> holders() {
+    return state instanceof SegmentState.Sealed sealed ? sealed.replicas() : replicas;
+  }
+
   public boolean isSealed() {
     return state instanceof SegmentState.Sealed;
   }

@@ -24,6 +24,10 @@ public record TopicRecord(
     return index >= 0 && index < partitions.size() ? partitions.get(index) : null;
   }
 
+  public TopicRecord withPartitions(PVector<PartitionRecord> other) {
+    return new TopicRecord(id, name, replicationFactor, configs, other, version);
+  }
+
   /// The value that counts: what was set, else the default.
   public String config(TopicConfig config) {
     return configs.getOrDefault(config.name(), config.defaultValue());
@@ -50,6 +54,14 @@ public record TopicRecord(
   /// @param takers [MetadataState#takerCount()]: registered nodes, whoever is down
   public int copies(int takers) {
     return Math.max(1, Math.min(replicationFactor, takers));
+  }
+
+  /// Whether a replica assignment of this size fits the topic. Clients see the lowered replication
+  /// factor, so that size fits too.
+  ///
+  /// @param takers [MetadataState#takerCount()]
+  public boolean isReplicaCount(int size, int takers) {
+    return size >= copies(takers) && size <= replicationFactor;
   }
 
   /// How many copies must have synced a record before its ack, when this many nodes can take copies

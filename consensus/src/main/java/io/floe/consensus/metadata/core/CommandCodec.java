@@ -20,12 +20,15 @@ import static io.floe.consensus.metadata.core.MetadataCodec.writeTopicId;
 import io.floe.consensus.metadata.core.MetadataCommand.AllocateProducerIds;
 import io.floe.consensus.metadata.core.MetadataCommand.AlterGroupConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.AlterTopicConfigs;
+import io.floe.consensus.metadata.core.MetadataCommand.AssignReplicas;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSealItem;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeals;
+import io.floe.consensus.metadata.core.MetadataCommand.CancelReassignments;
 import io.floe.consensus.metadata.core.MetadataCommand.CreatePartitions;
 import io.floe.consensus.metadata.core.MetadataCommand.CreateTopic;
 import io.floe.consensus.metadata.core.MetadataCommand.DeleteTopic;
+import io.floe.consensus.metadata.core.MetadataCommand.ElectPreferredLeaders;
 import io.floe.consensus.metadata.core.MetadataCommand.ForceSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.FoundCluster;
 import io.floe.consensus.metadata.core.MetadataCommand.GiveUpSegments;
@@ -96,9 +99,13 @@ import java.util.List;
 ///   since version 7, which is feature level 2:
 ///   1     FoundCluster         text cluster id, u16 level
 ///   22    RaiseFeatureLevel    u16 level, i32 n, n × {replica, i64 process}
+///   23    AssignReplicas       see [AssignmentCodec], also for nodes, node lists and indexes
+///   24    CancelReassignments  uuid, indexes
+///   25    ElectPreferredLeaders  uuid, indexes
 ///
-///   placing: u8 rule (2 spread), u16 n, n × i32 node to avoid. Types 3 and 5 mean the first rule, by
-///   which those entries were judged; type 2 replaces any store, for the same reason.
+///   placing: u8 rule (2 spread), nodes to avoid; since version 7 also the assigned node lists.
+///   Types 3 and 5 mean the first rule, by which those entries were judged; type 2 replaces any
+///   store, for the same reason.
 ///
 ///   result: u8 version, u8 0 and i64 metadata version | u8 reason and text message
 /// ```
@@ -153,6 +160,11 @@ public final class CommandCodec {
           out.i32(factor);
         }
       }
+      case AssignReplicas c -> AssignmentCodec.writeCommand(out.u8(23), c);
+      case CancelReassignments c ->
+          AssignmentCodec.writeIndexes(out.u8(24), c.id(), c.partitions());
+      case ElectPreferredLeaders c ->
+          AssignmentCodec.writeIndexes(out.u8(25), c.id(), c.partitions());
       case AlterGroupConfigs c -> {
         out.u8(19).text(c.group()).i32(c.changes().size());
         c.changes().forEach(change -> writeChange(out, change));
@@ -221,6 +233,8 @@ public final class CommandCodec {
       case TrimPartitions _ -> MetadataCodec.VERSION_3;
       case AlterGroupConfigs _ -> MetadataCodec.VERSION_4;
       case GiveUpSegments _ -> MetadataCodec.VERSION_5;
+      case AssignReplicas _, CancelReassignments _, ElectPreferredLeaders _ ->
+          MetadataCodec.VERSION_7;
       case AlterTopicConfigs alter ->
           alter.replicationFactor() == null ? MetadataCodec.VERSION_1 : MetadataCodec.VERSION_6;
       default -> MetadataCodec.VERSION_1;
@@ -228,6 +242,9 @@ public final class CommandCodec {
   }
 
   private static int versionOf(Placing placing) {
+    if (!placing.assigned().isEmpty()) {
+      return MetadataCodec.VERSION_7;
+    }
     return isInTurn(placing) ? MetadataCodec.VERSION_1 : MetadataCodec.VERSION_2;
   }
 
@@ -237,8 +254,10 @@ public final class CommandCodec {
 
   private static void writePlacing(ByteWriter out, Placing placing) {
     if (!isInTurn(placing)) {
-      out.u8(SPREAD).u16(placing.avoid().size());
-      placing.avoid().forEach(node -> out.i32(node.value()));
+      AssignmentCodec.writeNodes(out.u8(SPREAD), placing.avoid());
+    }
+    if (versionOf(placing) >= MetadataCodec.VERSION_7) {
+      AssignmentCodec.writeNodeLists(out, placing.assigned());
     }
   }
 
@@ -247,12 +266,10 @@ public final class CommandCodec {
     if (rule != SPREAD) {
       throw new MalformedBytes("unknown rule " + rule + " of placement");
     }
-    int count = in.u16();
-    List<NodeId> avoid = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      avoid.add(new NodeId(in.i32()));
-    }
-    return new Placing(PlacementRule.SPREAD, avoid);
+    return new Placing(
+        PlacementRule.SPREAD,
+        AssignmentCodec.readNodes(in),
+        in.version() < MetadataCodec.VERSION_7 ? List.of() : AssignmentCodec.readNodeLists(in));
   }
 
   private static void writeItem(ByteWriter out, SealAndOpenItem item) {
@@ -325,6 +342,9 @@ public final class CommandCodec {
               in.text());
       case 21 -> new AlterTopicConfigs(readTopicId(in), in.i64(), readChanges(in), in.i32());
       case 22 -> readRaise(in);
+      case 23 -> AssignmentCodec.readCommand(in);
+      case 24 -> new CancelReassignments(readTopicId(in), AssignmentCodec.readIndexes(in));
+      case 25 -> new ElectPreferredLeaders(readTopicId(in), AssignmentCodec.readIndexes(in));
       default -> throw new MalformedBytes("unknown type " + type + " of a metadata command");
     };
   }

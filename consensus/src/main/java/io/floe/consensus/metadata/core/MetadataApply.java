@@ -12,6 +12,7 @@ import io.floe.consensus.metadata.core.MetadataEvent.PartitionsCreated;
 import io.floe.consensus.metadata.core.MetadataEvent.PartitionsTrimmed;
 import io.floe.consensus.metadata.core.MetadataEvent.ProducerIdsAllocated;
 import io.floe.consensus.metadata.core.MetadataEvent.ReplicaReplaced;
+import io.floe.consensus.metadata.core.MetadataEvent.ReplicasAssigned;
 import io.floe.consensus.metadata.core.MetadataEvent.SealedAndOpened;
 import io.floe.consensus.metadata.core.MetadataEvent.SegmentForceSealed;
 import io.floe.consensus.metadata.core.MetadataEvent.SegmentSealingBegun;
@@ -69,11 +70,15 @@ final class MetadataApply {
       case NodeUnregistered unregistered -> {
         check(state.node(unregistered.node()) != null, FITS, event);
         draft.removeNode(unregistered.node());
+        for (TopicRecord topic : state.topics()) {
+          draft.replaceTopic(Assignments.without(topic, unregistered.node()), 0);
+        }
       }
       case TopicCreated created -> topicCreated(draft, state, created);
       case TopicDeleted deleted -> draft.removeTopic(topic(draft, deleted.id(), event));
       case PartitionsCreated created -> partitionsCreated(draft, created);
       case TopicConfigsAltered altered -> configsAltered(draft, altered);
+      case ReplicasAssigned assigned -> replicasAssigned(draft, assigned);
       case GroupConfigsAltered altered ->
           draft.putGroupConfigs(
               altered.group(), withChanges(state.groupConfigs(altered.group()), altered.changes()));
@@ -200,6 +205,9 @@ final class MetadataApply {
     for (ConfigChange change : altered.changes()) {
       topic = withConfig(topic, change);
     }
+    if (altered.replicationFactor() != null) {
+      topic = Assignments.truncated(topic);
+    }
     draft.replaceTopic(
         new TopicRecord(
             topic.id(),
@@ -209,6 +217,18 @@ final class MetadataApply {
             topic.partitions(),
             draft.version),
         0);
+  }
+
+  private static void replicasAssigned(Draft draft, ReplicasAssigned assigned) {
+    assigned
+        .assignments()
+        .forEach(
+            (index, assignment) -> {
+              TopicRecord topic = topic(draft, assigned.id(), assigned);
+              PartitionRecord partition =
+                  partition(topic, new PartitionId(topic.id(), index), assigned);
+              putPartition(draft, topic, partition.withAssignment(assignment));
+            });
   }
 
   private static void sealedAndOpened(Draft draft, SealedAndOpened item) {
@@ -263,7 +283,12 @@ final class MetadataApply {
         draft,
         topic,
         new PartitionRecord(
-            partition.index(), logStart, chain, gaps, partition.producersAtStart()));
+            partition.index(),
+            logStart,
+            chain,
+            gaps,
+            partition.producersAtStart(),
+            partition.assignment()));
   }
 
   private static void givenUp(Draft draft, SegmentsGivenUp given) {
@@ -297,7 +322,8 @@ final class MetadataApply {
             Math.max(partition.logStartOffset(), chain.get(0).baseOffset()),
             chain,
             partition.gaps().plus(place, gap),
-            first == 0 ? null : partition.producersAtStart()));
+            first == 0 ? null : partition.producersAtStart(),
+            partition.assignment()));
   }
 
   private static void trimmed(Draft draft, Trimmed item) {
@@ -321,7 +347,8 @@ final class MetadataApply {
             item.logStartOffset(),
             chain,
             partition.gaps(),
-            item.producersAtStart()));
+            item.producersAtStart(),
+            partition.assignment()));
   }
 
   private static void sealingBegun(
@@ -386,19 +413,13 @@ final class MetadataApply {
             partition.logStartOffset(),
             partition.chain().with(index, after),
             partition.gaps(),
-            partition.producersAtStart()));
+            partition.producersAtStart(),
+            partition.assignment()));
   }
 
   private static void putPartition(Draft draft, TopicRecord topic, PartitionRecord changed) {
-    draft.replaceTopic(
-        new TopicRecord(
-            topic.id(),
-            topic.name(),
-            topic.replicationFactor(),
-            topic.configs(),
-            topic.partitions().with(changed.index(), changed),
-            topic.version()),
-        0);
+    PartitionRecord settled = Assignments.settled(topic, changed);
+    draft.replaceTopic(topic.withPartitions(topic.partitions().with(changed.index(), settled)), 0);
   }
 
   /// Takes the segment's id, and its epoch unless it keeps the one of the segment before it.

@@ -11,6 +11,7 @@ import io.floe.consensus.metadata.core.MetadataEvent.PartitionsCreated;
 import io.floe.consensus.metadata.core.MetadataEvent.PartitionsTrimmed;
 import io.floe.consensus.metadata.core.MetadataEvent.ProducerIdsAllocated;
 import io.floe.consensus.metadata.core.MetadataEvent.ReplicaReplaced;
+import io.floe.consensus.metadata.core.MetadataEvent.ReplicasAssigned;
 import io.floe.consensus.metadata.core.MetadataEvent.SealBegun;
 import io.floe.consensus.metadata.core.MetadataEvent.SealRefused;
 import io.floe.consensus.metadata.core.MetadataEvent.SealedAndOpened;
@@ -91,6 +92,7 @@ import org.pcollections.TreePMap;
 ///   18    TopicConfigsAltered     as 6, u16 replication factor
 ///   since version 7, which is feature level 2:
 ///   20    FeatureLevelRaised      u16 level
+///   23    ReplicasAssigned        see [AssignmentCodec]
 ///
 ///   text       u16 length, UTF-8          uuid      i64 high, i64 low
 ///   partition  uuid, i32 index            replica   i32 node, i64 store incarnation
@@ -106,7 +108,7 @@ import org.pcollections.TreePMap;
 ///    record    replicas, u16 ack quorum, u8 state: 0 open
 ///                                                  1 sealing, i64 attempt, i32 sealer
 ///                                                  2 sealed, as above
-///   reason     1 to 11, in the order of [Refusal.Reason]
+///   reason     1 to 12, in the order of [Refusal.Reason]
 /// ```
 ///
 /// All numbers are big-endian. A change of any of this takes a new version number; older versions
@@ -146,6 +148,7 @@ public final class MetadataCodec {
     switch (event) {
       case ClusterFounded e -> out.u8(1).text(e.clusterId());
       case FeatureLevelRaised e -> out.u8(20).u16(e.level().number());
+      case ReplicasAssigned e -> AssignmentCodec.writeEvent(out.u8(23), e);
       case NodeRegistered e -> writeNode(out.u8(2), e.node(), versionOf(e.node()));
       case TopicCreated e -> {
         writeTopicId(out.u8(3), e.id());
@@ -219,6 +222,7 @@ public final class MetadataCodec {
       case PartitionsTrimmed _ -> VERSION_3;
       case GroupConfigsAltered _ -> VERSION_4;
       case SegmentsGivenUp _ -> VERSION_5;
+      case ReplicasAssigned _ -> VERSION_7;
       case FeatureLevelRaised _ -> VERSION_7;
       case TopicConfigsAltered altered ->
           altered.replicationFactor() == null ? VERSION_1 : VERSION_6;
@@ -301,6 +305,7 @@ public final class MetadataCodec {
       case 17 -> new SegmentsGivenUp(readPartition(in), new SegmentId(in.i64()), readGap(in));
       case 18 -> new TopicConfigsAltered(readTopicId(in), readChanges(in), in.u16());
       case 20 -> new FeatureLevelRaised(readLevel(in));
+      case 23 -> AssignmentCodec.readEvent(in);
       default -> throw new MalformedBytes("unknown type " + type + " of a metadata event");
     };
   }
@@ -587,6 +592,7 @@ public final class MetadataCodec {
       case CONFLICT -> 9;
       case LIMIT_REACHED -> 10;
       case NOT_STORED -> 11;
+      case INVALID_ASSIGNMENT -> 12;
     };
   }
 

@@ -110,7 +110,8 @@ public sealed interface MetadataCommand {
   ///
   /// @param avoid nodes that the proposer believes to be down: they get a copy only when without
   ///   them the ack quorum would not be reached. A wish, never a quorum's business
-  record Placing(PlacementRule rule, List<NodeId> avoid) {
+  /// @param assigned the preferred replicas of each new partition; empty for automatic placement
+  record Placing(PlacementRule rule, List<NodeId> avoid, List<List<NodeId>> assigned) {
     /// As entries of the first version mean it.
     public static final Placing IN_TURN = new Placing(PlacementRule.IN_TURN, List.of());
 
@@ -118,9 +119,19 @@ public sealed interface MetadataCommand {
 
     public Placing {
       avoid = List.copyOf(avoid);
-      if (rule == PlacementRule.IN_TURN && !avoid.isEmpty()) {
-        throw new IllegalArgumentException("the first rule avoids nobody, not " + avoid);
+      assigned = assigned.stream().map(List::copyOf).toList();
+      if (rule == PlacementRule.IN_TURN && !(avoid.isEmpty() && assigned.isEmpty())) {
+        throw new IllegalArgumentException("the first rule neither avoids nor prefers nodes");
       }
+    }
+
+    public Placing(PlacementRule rule, List<NodeId> avoid) {
+      this(rule, avoid, List.of());
+    }
+
+    /// The same with preferred replicas.
+    public Placing preferring(List<List<NodeId>> replicas) {
+      return new Placing(rule, avoid, replicas);
     }
 
     /// Spread, avoiding nodes.
@@ -159,6 +170,31 @@ public sealed interface MetadataCommand {
 
     public AlterTopicConfigs(TopicId id, long expectedVersion, List<ConfigChange> changes) {
       this(id, expectedVersion, changes, null);
+    }
+  }
+
+  /// Sets the preferred replicas of partitions, which starts a reassignment of those that are not
+  /// there yet.
+  ///
+  /// @param replicas by partition index; an empty list restores automatic placement
+  /// @param replicationFactor the topic's from now on; null leaves it as it is
+  record AssignReplicas(
+      TopicId id, SortedMap<Integer, List<NodeId>> replicas, @Nullable Integer replicationFactor)
+      implements MetadataCommand {}
+
+  /// Restores the assignments that partitions had before their reassignments. A partition with no
+  /// reassignment in progress stays as it is.
+  record CancelReassignments(TopicId id, List<Integer> partitions) implements MetadataCommand {
+    public CancelReassignments {
+      partitions = List.copyOf(partitions);
+    }
+  }
+
+  /// Asks for the preferred leaders of partitions to take over now. A partition that is placed
+  /// automatically stays as it is.
+  record ElectPreferredLeaders(TopicId id, List<Integer> partitions) implements MetadataCommand {
+    public ElectPreferredLeaders {
+      partitions = List.copyOf(partitions);
     }
   }
 

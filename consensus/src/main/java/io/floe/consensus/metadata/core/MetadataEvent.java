@@ -8,6 +8,7 @@ import io.floe.model.TopicId;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -85,6 +86,12 @@ public sealed interface MetadataEvent {
       this(id, changes, null);
     }
   }
+
+  /// Partitions have other preferred replicas, or a reassignment began or was cancelled.
+  ///
+  /// @param assignments by partition index
+  record ReplicasAssigned(TopicId id, SortedMap<Integer, ReplicaAssignment> assignments)
+      implements MetadataEvent {}
 
   /// Settings of one consumer group, as `kafka-configs --entity-type groups` gives them.
   record GroupConfigsAltered(String group, List<ConfigChange> changes) implements MetadataEvent {

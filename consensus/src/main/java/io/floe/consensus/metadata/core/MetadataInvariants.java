@@ -1,6 +1,7 @@
 package io.floe.consensus.metadata.core;
 
 import io.floe.consensus.BrokenInvariant;
+import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataState;
@@ -47,6 +48,7 @@ public final class MetadataInvariants {
         PartitionId id = new PartitionId(topic.id(), index);
         check(partition.index() == index, IN_STEP, id);
         checkChain(id, partition);
+        checkAssignment(topic, id, partition.assignment().preferred());
         partitions++;
         for (SegmentRecord segment : partition.chain()) {
           segments++;
@@ -78,6 +80,14 @@ public final class MetadataInvariants {
     }
     check(takers == state.takerCount(), IN_STEP, "nodes that take replicas");
     check(takers > 0 || state.nodes().isEmpty(), IN_STEP, "every node drains");
+  }
+
+  private static void checkAssignment(TopicRecord topic, PartitionId id, List<NodeId> preferred) {
+    check(
+        preferred.size() <= topic.replicationFactor()
+            && new TreeSet<>(preferred).size() == preferred.size(),
+        IN_STEP,
+        "preferred replicas of " + id);
   }
 
   private static void checkChain(PartitionId id, PartitionRecord partition) {

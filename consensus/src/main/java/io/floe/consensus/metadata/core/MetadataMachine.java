@@ -14,12 +14,15 @@ import static io.floe.consensus.metadata.core.Refusal.Reason.UNKNOWN_TOPIC;
 import io.floe.consensus.metadata.core.MetadataCommand.AllocateProducerIds;
 import io.floe.consensus.metadata.core.MetadataCommand.AlterGroupConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.AlterTopicConfigs;
+import io.floe.consensus.metadata.core.MetadataCommand.AssignReplicas;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeals;
+import io.floe.consensus.metadata.core.MetadataCommand.CancelReassignments;
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.MetadataCommand.CreatePartitions;
 import io.floe.consensus.metadata.core.MetadataCommand.CreateTopic;
 import io.floe.consensus.metadata.core.MetadataCommand.DeleteTopic;
+import io.floe.consensus.metadata.core.MetadataCommand.ElectPreferredLeaders;
 import io.floe.consensus.metadata.core.MetadataCommand.ForceSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.FoundCluster;
 import io.floe.consensus.metadata.core.MetadataCommand.GiveUpSegments;
@@ -83,6 +86,9 @@ public final class MetadataMachine {
       case DeleteTopic delete -> deleteTopic(state, delete);
       case CreatePartitions create -> createPartitions(state, create);
       case AlterTopicConfigs alter -> alterConfigs(state, alter);
+      case AssignReplicas assign -> AssignmentDecision.assign(state, assign);
+      case CancelReassignments cancel -> AssignmentDecision.cancel(state, cancel);
+      case ElectPreferredLeaders elect -> AssignmentDecision.elect(state, elect);
       case AlterGroupConfigs alter -> alterGroupConfigs(state, alter);
       case SealAndOpen seal -> sealAndOpen(state, seal);
       case BeginSeal begin -> beginSeal(state, begin);
@@ -303,11 +309,19 @@ public final class MetadataMachine {
     if (combination != null) {
       return refused(INVALID_CONFIG, combination);
     }
-    return accepted(
+    List<List<NodeId>> assigned = command.placing().assigned();
+    Refusal assignment =
+        AssignmentDecision.problemOfNew(state, topic, command.partitions(), assigned);
+    if (assignment != null) {
+      return new Decision.Refused(assignment);
+    }
+    return AssignmentDecision.created(
         MetadataEvent.TopicCreated.of(
             command,
             configs,
-            new Placement(state, command.placing()).firstSegments(topic, command.partitions())));
+            new Placement(state, command.placing()).firstSegments(topic, command.partitions())),
+        topic,
+        assigned);
   }
 
   private static @Nullable Refusal replicationFactorProblem(int factor) {
@@ -355,15 +369,21 @@ public final class MetadataMachine {
               + " is not more");
     }
     Refusal problem = partitionsProblem(state, command.partitions(), present);
+    int count = command.partitions() - present;
+    List<List<NodeId>> assigned = command.placing().assigned();
+    if (problem == null) {
+      problem = AssignmentDecision.problemOfNew(state, topic, count, assigned);
+    }
     if (problem != null) {
       return new Decision.Refused(problem);
     }
-    return accepted(
+    return AssignmentDecision.created(
         new MetadataEvent.PartitionsCreated(
             topic.id(),
             present,
-            new Placement(state, command.placing())
-                .firstSegments(topic, command.partitions() - present)));
+            new Placement(state, command.placing()).firstSegments(topic, count)),
+        topic,
+        assigned);
   }
 
   private static @Nullable Refusal partitionsProblem(

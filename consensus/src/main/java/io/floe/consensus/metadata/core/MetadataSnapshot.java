@@ -11,6 +11,7 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.MetadataState.Draft;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -49,6 +50,7 @@ import org.pcollections.TreePVector;
 ///                     version 3
 ///   9     group       text id, configs; since version 4
 ///   10    level       u16 feature level, if above 1; directly after the head; since version 7
+///   11    assignment  of the partition before it, see [AssignmentCodec]; since version 7
 /// ```
 ///
 /// Every piece begins with its kind (u8); the other forms are those of [MetadataCodec]. A chunk
@@ -67,6 +69,7 @@ public final class MetadataSnapshot {
   private static final int PRODUCERS = 8;
   private static final int GROUP = 9;
   private static final int LEVEL = 10;
+  private static final int ASSIGNMENT = 11;
 
   private final Consumer<byte[]> chunks;
   private final int version;
@@ -140,6 +143,9 @@ public final class MetadataSnapshot {
       piece(PARTITION).i64(partition.logStartOffset());
       for (ForcedGap gap : partition.gaps()) {
         MetadataCodec.writeGap(piece(GAP), gap);
+      }
+      if (!partition.assignment().isAutomatic()) {
+        AssignmentCodec.writeAssignment(piece(ASSIGNMENT), partition.assignment());
       }
       StoredProducers producers = partition.producersAtStart();
       if (producers != null) {
@@ -232,6 +238,7 @@ public final class MetadataSnapshot {
         case SEGMENT -> openTopic().addSegment(shared(MetadataCodec.readSegment(in)));
         case GAP -> openTopic().addGap(MetadataCodec.readGap(in));
         case PRODUCERS -> openTopic().addProducers(StoredProducers.of(in.bytes()));
+        case ASSIGNMENT -> openTopic().addAssignment(AssignmentCodec.readAssignment(in));
         case END -> readEnd(in);
         default -> throw new MalformedBytes("metadata snapshot: unknown piece " + kind);
       }
@@ -315,6 +322,7 @@ public final class MetadataSnapshot {
     private PVector<SegmentRecord> chain = TreePVector.empty();
     private PVector<ForcedGap> gaps = TreePVector.empty();
     private @Nullable StoredProducers producers;
+    private ReplicaAssignment assignment = ReplicaAssignment.AUTOMATIC;
 
     OpenTopic(
         TopicId id,
@@ -356,6 +364,13 @@ public final class MetadataSnapshot {
       producers = stored;
     }
 
+    void addAssignment(ReplicaAssignment assigned) {
+      if (!hasPartition) {
+        throw new MalformedBytes("metadata snapshot: an assignment without a partition");
+      }
+      assignment = assigned;
+    }
+
     private void finishPartition() {
       if (hasPartition) {
         if (!chain.isEmpty()) {
@@ -364,7 +379,9 @@ public final class MetadataSnapshot {
         }
         partitions =
             partitions.plus(
-                new PartitionRecord(partitions.size(), logStartOffset, chain, gaps, producers));
+                new PartitionRecord(
+                    partitions.size(), logStartOffset, chain, gaps, producers, assignment));
+        assignment = ReplicaAssignment.AUTOMATIC;
         gaps = TreePVector.empty();
         producers = null;
         chain = TreePVector.empty();

@@ -6,6 +6,7 @@ import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -19,7 +20,8 @@ import java.util.TreeMap;
 ///
 /// [PlacementRule#SPREAD]: the writer is the node with the fewest leaders in the topic, then the
 /// fewest in all; the replicas go round the racks, to the nodes with the fewest open replicas. So a
-/// topic's load is spread by itself, however the cluster is filled.
+/// topic's load is spread by itself, however the cluster is filled. Assigned nodes come before all
+/// this, unless they are down or draining.
 final class Placement {
   private final MetadataState state;
   private final Placing placing;
@@ -135,9 +137,19 @@ final class Placement {
               .thenComparing(NodeRecord::id);
       List<SegmentRecord> segments = new ArrayList<>(count);
       for (int i = 0; i < count; i++) {
-        NodeRecord writer = writers.stream().min(byLeaders).orElseThrow();
+        ReplicaAssignment assignment =
+            placing.assigned().isEmpty()
+                ? ReplicaAssignment.AUTOMATIC
+                : ReplicaAssignment.of(placing.assigned().get(i));
+        Comparator<NodeRecord> byRank = Comparator.comparingInt(node -> assignment.rank(node.id()));
+        NodeRecord writer = writers.stream().min(byRank.thenComparing(byLeaders)).orElseThrow();
         List<NodeRecord> chosen =
-            RackSpread.around(writer, pool, replicas, byReplicas(state.nextSegmentId() + i));
+            RackSpread.around(
+                writer,
+                assignment.preferred(),
+                pool,
+                replicas,
+                byReplicas(state.nextSegmentId() + i));
         segments.add(segment(i, chosen, ackQuorum));
         counts(writer)[0]++;
         counts(writer)[2]++;

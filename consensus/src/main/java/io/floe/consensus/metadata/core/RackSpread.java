@@ -1,5 +1,6 @@
 package io.floe.consensus.metadata.core;
 
+import io.floe.model.NodeId;
 import io.floe.model.metadata.NodeRecord;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 public final class RackSpread {
   private RackSpread() {}
 
-  /// A replica set around a node that is in it: one after the other the candidate whose rack has
-  /// the fewest copies so far, among equals the most preferred.
+  /// A replica set around a node that is in it: first the candidates that are `assigned`, in that
+  /// order and whatever their racks, then one after the other the candidate whose rack has the
+  /// fewest copies so far, among equals the most preferred.
   ///
   /// @param candidates may hold `first`
   /// @param count how many nodes, `first` included; fewer come when there are not so many
@@ -23,11 +25,19 @@ public final class RackSpread {
   ///   computes this comes to the same
   public static List<NodeRecord> around(
       NodeRecord first,
+      List<NodeId> assigned,
       Collection<NodeRecord> candidates,
       int count,
       Comparator<NodeRecord> preference) {
     List<NodeRecord> chosen = new ArrayList<>(count);
     chosen.add(first);
+    for (NodeId id : assigned) {
+      for (NodeRecord candidate : candidates) {
+        if (candidate.id().equals(id) && chosen.size() < count && !contains(chosen, candidate)) {
+          chosen.add(candidate);
+        }
+      }
+    }
     while (chosen.size() < count) {
       NodeRecord best = best(chosen, candidates, preference);
       if (best == null) {

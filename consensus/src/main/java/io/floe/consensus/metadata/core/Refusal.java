@@ -20,6 +20,8 @@ public record Refusal(Reason reason, String message) {
     LIMIT_REACHED,
     /// The log could not store it, most often since the disk is full. Nothing is wrong with the
     /// command itself.
-    NOT_STORED
+    NOT_STORED,
+    /// A replica assignment names unknown nodes, a node twice, or the wrong number of them.
+    INVALID_ASSIGNMENT
   }
 }

@@ -14,6 +14,8 @@ import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.WriterState;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -301,9 +303,25 @@ public final class RollCoordinator {
       effects.announceNextWriter(next.writer().node());
     }
     List<ReplicaId> holders = rules.finalReplicas(writer);
+    deprioritize(passedOver(next.writer().node(), holders));
     MetadataCommand.SealAndOpenItem item =
         next.item(partition, segment.id(), 0, writer.endOffset(), host.digest(), false, holders);
     effects.propose(new MetadataCommand.SealAndOpen(List.of(item)));
+  }
+
+  /// The replicas that rank before the next writer in the partition's assignment but did not catch
+  /// up. Unless they are deprioritized, repair asks for the same roll again at once.
+  private List<ReplicaId> passedOver(NodeId next, List<ReplicaId> holders) {
+    LivenessView view = host.livenessView();
+    PartitionRecord record = view == null ? null : view.metadata().partition(partition);
+    if (record == null) {
+      return List.of();
+    }
+    ReplicaAssignment assignment = record.assignment();
+    return segment.replicas().stream()
+        .filter(replica -> assignment.rank(replica.node()) < assignment.rank(next))
+        .filter(replica -> !holders.contains(replica))
+        .toList();
   }
 
   /// Takes the answer to a proposal, after this node has applied it.
