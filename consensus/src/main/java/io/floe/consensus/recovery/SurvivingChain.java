@@ -11,6 +11,7 @@ import io.floe.model.metadata.RecoveryReport.Cause;
 import io.floe.model.metadata.RecoveryReport.Quarantined;
 import io.floe.model.metadata.RecoveryReport.Range;
 import io.floe.model.metadata.RecoveryReport.Risk;
+import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -290,7 +291,8 @@ final class SurvivingChain {
         TreePVector.from(gaps),
         listed != null && listed.chain().getFirst().id().equals(first.id())
             ? listed.producersAtStart()
-            : null);
+            : null,
+        listed == null ? ReplicaAssignment.AUTOMATIC : listed.assignment());
   }
 
   /// The segment that a hole's gap names.
