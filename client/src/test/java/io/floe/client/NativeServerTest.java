@@ -177,7 +177,7 @@ final class NativeServerTest {
       assertThat(raw.receive().reply())
           .isEqualTo(
               new Reply.Failed(
-                  true, "no common version: the client speaks 9 to 12, this node 2 to 2"));
+                  true, "no common version: the client speaks 9 to 12, this node 2 to 3"));
       assertThat(raw.isClosedByNode()).isTrue();
     }
     try (Raw raw = new Raw(serving)) {

@@ -52,6 +52,7 @@ public final class MemoryPartition implements PartitionLog {
   private @Nullable LogRead nextRead;
   private @Nullable Error readError;
   private @Nullable Error appendError;
+  private String appendThread = "";
   private long damagedBelow;
   private int epoch;
   private long start;
@@ -135,6 +136,11 @@ public final class MemoryPartition implements PartitionLog {
 
   public synchronized void deleteBelow(long offset) {
     start = offset;
+  }
+
+  /// The name of the thread that appended last.
+  public synchronized String appendThread() {
+    return appendThread;
   }
 
   public int openSlices() {
@@ -243,6 +249,7 @@ public final class MemoryPartition implements PartitionLog {
   @Override
   public synchronized void append(
       ByteBuffer batch, BatchInfo info, Consumer<AppendResult> onResult) {
+    appendThread = Thread.currentThread().getName();
     if (appendError != null) {
       throw appendError;
     }

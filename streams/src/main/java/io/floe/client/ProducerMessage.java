@@ -75,7 +75,8 @@ public final class ProducerMessage {
   ///
   /// @param offset [#UNKNOWN_OFFSET] when the answer came so late that the log knows only that the
   ///   record is in it
-  /// @param timestamp milliseconds since the epoch, as it was written
+  /// @param timestamp milliseconds since the epoch: the record's own, or the log's if the topic has
+  ///   `LogAppendTime` and the offset is known
   public record RecordMetadata(TopicPartition topicPartition, long offset, long timestamp) {
     public static final long UNKNOWN_OFFSET = -1;
   }

@@ -8,6 +8,7 @@ import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.consensus.replication.core.lifecycle.ReplicaExchange;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
+import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +29,34 @@ sealed interface PartitionCommand {
   ///   edge: it is to be refused, but by the core, which then knows that the producer's next batch
   ///   must not pass as its first; `batch` is empty then
   /// @param connection as in [WriterEvent.Append]
+  /// @param logAppendTime the time that [#timestamped] has given the batch, else -1
   record Append(
-      ByteBuffer batch, BatchInfo info, long connection, boolean isOverload, Appender onResult)
+      ByteBuffer batch,
+      BatchInfo info,
+      long connection,
+      boolean isOverload,
+      long logAppendTime,
+      Appender onResult)
       implements PartitionCommand, SegmentWriterCommand {
+    Append(
+        ByteBuffer batch, BatchInfo info, long connection, boolean isOverload, Appender onResult) {
+      this(batch, info, connection, isOverload, AppendResult.Acked.NO_TIME, onResult);
+    }
+
+    /// Sets the time of a batch that is marked `LogAppendTime`. The writer does it as it assigns
+    /// offsets, so that timestamps follow the order of offsets whichever connections are writing.
+    Append timestamped(LongSupplier clock) {
+      int position = batch.position();
+      if (!batch.hasRemaining() || !BatchHeader.isLogAppendTime(batch, position)) {
+        return this;
+      }
+      long now = clock.getAsLong();
+      if (BatchHeader.maxTimestamp(batch, position) != now) {
+        BatchHeader.setMaxTimestamp(batch, position, now);
+      }
+      return new Append(
+          batch, BatchInfo.of(batch, position), connection, isOverload, now, onResult);
+    }
 
     WriterEvent.Append event(long token) {
       return new WriterEvent.Append(token, info, connection);
@@ -38,7 +65,7 @@ sealed interface PartitionCommand {
     /// What is left to wait for the result once nobody here needs the bytes.
     Append taken() {
       onResult.taken();
-      return new Append(AppendLimiter.EMPTY, info, connection, isOverload, onResult);
+      return new Append(AppendLimiter.EMPTY, info, connection, isOverload, logAppendTime, onResult);
     }
 
     /// The same with a batch of its own, while there is memory for that. Whoever waits for long
@@ -51,7 +78,7 @@ sealed interface PartitionCommand {
       }
       ByteBuffer copy = ByteBuffer.allocate(sizeBytes).put(batch.duplicate()).flip();
       onResult.copied(() -> CopiedBatches.give(sizeBytes));
-      return new Append(copy, info, connection, isOverload, onResult);
+      return new Append(copy, info, connection, isOverload, logAppendTime, onResult);
     }
   }
 

@@ -376,7 +376,8 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     }
 
     @Override
-    public void appendReserved(PartitionCommand.Append append) {
+    public void appendReserved(PartitionCommand.Append offered) {
+      PartitionCommand.Append append = offered.timestamped(System::currentTimeMillis);
       long endBefore = segment.endOffset();
       long token = remember(append);
       events.step(append.event(token));
@@ -555,7 +556,8 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
 
     @Override
     public void acked(long token, long baseOffset, boolean isDuplicate) {
-      answer(token, new AppendResult.Acked(baseOffset, served.logStartOffset(), isDuplicate));
+      long time = isDuplicate ? AppendResult.Acked.NO_TIME : pending.get(token).logAppendTime();
+      answer(token, new AppendResult.Acked(baseOffset, served.logStartOffset(), isDuplicate, time));
     }
 
     @Override

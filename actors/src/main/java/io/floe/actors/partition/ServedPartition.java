@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -24,6 +25,7 @@ final class ServedPartition implements PartitionLog {
   private final SegmentSource source;
   private final PartitionReader reader;
   private final AppendLimiter appends;
+  private final DuplicateAppendTimes duplicateTimes;
 
   /// Null for a follower's replica, which takes no appends.
   private final @Nullable ActorRef<PartitionCommand> router;
@@ -32,11 +34,13 @@ final class ServedPartition implements PartitionLog {
       PartitionState state,
       LocalSegmentSource source,
       @Nullable ActorRef<PartitionCommand> router,
-      long pendingBytesMax) {
+      long pendingBytesMax,
+      Executor mayBlock) {
     this.state = state;
     this.source = source;
     this.router = router;
     this.reader = new PartitionReader(state, source, this::confirmLeadership);
+    this.duplicateTimes = new DuplicateAppendTimes(reader, mayBlock);
     this.appends = new AppendLimiter(state.id(), pendingBytesMax);
   }
 
@@ -47,7 +51,8 @@ final class ServedPartition implements PartitionLog {
         state,
         new LocalSegmentSource(shared.store().reads(), shared.replica(), peers, shared.onDamaged()),
         router,
-        shared.pendingBytesMax());
+        shared.pendingBytesMax(),
+        shared.mayBlock());
   }
 
   PartitionState state() {
@@ -119,7 +124,7 @@ final class ServedPartition implements PartitionLog {
               AppendResult.Reason.UNKNOWN_PARTITION, "partition " + id() + " is not served here"));
       return;
     }
-    appends.send(router, batch, info, connection, onTaken, onResult);
+    appends.send(router, batch, info, connection, onTaken, duplicateTimes.around(batch, onResult));
   }
 
   /// The writer refuses the batch again, in order with the producer's other batches.

@@ -137,7 +137,8 @@ class PeerReadsTest {
         new PartitionState(new PartitionId(new TopicId(UUID.randomUUID()), 0), record),
         new LocalSegmentSource(store, SELF, peers, _ -> {}),
         null,
-        0);
+        0,
+        Runnable::run);
   }
 
   private Request next(int node) throws InterruptedException {

@@ -82,7 +82,8 @@ class ServedPartitionTest {
         new PartitionState(new PartitionId(new TopicId(UUID.randomUUID()), 0), record),
         new LocalSegmentSource(reads, REPLICA, peers, onDamaged),
         actor.getRef(),
-        1_000);
+        1_000,
+        Runnable::run);
   }
 
   private static CompletableFuture<AppendResult> append(ServedPartition served, int padding) {

@@ -5,26 +5,40 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.BatchValidation;
 import io.floe.model.batch.CodecUnavailableException;
+import io.floe.model.batch.Compression;
+import io.floe.model.batch.Recompression;
+import io.floe.model.batch.RecordRules;
 import io.floe.model.batch.RecordValidation;
-import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Validates a client's batch, header and records, against the rules of its topic. Every listener
-/// calls it before it appends, so the protocol that carried a batch makes no difference.
+/// Validates a client's batch, header and records, against the rules of its topic, and gives it the
+/// topic's codec and timestamp type. Every listener calls it before it appends, so the protocol
+/// that carried a batch makes no difference.
 ///
 /// Thread-safety: any thread. A thread that serves several connections must not check a batch that
-/// [#needsDecompression].
+/// [#needsDecompression] or [#needsRecompression].
 public final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
+  /// The bytes by which recompressed batches that the log has not taken yet may exceed their
+  /// originals, in the whole process. Listeners bound only the originals, and a request of a few
+  /// kilobytes can decompress to a full batch for each of a thousand partitions.
+  static final long GROWTH_BYTES_MAX = 64 << 20;
+
+  private static final AtomicLong GROWTH_BYTES = new AtomicLong();
+
   private final AtomicBoolean isCodecFailureLogged = new AtomicBoolean();
   private final int batchBytesMax;
+  private final LongSupplier clock;
 
   /// With the limits of the topics alone.
   public Admission() {
@@ -33,14 +47,54 @@ public final class Admission {
 
   /// @param batchBytesMax the edge's own limit for all topics
   public Admission(int batchBytesMax) {
+    this(batchBytesMax, System::currentTimeMillis);
+  }
+
+  Admission(int batchBytesMax, LongSupplier clock) {
     this.batchBytesMax = batchBytesMax;
+    this.clock = clock;
   }
 
   /// What the check says.
   public sealed interface Result {}
 
   /// The batch may be appended.
-  public record Admitted(BatchInfo info) implements Result {}
+  ///
+  /// @param batch what to append: the buffer that was checked, or a new one
+  /// @param growthBytes by which recompression has made the batch larger, or 0
+  public record Admitted(ByteBuffer batch, BatchInfo info, int growthBytes) implements Result {
+    /// Appends the batch, as [PartitionLog#append(ByteBuffer,BatchInfo,Consumer)] does.
+    public void appendTo(PartitionLog log, Consumer<AppendResult> onResult) {
+      if (growthBytes == 0) {
+        log.append(batch, info, onResult);
+      } else {
+        appendTo(log, 0, () -> {}, onResult);
+      }
+    }
+
+    /// Appends the batch, as [PartitionLog#append(ByteBuffer,BatchInfo,long,Runnable,Consumer)]
+    /// does. The log refuses it as overload if grown batches take too much memory.
+    public void appendTo(
+        PartitionLog log, long connection, Runnable onTaken, Consumer<AppendResult> onResult) {
+      if (growthBytes == 0) {
+        log.append(batch, info, connection, onTaken, onResult);
+        return;
+      }
+      // The callback must not refer to this record, which would keep the batch in memory.
+      long reserved = growthBytes;
+      if (GROWTH_BYTES.addAndGet(reserved) > GROWTH_BYTES_MAX) {
+        GROWTH_BYTES.addAndGet(-reserved);
+        log.append(ByteBuffer.allocate(0), info, connection, onTaken, onResult);
+        return;
+      }
+      Runnable release =
+          () -> {
+            GROWTH_BYTES.addAndGet(-reserved);
+            onTaken.run();
+          };
+      log.append(batch, info, connection, release, onResult);
+    }
+  }
 
   /// The batch must not be appended, nor sent again as it is.
   public sealed interface Refused extends Result {
@@ -49,18 +103,26 @@ public final class Admission {
 
   public record InternalTopic(String message) implements Refused {}
 
-  public record Invalid(BatchValidation.Reason reason, String message) implements Refused {}
-
-  public record Transactional(String message) implements Refused {}
-
-  /// A record without a key could never be compacted.
+  /// The batch is malformed or breaks a rule of the topic.
   ///
-  /// @param records indexes in the batch of the first records without one
-  public record Keyless(List<Integer> records, String message) implements Refused {
-    public Keyless {
+  /// @param records the first records that are at fault; empty if the batch fails as a whole
+  public record Invalid(
+      BatchValidation.Reason reason, String message, List<RecordValidation.RecordError> records)
+      implements Refused {
+    public Invalid {
       records = List.copyOf(records);
     }
+
+    Invalid(BatchValidation.Reason reason, String message) {
+      this(reason, message, List.of());
+    }
+
+    Invalid(RecordValidation.Invalid cause) {
+      this(cause.reason(), cause.message(), cause.errors());
+    }
   }
+
+  public record Transactional(String message) implements Refused {}
 
   /// Whether [#check] may decompress these bytes, which can take long and wait for other threads.
   public static boolean needsDecompression(ByteBuffer batch) {
@@ -68,9 +130,31 @@ public final class Admission {
         && BatchHeader.isCompressed(batch, batch.position());
   }
 
-  /// Says whether a batch may be appended to the topic. If the header's largest timestamp differs
-  /// from that of the records, corrects it and the CRC in place: retention and lookups by time rely
-  /// on the header, and some clients write -1 or the last record's timestamp there.
+  /// Whether [#check] may change the codec of these bytes, which can take much longer still.
+  public static boolean needsRecompression(TopicRecord topic, ByteBuffer batch) {
+    Compression stored = TopicRules.compression(topic);
+    return stored != null
+        && batch.remaining() >= BatchHeader.SIZE_BYTES
+        && !BatchHeader.hasCompression(batch, batch.position(), stored);
+  }
+
+  /// As [#check], for a caller that may send the same buffer again. [#check] would leave it marked
+  /// as `LogAppendTime`, which no client may send.
+  public Result checkRetained(TopicRecord topic, ByteBuffer batch) {
+    boolean isMarkedInPlace =
+        TopicRules.isLogAppendTime(topic) && !needsRecompression(topic, batch);
+    return check(
+        topic,
+        isMarkedInPlace
+            ? ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip()
+            : batch);
+  }
+
+  /// Says whether a batch may be appended to the topic, and may change its header and CRC in place:
+  ///
+  /// - With `LogAppendTime` it marks the batch and sets the time, which the writer updates.
+  /// - Otherwise it corrects the header's largest timestamp. Retention and lookups by time rely on
+  ///   it, and some clients write -1 or the last record's timestamp there.
   ///
   /// @param batch one whole batch between position and limit, of which nothing is known yet
   public Result check(TopicRecord topic, ByteBuffer batch) {
@@ -86,12 +170,12 @@ public final class Admission {
     if (checked instanceof BatchValidation.Refused refused) {
       return new Invalid(refused.reason(), refused.message());
     } else if (checked instanceof BatchValidation.Valid valid) {
-      return check(topic, batch, valid.info());
+      return check(topic, batch, valid.info(), limit);
     }
     throw Exhaustive.unhandled(BatchValidation.Result.class, checked);
   }
 
-  private Result check(TopicRecord topic, ByteBuffer batch, BatchInfo info) {
+  private Result check(TopicRecord topic, ByteBuffer batch, BatchInfo info, int limit) {
     if (info.sizeBytes() != batch.remaining()) {
       return invalid(
           "there must be exactly one batch, behind it are "
@@ -101,18 +185,11 @@ public final class Admission {
     if (BatchHeader.isTransactional(batch, batch.position())) {
       return new Transactional("transactions are not supported");
     }
-    boolean isKeyRequired = topic.config(TopicConfigs.CLEANUP_POLICY).contains("compact");
+    Compression stored = TopicRules.compression(topic);
     try {
-      RecordValidation.Result checked =
-          RecordValidation.check(batch, batch.position(), isKeyRequired);
-      if (checked instanceof RecordValidation.Invalid invalid) {
-        return invalid(invalid.message());
-      } else if (checked instanceof RecordValidation.Keyless keyless) {
-        return new Keyless(keyless.records(), "records of a compacted topic need keys");
-      } else if (checked instanceof RecordValidation.Valid valid) {
-        return admitted(batch, info, valid.maxTimestamp());
-      }
-      throw Exhaustive.unhandled(RecordValidation.Result.class, checked);
+      return stored == null || BatchHeader.hasCompression(batch, batch.position(), stored)
+          ? checkRecords(topic, batch, info)
+          : recompress(topic, batch, TopicRules.target(topic, stored), limit);
     } catch (CodecUnavailableException e) {
       if (isCodecFailureLogged.compareAndSet(false, true)) {
         LOG.atError()
@@ -124,12 +201,45 @@ public final class Admission {
     }
   }
 
-  private static Admitted admitted(ByteBuffer batch, BatchInfo info, long maxTimestamp) {
-    if (info.maxTimestamp() == maxTimestamp) {
-      return new Admitted(info);
+  private Result checkRecords(TopicRecord topic, ByteBuffer batch, BatchInfo info) {
+    RecordValidation.Result checked =
+        RecordValidation.check(batch, batch.position(), TopicRules.forRecords(topic, clock));
+    if (checked instanceof RecordValidation.Invalid invalid) {
+      return new Invalid(invalid);
+    } else if (checked instanceof RecordValidation.Valid valid) {
+      return new Admitted(batch, setTimestamp(topic, batch, info, valid.maxTimestamp()), 0);
     }
-    BatchHeader.setMaxTimestamp(batch, batch.position(), maxTimestamp);
-    return new Admitted(BatchInfo.of(batch, batch.position()));
+    throw Exhaustive.unhandled(RecordValidation.Result.class, checked);
+  }
+
+  /// As in Kafka, the size limit applies to the batch as it was sent and again to the new one.
+  private Result recompress(
+      TopicRecord topic, ByteBuffer sent, Recompression.Target target, int limit) {
+    RecordRules rules = TopicRules.forRecords(topic, clock);
+    Recompression.Result result = Recompression.apply(sent, sent.position(), rules, target, limit);
+    if (result instanceof Recompression.Refused refused) {
+      return new Invalid(refused.cause());
+    } else if (result instanceof Recompression.Recompressed recompressed) {
+      ByteBuffer batch = recompressed.batch();
+      BatchInfo info = BatchInfo.of(batch, 0);
+      return new Admitted(
+          batch,
+          setTimestamp(topic, batch, info, info.maxTimestamp()),
+          Math.max(0, batch.remaining() - sent.remaining()));
+    }
+    throw Exhaustive.unhandled(Recompression.Result.class, result);
+  }
+
+  private BatchInfo setTimestamp(
+      TopicRecord topic, ByteBuffer batch, BatchInfo info, long maxTimestamp) {
+    if (TopicRules.isLogAppendTime(topic)) {
+      BatchHeader.setLogAppendTime(batch, batch.position(), clock.getAsLong());
+    } else if (info.maxTimestamp() != maxTimestamp) {
+      BatchHeader.setMaxTimestamp(batch, batch.position(), maxTimestamp);
+    } else {
+      return info;
+    }
+    return BatchInfo.of(batch, batch.position());
   }
 
   private static Invalid invalid(String message) {

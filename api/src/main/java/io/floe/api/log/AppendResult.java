@@ -8,7 +8,17 @@ public sealed interface AppendResult {
   /// @param baseOffset offset of its first record; of the original when it is a duplicate; -1 when
   ///   that is not remembered, since its producer has many newer batches in the log
   /// @param isDuplicate whether an earlier append of the same producer sequence put it there
-  record Acked(long baseOffset, long logStartOffset, boolean isDuplicate) implements AppendResult {
+  /// @param logAppendTime the records' timestamp if the log set it, else [#NO_TIME]; also that for
+  ///   a duplicate whose original cannot be read
+  record Acked(long baseOffset, long logStartOffset, boolean isDuplicate, long logAppendTime)
+      implements AppendResult {
+    public static final long NO_TIME = -1;
+
+    /// For a batch that keeps its producer's timestamps.
+    public Acked(long baseOffset, long logStartOffset, boolean isDuplicate) {
+      this(baseOffset, logStartOffset, isDuplicate, NO_TIME);
+    }
+
     /// Whether it is known where the batch lies.
     public boolean hasOffset() {
       return baseOffset >= 0;

@@ -47,8 +47,10 @@ public interface PartitionLog {
   /// Appends one validated batch. Never blocks; batches of one caller to one partition keep their
   /// order. An idempotent producer repeats a batch only when all before it are answered.
   ///
+  /// A batch that is marked `LogAppendTime` gets the time at which its offsets are assigned.
+  ///
   /// @param batch a whole batch between position and limit; belongs to the log until `onResult` is
-  ///   called
+  ///   called. An empty buffer is refused as overload, in order with its producer's other batches
   /// @param onResult called once, on a thread of the log, and must not block
   void append(ByteBuffer batch, BatchInfo info, Consumer<AppendResult> onResult);
 
@@ -56,7 +58,8 @@ public interface PartitionLog {
   /// needs the batch's memory back before the result: that takes as long as too few replicas
   /// answer.
   ///
-  /// @param connection above 0, and the same only for batches that came over one connection
+  /// @param connection above 0, and the same only for batches that came over one connection; or 0
+  ///   for a producer that repeats batches as above
   /// @param onTaken called once when the batch belongs to the caller again, at the latest with the
   ///   result; on any thread, and must not block
   void append(

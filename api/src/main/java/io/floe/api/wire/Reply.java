@@ -57,7 +57,15 @@ public sealed interface Reply {
   /// The batch is on the ack quorum's disks, synced.
   ///
   /// @param baseOffset -1 when it is a duplicate of which nobody remembers where it lies
-  record Appended(long baseOffset, long logStartOffset, boolean isDuplicate) implements Reply {}
+  /// @param logAppendTime the records' timestamp if the log set it, else -1; always -1 before
+  ///   [Wire#LOG_APPEND_TIME_SINCE]
+  record Appended(long baseOffset, long logStartOffset, boolean isDuplicate, long logAppendTime)
+      implements Reply {
+    /// Without a log append time.
+    public Appended(long baseOffset, long logStartOffset, boolean isDuplicate) {
+      this(baseOffset, logStartOffset, isDuplicate, -1);
+    }
+  }
 
   /// Nothing of the batch is in the log.
   record AppendRefused(Refusal reason, String message) implements Reply {}

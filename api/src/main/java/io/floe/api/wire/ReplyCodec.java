@@ -23,6 +23,7 @@ public final class ReplyCodec {
   private static final int NOT_READ = 0x8a;
   private static final int WOKEN = 0x8b;
   private static final int PONG = 0x8c;
+  private static final int APPENDED_AT = 0x8d;
   private static final int COMMIT_DONE = 0x90;
   private static final int COMMITTED = 0x91;
   private static final int MEMBER = 0x92;
@@ -56,12 +57,12 @@ public final class ReplyCodec {
     } else if (reply instanceof Reply.ProducerId given) {
       return Frame.of(PRODUCER_ID, correlation, body.int64(given.id()));
     } else if (reply instanceof Reply.Appended appended) {
-      return Frame.of(
-          APPENDED,
-          correlation,
-          body.int64(appended.baseOffset())
-              .int64(appended.logStartOffset())
-              .flag(appended.isDuplicate()));
+      body.int64(appended.baseOffset())
+          .int64(appended.logStartOffset())
+          .flag(appended.isDuplicate());
+      return appended.logAppendTime() == -1
+          ? Frame.of(APPENDED, correlation, body)
+          : Frame.of(APPENDED_AT, correlation, body.int64(appended.logAppendTime()));
     } else if (reply instanceof Reply.AppendRefused refused) {
       return Frame.of(
           APPEND_REFUSED,
@@ -181,6 +182,9 @@ public final class ReplyCodec {
           case TOPICS -> topics(in);
           case PRODUCER_ID -> new Reply.ProducerId(in.int64());
           case APPENDED -> new Reply.Appended(in.int64(), in.int64(), in.flag());
+          case APPENDED_AT ->
+              new Reply.Appended(
+                  in.int64(), in.int64(), in.flag(), in.notNegativeLong("logAppendTime"));
           case APPEND_REFUSED -> new Reply.AppendRefused(in.choice(REFUSALS, "refusal"), in.text());
           case APPEND_UNKNOWN -> new Reply.AppendUnknown(in.text());
           case LOCATED -> new Reply.Located(in.notNegativeLong("offset"), in.int32());

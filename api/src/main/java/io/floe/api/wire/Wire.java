@@ -21,7 +21,10 @@ public final class Wire {
   /// Versions that this build speaks.
   public static final int VERSION_MIN = 2;
 
-  public static final int VERSION_MAX = 2;
+  public static final int VERSION_MAX = 3;
+
+  /// The first version in which the reply to an append can carry the log append time.
+  public static final int LOG_APPEND_TIME_SINCE = 3;
 
   /// Of the length field.
   public static final int LENGTH_BYTES = 4;

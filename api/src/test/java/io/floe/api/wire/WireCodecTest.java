@@ -111,6 +111,22 @@ final class WireCodecTest {
     }
   }
 
+  @Test
+  void carriesALogAppendTimeInAReplyTypeOfItsOwn() {
+    Reply stamped = new Reply.Appended(5, 1, false, 0x63);
+    byte[] frame = bytes(ReplyCodec.encode(7, stamped));
+    assertThat(HexFormat.of().formatHex(frame))
+        .isEqualTo(
+            "0000001e"
+                + "8d"
+                + "00000007"
+                + "0000000000000005"
+                + "0000000000000001"
+                + "00"
+                + "0000000000000063");
+    assertThat(ReplyCodec.decode(body(frame)).reply()).isEqualTo(stamped);
+  }
+
   /// Version 2 as it is on the wire: a change here is another version.
   @Test
   void hasTheBytesOfVersionTwo() {

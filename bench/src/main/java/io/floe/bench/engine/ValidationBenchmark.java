@@ -7,6 +7,7 @@ import io.floe.bench.report.Ratio.Direction;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.RoundLog;
 import io.floe.model.batch.BatchValidation;
+import io.floe.model.batch.RecordRules;
 import io.floe.model.batch.RecordValidation;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -141,7 +142,7 @@ public final class ValidationBenchmark {
   private static void floe(ByteBuffer batch) {
     if (!(BatchValidation.check(batch, 0, Integer.MAX_VALUE, BatchValidation.Origin.CLIENT)
             instanceof BatchValidation.Valid
-        && RecordValidation.check(batch, 0, false) instanceof RecordValidation.Valid)) {
+        && RecordValidation.check(batch, 0, RecordRules.NONE) instanceof RecordValidation.Valid)) {
       throw new BenchException("Floe refused a valid batch");
     }
   }

@@ -8,6 +8,7 @@ import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import io.floe.cli.records.RecordPrinter;
+import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.InvalidBatchException;
@@ -222,6 +223,9 @@ final class InspectSegmentCommand implements Callable<Integer> {
             json.writeStringField("codec", codec(batch));
             json.writeNumberField("baseTimestamp", batch.baseTimestamp());
             json.writeNumberField("maxTimestamp", batch.maxTimestamp());
+            json.writeStringField(
+                "timestampType",
+                BatchHeader.isLogAppendTime(batch.attributes()) ? "LogAppendTime" : "CreateTime");
             json.writeNumberField("producerId", batch.producerId());
             json.writeNumberField("producerEpoch", batch.producerEpoch());
             json.writeNumberField("baseSequence", batch.baseSequence());

@@ -108,6 +108,8 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
   private final ThreadPoolExecutor readers;
   private final ExecutorService validators =
       Executors.newFixedThreadPool(SharedReaders.CONCURRENCY, daemons("floe-kafka-validate-"));
+  private final ExecutorService compressors =
+      Executors.newFixedThreadPool(SharedReaders.CONCURRENCY, daemons("floe-kafka-compress-"));
   private final ScheduledThreadPoolExecutor timer;
   private final ProduceRequests produce;
   private final ProducerIdRequests producerIds;
@@ -152,7 +154,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     timer = new ScheduledThreadPoolExecutor(1, daemons("floe-kafka-timer-"));
     // Nearly every fetch cancels its timeout: kept until they expire they would pile up.
     timer.setRemoveOnCancelPolicy(true);
-    produce = new ProduceRequests(log, settings, validators);
+    produce = new ProduceRequests(log, settings, validators, compressors);
     producerIds = new ProducerIdRequests(log);
     fetch = new FetchRequests(log, settings, responseMemory, readers, timer);
     offsets = new OffsetRequests(log, readers);
@@ -192,6 +194,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     timer.shutdownNow();
     readers.shutdown();
     validators.shutdown();
+    compressors.shutdown();
   }
 
   @Override

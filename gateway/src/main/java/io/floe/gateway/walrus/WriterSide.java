@@ -172,12 +172,11 @@ public final class WriterSide implements AutoCloseable {
 
   private WriterReply append(TopicRecord topic, PartitionLog partition, ByteBuffer batch) {
     CompletableFuture<AppendResult> result = new CompletableFuture<>();
-    switch (admission.check(topic, batch)) {
+    switch (admission.checkRetained(topic, batch)) {
       case Admission.Refused refused -> {
         return new WriterReply.Failed(refused.message());
       }
-      case Admission.Admitted admitted ->
-          partition.append(batch, admitted.info(), result::complete);
+      case Admission.Admitted admitted -> admitted.appendTo(partition, result::complete);
     }
     try {
       return switch (result.get(APPEND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
@@ -15,14 +16,14 @@ final class ConnectionQueuesTest {
   private final List<String> ran = new ArrayList<>();
   private boolean isShutDown;
 
-  private final ConnectionQueues queues =
-      new ConnectionQueues(
-          task -> {
-            if (isShutDown) {
-              throw new RejectedExecutionException();
-            }
-            scheduled.add(task);
-          });
+  private final ConnectionQueues queues = new ConnectionQueues();
+  private final Executor executor =
+      task -> {
+        if (isShutDown) {
+          throw new RejectedExecutionException();
+        }
+        scheduled.add(task);
+      };
 
   /// A task that takes longer than a connection's turn.
   private Runnable slow(String name) {
@@ -43,18 +44,32 @@ final class ConnectionQueuesTest {
 
   @Test
   void connectionsTakeTurnsAndKeepTheirOwnOrder() {
-    queues.add(1, slow("a1"));
-    queues.add(1, slow("a2"));
-    queues.add(1, slow("a3"));
-    queues.add(2, slow("b1"));
+    queues.add(1, executor, slow("a1"));
+    queues.add(1, executor, slow("a2"));
+    queues.add(1, executor, slow("a3"));
+    queues.add(2, executor, slow("b1"));
     assertThat(scheduled).as("one task of each connection at a time").hasSize(2);
     runAll();
     assertThat(ran).containsExactly("a1", "b1", "a2", "a3");
   }
 
   @Test
+  void movesToTheExecutorOfTheNextTask() {
+    Queue<Runnable> other = new ArrayDeque<>();
+    queues.add(1, executor, () -> ran.add("a1"));
+    queues.add(1, other::add, () -> ran.add("a2"));
+    queues.add(1, executor, () -> ran.add("a3"));
+    runAll();
+    assertThat(ran).containsExactly("a1");
+    other.remove().run();
+    assertThat(ran).containsExactly("a1", "a2");
+    runAll();
+    assertThat(ran).containsExactly("a1", "a2", "a3");
+  }
+
+  @Test
   void aConnectionIsBusyUntilItsLastTaskHasFinished() {
-    queues.add(1, () -> ran.add("idle while running: " + queues.isIdle(1)));
+    queues.add(1, executor, () -> ran.add("idle while running: " + queues.isIdle(1)));
     assertThat(queues.isIdle(1)).isFalse();
     assertThat(queues.isIdle(2)).isTrue();
     runAll();
@@ -64,8 +79,8 @@ final class ConnectionQueuesTest {
 
   @Test
   void finishesQueuedTasksAfterTheExecutorHasShutDown() {
-    queues.add(1, slow("a1"));
-    queues.add(1, slow("a2"));
+    queues.add(1, executor, slow("a1"));
+    queues.add(1, executor, slow("a2"));
     isShutDown = true;
     runAll();
     assertThat(ran).containsExactly("a1", "a2");

@@ -9,6 +9,7 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.SharedReaders;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -59,6 +60,10 @@ final class ProduceValidationTest {
 
   private static ProduceRequestData request(int acks, ByteBuffer batch) {
     return Requests.produce("t", Uuid.ZERO_UUID, acks, MemoryRecords.readableRecords(batch));
+  }
+
+  private static ProduceRequestData request(String topic, ByteBuffer batch) {
+    return Requests.produce(topic, Uuid.ZERO_UUID, -1, MemoryRecords.readableRecords(batch));
   }
 
   private static PartitionProduceResponse only(Object answer) {
@@ -129,6 +134,61 @@ final class ProduceValidationTest {
     decompressionAllowed.complete(true);
     assertThat(only(client.receive().data()).baseOffset()).isEqualTo(1);
     assertThat(only(client.receive().data()).baseOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void recompressesOnThreadsOfItsOwnAndKeepsTheOrderOfAConnection() throws Exception {
+    fixture.log.create("z", 1, Map.of("compression.type", "zstd"));
+    MemoryPartition recompressed = fixture.log.memory("z", 0);
+    blockDecompression();
+    for (Compression sent : List.of(Compression.NONE, Compression.GZIP)) {
+      assertThat(only(client.call(ApiKeys.PRODUCE, 9, request("z", batch(sent, 1)))).errorCode())
+          .isZero();
+      assertThat(recompressed.appendThread()).startsWith("floe-kafka-compress-");
+    }
+
+    client.send(ApiKeys.PRODUCE, 9, request("z", batch(Compression.ZSTD, 2)));
+    client.send(ApiKeys.PRODUCE, 9, request("z", batch(Compression.NONE, 3)));
+    client.send(ApiKeys.METADATA, 12, Requests.metadata("marker").setAllowAutoTopicCreation(true));
+    ProduceRequestsTest.await(() -> fixture.log.metadata().topic("marker") != null);
+    decompressionAllowed.complete(true);
+
+    assertThat(only(client.receive().data()).baseOffset()).isEqualTo(2);
+    assertThat(only(client.receive().data()).baseOffset()).isEqualTo(3);
+    assertThat(recompressed.stored())
+        .allMatch(stored -> BatchHeader.hasCompression(stored, 0, Compression.ZSTD));
+    ProduceRequestsTest.await(() -> fixture.gateway.requestMemoryUsed() == 0);
+  }
+
+  @Test
+  void appendsEachPartOnceWhenALaterPartOfARequestNeedsRecompression() throws Exception {
+    fixture.log.create("z", 1, Map.of("compression.type", "lz4"));
+    ProduceRequestData both = request("t", batch(Compression.NONE, 1));
+    both.topicData()
+        .add(request("z", batch(Compression.NONE, 2)).topicData().iterator().next().duplicate());
+
+    ProduceResponseData answer = client.call(ApiKeys.PRODUCE, 9, both);
+
+    assertThat(answer.responses())
+        .hasSize(2)
+        .allMatch(topic -> topic.partitionResponses().getFirst().errorCode() == 0);
+    assertThat(partition.stored()).hasSize(1);
+    assertThat(fixture.log.memory("z", 0).stored()).hasSize(1);
+  }
+
+  @Test
+  void namesTheRecordsWhoseTimestampsAreOutOfRange() throws Exception {
+    fixture.log.create("limited", 1, Map.of("message.timestamp.before.max.ms", "3600000"));
+    ByteBuffer batch = batch(Compression.NONE, 5, System.currentTimeMillis(), 7);
+
+    PartitionProduceResponse response =
+        only(client.call(ApiKeys.PRODUCE, 9, request("limited", batch)));
+
+    assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.INVALID_TIMESTAMP);
+    assertThat(response.recordErrors())
+        .extracting(error -> error.batchIndex())
+        .containsExactly(0, 2);
+    assertThat(response.recordErrors().getLast().batchIndexErrorMessage()).contains("timestamp 7 ");
   }
 
   @Test

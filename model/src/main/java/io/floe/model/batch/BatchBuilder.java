@@ -21,7 +21,7 @@ public final class BatchBuilder {
 
   private static final int VARINT_BYTES_MAX = 5;
   private static final int VARLONG_BYTES_MAX = 10;
-  private static final int LOG_APPEND_TIME = 0x08;
+
   private static final int TRANSACTIONAL = 0x10;
   private static final int CONTROL = 0x20;
 
@@ -91,7 +91,7 @@ public final class BatchBuilder {
 
   /// Gives all records the time of the append.
   public BatchBuilder logAppendTime(long timestamp) {
-    flags |= LOG_APPEND_TIME;
+    flags |= BatchHeader.LOG_APPEND_TIME;
     appendTime = timestamp;
     return this;
   }
@@ -188,7 +188,8 @@ public final class BatchBuilder {
     batch.putInt(BatchHeader.LAST_OFFSET_DELTA, count - 1);
     batch.putLong(BatchHeader.BASE_TIMESTAMP, baseTimestamp);
     batch.putLong(
-        BatchHeader.MAX_TIMESTAMP, (flags & LOG_APPEND_TIME) == 0 ? maxTimestamp : appendTime);
+        BatchHeader.MAX_TIMESTAMP,
+        (flags & BatchHeader.LOG_APPEND_TIME) == 0 ? maxTimestamp : appendTime);
     batch.putLong(BatchHeader.PRODUCER_ID, producerId);
     batch.putShort(BatchHeader.PRODUCER_EPOCH, producerEpoch);
     batch.putInt(BatchHeader.BASE_SEQUENCE, baseSequence);

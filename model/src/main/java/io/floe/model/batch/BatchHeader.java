@@ -54,6 +54,8 @@ public final class BatchHeader {
   /// The producer id of a batch whose producer is not idempotent.
   public static final long NO_PRODUCER_ID = -1;
 
+  static final int LOG_APPEND_TIME = 0x08;
+
   private BatchHeader() {}
 
   public static long baseOffset(ByteBuffer buffer, int position) {
@@ -118,6 +120,10 @@ public final class BatchHeader {
     return (attributes(buffer, position) & Compression.ATTRIBUTE_MASK) != 0;
   }
 
+  public static boolean hasCompression(ByteBuffer buffer, int position, Compression compression) {
+    return (attributes(buffer, position) & Compression.ATTRIBUTE_MASK) == compression.id();
+  }
+
   public static boolean isTransactional(ByteBuffer buffer, int position) {
     return (attributes(buffer, position) & 0x10) != 0;
   }
@@ -127,7 +133,11 @@ public final class BatchHeader {
   }
 
   public static boolean isLogAppendTime(ByteBuffer buffer, int position) {
-    return (attributes(buffer, position) & 0x08) != 0;
+    return isLogAppendTime(attributes(buffer, position));
+  }
+
+  public static boolean isLogAppendTime(short attributes) {
+    return (attributes & LOG_APPEND_TIME) != 0;
   }
 
   /// Stamps what the writer decides. The CRC stays as the producer made it.
@@ -140,6 +150,14 @@ public final class BatchHeader {
   public static void setMaxTimestamp(ByteBuffer buffer, int position, long maxTimestamp) {
     buffer.putLong(position + MAX_TIMESTAMP, maxTimestamp);
     buffer.putInt(position + CRC, computeCrc(buffer, position, sizeBytes(buffer, position)));
+  }
+
+  /// Gives every record of a whole batch this timestamp, and replaces the CRC. The records' own
+  /// timestamps stay in the bytes, but readers ignore them.
+  public static void setLogAppendTime(ByteBuffer buffer, int position, long timestamp) {
+    buffer.putShort(
+        position + ATTRIBUTES, (short) (attributes(buffer, position) | LOG_APPEND_TIME));
+    setMaxTimestamp(buffer, position, timestamp);
   }
 
   /// The CRC that the bytes of a batch of `sizeBytes` bytes should carry.

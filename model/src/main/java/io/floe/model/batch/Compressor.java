@@ -1,8 +1,10 @@
 package io.floe.model.batch;
 
 import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdCompressCtx;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import net.jpountz.lz4.LZ4Compressor;
 import net.jpountz.lz4.LZ4Factory;
@@ -17,18 +19,44 @@ final class Compressor {
     var unused = NativeCodecs.prepare();
   }
 
+  /// The level for which Kafka uses LZ4's fast compressor, and not the high compression of that
+  /// level.
+  private static final int LZ4_FAST_LEVEL = 9;
+
+  /// zstd sizes its tables by its window, which at the highest levels covers the whole input: about
+  /// 700 MiB for 64 MiB. With a window of 4 MiB they stay below 70 MiB.
+  private static final int ZSTD_WINDOW_LOG_MAX = 22;
+
   private Compressor() {}
 
-  /// Appends the compressed bytes to `target`.
+  /// Appends the compressed bytes to `target`, at the codec's default level.
   static void compress(
       Compression compression, byte[] source, int offset, int length, GrowingBytes target) {
+    int level =
+        switch (compression) {
+          case GZIP -> Deflater.DEFAULT_COMPRESSION;
+          case LZ4 -> LZ4_FAST_LEVEL;
+          case ZSTD -> Zstd.defaultCompressionLevel();
+          case NONE, SNAPPY -> 0;
+        };
+    compress(compression, level, source, offset, length, target);
+  }
+
+  /// Appends the compressed bytes to `target`. Levels are those of Kafka's `compression.*.level`.
+  static void compress(
+      Compression compression,
+      int level,
+      byte[] source,
+      int offset,
+      int length,
+      GrowingBytes target) {
     try {
       switch (compression) {
         case NONE -> target.write(source, offset, length);
-        case GZIP -> gzip(source, offset, length, target);
+        case GZIP -> gzip(level, source, offset, length, target);
         case SNAPPY -> snappy(source, offset, length, target);
-        case LZ4 -> lz4(source, offset, length, target);
-        case ZSTD -> zstd(source, offset, length, target);
+        case LZ4 -> lz4(level, source, offset, length, target);
+        case ZSTD -> zstd(level, source, offset, length, target);
       }
     } catch (IOException e) {
       // No sink here can fail.
@@ -36,10 +64,18 @@ final class Compressor {
     }
   }
 
-  private static void gzip(byte[] source, int offset, int length, GrowingBytes target)
+  private static void gzip(int level, byte[] source, int offset, int length, GrowingBytes target)
       throws IOException {
-    try (GZIPOutputStream gzip = new GZIPOutputStream(target, 8 * 1024)) {
+    try (GZIPOutputStream gzip = new LeveledGzip(target, level)) {
       gzip.write(source, offset, length);
+    }
+  }
+
+  /// The JDK lets only a subclass choose the level.
+  private static final class LeveledGzip extends GZIPOutputStream {
+    LeveledGzip(GrowingBytes target, int level) throws IOException {
+      super(target, 8 * 1024);
+      def.setLevel(level);
     }
   }
 
@@ -60,8 +96,10 @@ final class Compressor {
     }
   }
 
-  private static void lz4(byte[] source, int offset, int length, GrowingBytes target) {
-    LZ4Compressor compressor = LZ4Factory.fastestInstance().fastCompressor();
+  private static void lz4(int level, byte[] source, int offset, int length, GrowingBytes target) {
+    LZ4Factory factory = LZ4Factory.fastestInstance();
+    LZ4Compressor compressor =
+        level == LZ4_FAST_LEVEL ? factory.fastCompressor() : factory.highCompressor(level);
     target.writeIntLittleEndian(Framing.LZ4_MAGIC);
     int descriptor = target.size();
     target.write(Framing.LZ4_FLG_VERSION_1 | Framing.LZ4_FLG_INDEPENDENT);
@@ -87,21 +125,17 @@ final class Compressor {
     target.writeIntLittleEndian(0);
   }
 
-  private static void zstd(byte[] source, int offset, int length, GrowingBytes target) {
+  private static void zstd(int level, byte[] source, int offset, int length, GrowingBytes target) {
     int most = Math.toIntExact(Zstd.compressBound(length));
     target.ensureRoom(most);
-    long compressed =
-        Zstd.compressByteArray(
-            target.array(),
-            target.size(),
-            most,
-            source,
-            offset,
-            length,
-            Zstd.defaultCompressionLevel());
-    if (Zstd.isError(compressed)) {
-      throw new IllegalStateException("zstd: " + Zstd.getErrorName(compressed));
+    try (ZstdCompressCtx zstd = new ZstdCompressCtx()) {
+      zstd.setLevel(level);
+      if (level > Zstd.defaultCompressionLevel() && length > 1 << ZSTD_WINDOW_LOG_MAX) {
+        zstd.setWindowLog(ZSTD_WINDOW_LOG_MAX);
+      }
+      int compressed =
+          zstd.compressByteArray(target.array(), target.size(), most, source, offset, length);
+      target.resize(target.size() + compressed);
     }
-    target.resize(target.size() + (int) compressed);
   }
 }

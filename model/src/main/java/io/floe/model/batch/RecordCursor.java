@@ -40,7 +40,9 @@ public final class RecordCursor {
   private long baseTimestamp;
   private long appendTime;
   private boolean isLogAppendTime;
+  private boolean isDecompressed;
 
+  private int recordSize;
   private int recordEnd;
   private int offsetDelta;
   private long timestampDelta;
@@ -64,6 +66,7 @@ public final class RecordCursor {
     this.baseTimestamp = BatchHeader.baseTimestamp(batch, position);
     this.appendTime = BatchHeader.maxTimestamp(batch, position);
     this.isLogAppendTime = BatchHeader.isLogAppendTime(batch, position);
+    this.isDecompressed = BatchHeader.isCompressed(batch, position);
     this.offsetDelta = -1;
   }
 
@@ -131,6 +134,7 @@ public final class RecordCursor {
         || Math.max(0, keyLength) > length - (keyAt - fieldsStart)) {
       return false;
     }
+    recordSize = length;
     recordEnd = fieldsStart + length;
     timestampDelta = varintIn(word, afterAttributes, afterTimestamp);
     offsetDelta = offset;
@@ -164,6 +168,7 @@ public final class RecordCursor {
       throw new InvalidBatchException(
           "record length", length, "must be 0 to the remaining " + (end - at));
     }
+    recordSize = length;
     recordEnd = at + length;
     // Record attributes: none is defined, Kafka's readers ignore them.
     skip("record attributes", 1);
@@ -202,6 +207,21 @@ public final class RecordCursor {
   /// Records of the batch, as its header counts them.
   public int recordCount() {
     return recordCount;
+  }
+
+  /// Whether the batch is compressed.
+  boolean isDecompressed() {
+    return isDecompressed;
+  }
+
+  /// The encoded records that follow the current one; all of them before the first step.
+  ByteBuffer unread() {
+    return buffer.slice(at, end - at);
+  }
+
+  /// Bytes of the record, without its length field.
+  int recordSize() {
+    return recordSize;
   }
 
   public long offset() {

@@ -5,16 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Checks every record of a batch that passed [BatchValidation]: the records decompress to at most
-/// [BatchReader#DECOMPRESSED_BYTES_MAX], each one decodes, their number is the header's count, and
-/// their offset deltas are 0, 1, 2 and so on.
+/// [BatchReader#DECOMPRESSED_BYTES_MAX], each one decodes and meets the [RecordRules], their number
+/// is the header's count, and their offset deltas are 0, 1, 2 and so on.
 ///
 /// Thread-safety: any thread. A compressed batch takes time in proportion to its decompressed size
 /// and may wait for other threads (see [SharedReaders]).
 ///
 /// Errors: [CodecUnavailableException]; a fault of the batch is a result.
 public final class RecordValidation {
-  /// Records without a key that a result lists. One batch can hold millions.
-  public static final int KEYLESS_LISTED_MAX = 1_000;
+  /// Records that a result lists. One batch can hold millions.
+  public static final int ERRORS_LISTED_MAX = 1_000;
+
+  private static final long NO_TIMESTAMP = -1;
 
   private RecordValidation() {}
 
@@ -26,44 +28,103 @@ public final class RecordValidation {
   /// @param maxTimestamp largest timestamp of the records, whatever the header says
   public record Valid(long maxTimestamp) implements Result {}
 
-  /// Consumers could not read the records, or would compute wrong offsets for them.
-  public record Invalid(String message) implements Result {}
-
-  /// The records are well formed, but some lack a required key.
+  /// The batch must not be appended.
   ///
-  /// @param records offset deltas of the first [#KEYLESS_LISTED_MAX] of them
-  public record Keyless(List<Integer> records) implements Result {
-    public Keyless {
-      records = List.copyOf(records);
+  /// @param errors the first [#ERRORS_LISTED_MAX] records that lack a key or whose timestamp is out
+  ///   of range; empty if the batch fails as a whole
+  public record Invalid(BatchValidation.Reason reason, String message, List<RecordError> errors)
+      implements Result {
+    public Invalid {
+      errors = List.copyOf(errors);
+    }
+
+    Invalid(String message) {
+      this(BatchValidation.Reason.INVALID_RECORD, message, List.of());
     }
   }
 
+  /// What is wrong with the record at an index of its batch.
+  public record RecordError(int index, String message) {}
+
   /// Checks the records of the batch at `position`.
-  public static Result check(ByteBuffer buffer, int position, boolean isKeyRequired) {
+  public static Result check(ByteBuffer buffer, int position, RecordRules rules) {
     try {
-      return SharedReaders.read(buffer, position, cursor -> check(cursor, isKeyRequired));
+      return SharedReaders.read(buffer, position, cursor -> check(cursor, rules));
     } catch (InvalidBatchException e) {
       return new Invalid(String.valueOf(e.getMessage()));
     }
   }
 
-  private static Result check(RecordCursor cursor, boolean isKeyRequired) {
-    List<Integer> keyless = new ArrayList<>();
+  static Result check(RecordCursor cursor, RecordRules rules) {
+    Violations violations = new Violations(rules);
+    int recordBytesMax = cursor.isDecompressed() ? rules.decompressedBytesMax() : Integer.MAX_VALUE;
     long maxTimestamp = Long.MIN_VALUE;
     int index = 0;
     try {
       // The cursor demands rising deltas up to the header's last one, and BatchValidation demands
       // that the last one is the count minus 1. Only 0, 1, 2 and so on meet both demands.
       for (; cursor.next(); index++) {
-        maxTimestamp = Math.max(maxTimestamp, cursor.timestamp());
-        if (isKeyRequired && !cursor.hasKey() && keyless.size() < KEYLESS_LISTED_MAX) {
-          keyless.add(index);
+        long timestamp = cursor.timestamp();
+        maxTimestamp = Math.max(maxTimestamp, timestamp);
+        if (cursor.recordSize() > recordBytesMax) {
+          throw new InvalidBatchException(
+              "record size",
+              cursor.recordSize(),
+              "is above max.decompressed.message.bytes=" + recordBytesMax);
+        }
+        if (rules.isKeyRequired() && !cursor.hasKey()) {
+          violations.keyless(index);
+        } else if ((timestamp < rules.timestampMin() || timestamp > rules.timestampMax())
+            && timestamp != NO_TIMESTAMP) {
+          violations.outOfRange(index, timestamp);
         }
       }
     } catch (InvalidBatchException e) {
       String place = index < cursor.recordCount() ? "record at index " + index + ": " : "";
       return new Invalid(place + e.getMessage());
     }
-    return keyless.isEmpty() ? new Valid(maxTimestamp) : new Keyless(keyless);
+    return violations.errors.isEmpty() ? new Valid(maxTimestamp) : violations.result();
+  }
+
+  /// The records that break a rule. As in Kafka, a timestamp decides the batch's error even if
+  /// other records lack keys.
+  private static final class Violations {
+    private final RecordRules rules;
+    private final List<RecordError> errors = new ArrayList<>();
+    private BatchValidation.Reason reason = BatchValidation.Reason.INVALID_RECORD;
+    private String message = "records of a compacted topic need keys";
+
+    Violations(RecordRules rules) {
+      this.rules = rules;
+    }
+
+    void keyless(int index) {
+      if (errors.size() < ERRORS_LISTED_MAX) {
+        errors.add(new RecordError(index, "a record of a compacted topic needs a key"));
+      }
+    }
+
+    void outOfRange(int index, long timestamp) {
+      if (reason != BatchValidation.Reason.INVALID_TIMESTAMP) {
+        reason = BatchValidation.Reason.INVALID_TIMESTAMP;
+        message = "record at index " + index + ": " + describe(timestamp);
+      }
+      if (errors.size() < ERRORS_LISTED_MAX) {
+        errors.add(new RecordError(index, describe(timestamp)));
+      }
+    }
+
+    private String describe(long timestamp) {
+      return "timestamp "
+          + timestamp
+          + " is out of range: "
+          + (timestamp < rules.timestampMin()
+              ? "the earliest that the topic accepts now is " + rules.timestampMin()
+              : "the latest that the topic accepts now is " + rules.timestampMax());
+    }
+
+    Invalid result() {
+      return new Invalid(reason, message, errors);
+    }
   }
 }

@@ -322,7 +322,7 @@ class HostileBatchTest {
 
   private static boolean isValid(ByteBuffer batch) {
     return BatchValidation.check(batch, 0, BATCH_MAX, Origin.CLIENT) instanceof Valid
-        && RecordValidation.check(batch, 0, false) instanceof RecordValidation.Valid;
+        && RecordValidation.check(batch, 0, RecordRules.NONE) instanceof RecordValidation.Valid;
   }
 
   private void refuses(String field, Consumer<ByteBuffer> lie) {

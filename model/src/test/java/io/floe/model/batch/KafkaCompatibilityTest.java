@@ -65,7 +65,7 @@ class KafkaCompatibilityTest {
       assertThat(result)
           .as("seed %s", seed)
           .isEqualTo(new BatchValidation.Valid(BatchInfo.of(placed, position)));
-      assertThat(RecordValidation.check(placed, position, false))
+      assertThat(RecordValidation.check(placed, position, RecordRules.NONE))
           .isEqualTo(new RecordValidation.Valid(BatchHeader.maxTimestamp(placed, position)));
       List<SampleRecord> expected = new ArrayList<>();
       MemoryRecords.readableRecords(built)

@@ -57,7 +57,7 @@ class RecordValidationTest {
   }
 
   private static void assertInvalid(ByteBuffer batch, String reason) {
-    assertThat(RecordValidation.check(batch, 0, false))
+    assertThat(RecordValidation.check(batch, 0, RecordRules.NONE))
         .isInstanceOfSatisfying(
             RecordValidation.Invalid.class, it -> assertThat(it.message()).contains(reason));
   }
@@ -70,7 +70,8 @@ class RecordValidationTest {
   @EnumSource
   void takesTheLargestTimestampFromTheRecords(Compression compression) {
     ByteBuffer batch = batch(compression, plain -> plain.putLong(BatchHeader.MAX_TIMESTAMP, 99));
-    assertThat(RecordValidation.check(batch, 0, false)).isEqualTo(new RecordValidation.Valid(30));
+    assertThat(RecordValidation.check(batch, 0, RecordRules.NONE))
+        .isEqualTo(new RecordValidation.Valid(30));
   }
 
   @ParameterizedTest
@@ -124,7 +125,7 @@ class RecordValidationTest {
       ByteBuffer batch = builder.build();
       int at = BatchHeader.SIZE_BYTES + random.nextInt(21);
       batch.put(at, (byte) (random.nextBoolean() ? random.nextInt(8) : random.nextInt(256)));
-      if (RecordValidation.check(batch, 0, false) instanceof RecordValidation.Valid) {
+      if (RecordValidation.check(batch, 0, RecordRules.NONE) instanceof RecordValidation.Valid) {
         accepted++;
         RecordCursor cursor = new BatchReader(1).open(batch, 0);
         for (var expected : MemoryRecords.readableRecords(batch).records()) {
@@ -143,7 +144,7 @@ class RecordValidationTest {
 
   @Test
   void acceptsRecordsUpToTheDecompressionLimit() {
-    assertThat(RecordValidation.check(zeros(SharedReaders.POOLED_BYTES_MAX), 0, false))
+    assertThat(RecordValidation.check(zeros(SharedReaders.POOLED_BYTES_MAX), 0, RecordRules.NONE))
         .isEqualTo(new RecordValidation.Valid(5));
     assertInvalid(zeros(BatchReader.DECOMPRESSED_BYTES_MAX), "above the limit of 67108864 bytes");
   }
@@ -158,15 +159,17 @@ class RecordValidationTest {
   void listsABoundedNumberOfRecordsWithoutKey() {
     BatchBuilder builder = new BatchBuilder(Compression.LZ4, 1 << 20);
     builder.append(0, ByteBuffer.allocate(0), null);
-    for (int i = 0; i < 2 * RecordValidation.KEYLESS_LISTED_MAX; i++) {
+    for (int i = 0; i < 2 * RecordValidation.ERRORS_LISTED_MAX; i++) {
       builder.append(0, null, null);
     }
-    assertThat(RecordValidation.check(builder.build(), 0, true))
+    RecordRules keyed = new RecordRules(true, Long.MIN_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE);
+    assertThat(RecordValidation.check(builder.build(), 0, keyed))
         .isInstanceOfSatisfying(
-            RecordValidation.Keyless.class,
+            RecordValidation.Invalid.class,
             it ->
-                assertThat(it.records())
-                    .hasSize(RecordValidation.KEYLESS_LISTED_MAX)
+                assertThat(it.errors())
+                    .extracting(RecordValidation.RecordError::index)
+                    .hasSize(RecordValidation.ERRORS_LISTED_MAX)
                     .startsWith(1, 2));
   }
 
@@ -201,7 +204,7 @@ class RecordValidationTest {
         Thread.sleep(1);
       }
       assertThat(entered.availablePermits()).isZero();
-      assertThat(RecordValidation.check(threeRecords(), 0, false))
+      assertThat(RecordValidation.check(threeRecords(), 0, RecordRules.NONE))
           .as("an uncompressed batch does not wait")
           .isEqualTo(new RecordValidation.Valid(30));
     } finally {
@@ -227,13 +230,15 @@ class RecordValidationTest {
                 : super.findResource(name);
           }
         }) {
+      Class<?> rules = loader.loadClass(RecordRules.class.getName());
+      Object none = rules.getField("NONE").get(null);
       var check =
           loader
               .loadClass(RecordValidation.class.getName())
-              .getMethod("check", ByteBuffer.class, int.class, boolean.class);
+              .getMethod("check", ByteBuffer.class, int.class, rules);
       // The first use fails in a class initializer, later ones with NoClassDefFoundError.
       for (int use = 0; use < 2; use++) {
-        assertThatThrownBy(() -> check.invoke(null, batch(compression, _ -> {}), 0, false))
+        assertThatThrownBy(() -> check.invoke(null, batch(compression, _ -> {}), 0, none))
             .cause()
             .hasMessageContaining("the " + compression + " library cannot be loaded")
             .satisfies(

@@ -7,15 +7,14 @@ import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
+import io.floe.api.wire.Wire;
 import io.floe.model.PartitionId;
-import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.TopicRecord;
-import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /// Checks what clients append and gives it to the log.
 ///
-/// Thread-safety: any thread. Each connection calls it on its own reading thread, so decompression
+/// Thread-safety: any thread. Each connection calls it on its own reading thread, so compression
 /// delays no other connection's requests and the connection's batches keep their order.
 final class AppendHandler {
   private final Caller caller;
@@ -28,8 +27,9 @@ final class AppendHandler {
     this.admission = new Admission(batchBytesMax);
   }
 
+  /// @param version of the protocol on this connection
   /// @param answer called once, on this thread or one of the log
-  void append(Request.Produce produce, Consumer<Reply> answer) {
+  void append(Request.Produce produce, int version, Consumer<Reply> answer) {
     PartitionId id = produce.partition();
     TopicRecord topic = log.metadata().topic(id.topic());
     if (topic == null || topic.partition(id.index()) == null) {
@@ -40,11 +40,12 @@ final class AppendHandler {
     switch (admission.check(topic, produce.batch())) {
       case Admission.Refused refused ->
           answer.accept(new Reply.AppendRefused(Reply.Refusal.INVALID, refused.message()));
-      case Admission.Admitted admitted -> append(id, produce.batch(), admitted.info(), answer);
+      case Admission.Admitted admitted -> append(id, admitted, version, answer);
     }
   }
 
-  private void append(PartitionId id, ByteBuffer batch, BatchInfo info, Consumer<Reply> answer) {
+  private void append(
+      PartitionId id, Admission.Admitted admitted, int version, Consumer<Reply> answer) {
     PartitionLog partition = log.partition(caller, id);
     if (partition == null) {
       answer.accept(
@@ -52,13 +53,19 @@ final class AppendHandler {
               Reply.Refusal.NOT_WRITER, "node " + log.nodeId() + " does not serve the partition"));
       return;
     }
-    partition.append(batch, info, result -> answer.accept(reply(result)));
+    admitted.appendTo(partition, result -> answer.accept(reply(result, version)));
   }
 
-  private static Reply reply(AppendResult result) {
+  private static Reply reply(AppendResult result, int version) {
     return switch (result) {
       case AppendResult.Acked acked ->
-          new Reply.Appended(acked.baseOffset(), acked.logStartOffset(), acked.isDuplicate());
+          new Reply.Appended(
+              acked.baseOffset(),
+              acked.logStartOffset(),
+              acked.isDuplicate(),
+              version >= Wire.LOG_APPEND_TIME_SINCE
+                  ? acked.logAppendTime()
+                  : AppendResult.Acked.NO_TIME);
       case AppendResult.Unknown unknown -> new Reply.AppendUnknown(unknown.message());
       case AppendResult.Refused refused ->
           new Reply.AppendRefused(

@@ -64,6 +64,7 @@ final class ServerConnection {
 
   private @Nullable Integer topicsWaiting;
   private boolean isHandshakeDone;
+  private int version;
   private boolean isEnding;
   private int unfinishedBytes;
   private volatile long receivedNanos = System.nanoTime();
@@ -226,6 +227,7 @@ final class ServerConnection {
       case Request.Produce produce -> {
         appends.append(
             produce,
+            version,
             answer -> {
               release(bytes);
               reply(correlation, answer);
@@ -251,7 +253,7 @@ final class ServerConnection {
     if (isHandshakeDone) {
       throw new WireException("a second hello");
     }
-    int version = Math.min(hello.versionMax(), Wire.VERSION_MAX);
+    version = Math.min(hello.versionMax(), Wire.VERSION_MAX);
     if (version < hello.versionMin() || version < Wire.VERSION_MIN) {
       isEnding = true;
       end(

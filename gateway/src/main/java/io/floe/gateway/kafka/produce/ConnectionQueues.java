@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/// Runs each connection's tasks one after another, in the order in which they were added, on a
-/// shared executor. Connections take turns, so one with much work cannot starve the others.
+/// Runs each connection's tasks one after another, in the order in which they were added, on shared
+/// executors. Connections take turns, so one with much work cannot starve the others.
 ///
 /// The queues have no bound of their own. Each task belongs to a request in flight, and the network
 /// layer stops reading when requests in flight reach their limits in number or in bytes.
@@ -18,29 +18,26 @@ public final class ConnectionQueues {
   /// How long a connection keeps a thread before it queues again behind the others.
   private static final long TURN_NANOS = 1_000_000;
 
-  private final Executor executor;
+  private record Task(Executor executor, Runnable work) {}
 
   /// A task stays at the head of its queue while it runs, and an empty queue is removed. A queue is
   /// changed only inside the map's atomic operations.
-  private final ConcurrentMap<Long, Queue<Runnable>> queues = new ConcurrentHashMap<>();
-
-  public ConnectionQueues(Executor executor) {
-    this.executor = executor;
-  }
+  private final ConcurrentMap<Long, Queue<Task>> queues = new ConcurrentHashMap<>();
 
   /// Whether every task of the connection has finished.
   public boolean isIdle(long connection) {
     return queues.isEmpty() || !queues.containsKey(connection);
   }
 
-  /// Adds a task, which must not throw.
-  public void add(long connection, Runnable task) {
+  /// Adds a task, which must not throw, to run on a thread of `executor`.
+  public void add(long connection, Executor executor, Runnable work) {
+    Task task = new Task(executor, work);
     boolean[] isFirst = {false};
     queues.compute(
         connection,
         (_, present) -> {
           isFirst[0] = present == null;
-          Queue<Runnable> queue = present == null ? new ArrayDeque<>() : present;
+          Queue<Task> queue = present == null ? new ArrayDeque<>() : present;
           queue.add(task);
           return queue;
         });
@@ -49,11 +46,11 @@ public final class ConnectionQueues {
     }
   }
 
-  private void runFrom(long connection, Runnable head) {
+  private void runFrom(long connection, Task head) {
     long turnEndNanos = System.nanoTime() + TURN_NANOS;
-    Runnable[] next = {head};
+    Task[] next = {head};
     do {
-      next[0].run();
+      next[0].work().run();
       queues.computeIfPresent(
           connection,
           (_, queue) -> {
@@ -62,14 +59,15 @@ public final class ConnectionQueues {
             return queue.isEmpty() ? null : queue;
           });
     } while (next[0] != null
-        && (System.nanoTime() - turnEndNanos < 0 || !trySchedule(connection, next[0])));
+        && ((next[0].executor().equals(head.executor()) && System.nanoTime() - turnEndNanos < 0)
+            || !trySchedule(connection, next[0])));
   }
 
   /// Returns false when the executor has shut down. The caller then runs the remaining tasks,
   /// because they hold request memory.
-  private boolean trySchedule(long connection, Runnable head) {
+  private boolean trySchedule(long connection, Task head) {
     try {
-      executor.execute(() -> runFrom(connection, head));
+      head.executor().execute(() -> runFrom(connection, head));
       return true;
     } catch (RejectedExecutionException e) {
       return false;

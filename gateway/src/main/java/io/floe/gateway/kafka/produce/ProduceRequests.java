@@ -15,6 +15,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.Compression;
+import io.floe.model.batch.RecordValidation;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import java.nio.ByteBuffer;
@@ -53,6 +54,7 @@ import org.slf4j.LoggerFactory;
 /// keep their order while several requests wait for the quorum. Uncompressed batches are validated
 /// and appended on the network thread. A request with a compressed batch goes to the validation
 /// threads, and so does every request that follows it before the connection's queue is empty.
+/// Batches that change their codec pass through the same queue, but run on the compression threads.
 ///
 /// `acks=1` waits for the quorum as well: a safe superset.
 ///
@@ -75,11 +77,16 @@ public final class ProduceRequests {
   private final Log log;
   private final Partitions partitions;
   private final Admission admission;
-  private final ConnectionQueues queues;
+  private final ConnectionQueues queues = new ConnectionQueues();
+  private final Executor validators;
+  private final Executor compressors;
 
   /// @param validators threads that decompress
-  public ProduceRequests(Log log, GatewaySettings settings, Executor validators) {
-    this.queues = new ConnectionQueues(validators);
+  /// @param compressors threads that recompress, which can take seconds for one batch
+  public ProduceRequests(
+      Log log, GatewaySettings settings, Executor validators, Executor compressors) {
+    this.validators = validators;
+    this.compressors = compressors;
     this.log = log;
     this.partitions = new Partitions(log);
     this.admission = new Admission(settings.batchBytesMax());
@@ -97,30 +104,39 @@ public final class ProduceRequests {
     }
     if (refusal == Errors.NONE
         && (pending.needsDecompression() || !queues.isIdle(call.exchange().connectionNumber()))) {
-      appendOnValidationThreads(pending);
+      appendOnOtherThreads(pending, 0);
       return;
     }
     for (int i = 0; i < pending.size(); i++) {
-      if (refusal == Errors.NONE) {
-        append(pending, i);
-      } else {
+      if (refusal != Errors.NONE) {
         pending.fail(i, refusal, refusal.message());
+        continue;
       }
+      Lookup lookup = pending.find(i);
+      if (pending.needsRecompression(i, lookup)) {
+        appendOnOtherThreads(pending, i);
+        return;
+      }
+      append(pending, i, lookup);
     }
     pending.begun();
   }
 
   /// As in Kafka, the request's timeout starts after validation. The request therefore counts
   /// against its connection's limits for as long as it is queued.
-  private void appendOnValidationThreads(Pending pending) {
+  private void appendOnOtherThreads(Pending pending, int first) {
     Exchange exchange = pending.call.exchange();
     exchange.hold();
-    for (int i = 0; i < pending.size(); i++) {
+    Executor threads = validators;
+    for (int i = first; i < pending.size(); i++) {
       int index = i;
-      enqueue(exchange, () -> append(pending, index));
+      threads = pending.needsRecompression(i, pending.find(i)) ? compressors : validators;
+      // The partition may have another writer by the time the task runs.
+      enqueue(exchange, threads, () -> append(pending, index, pending.find(index)));
     }
     enqueue(
         exchange,
+        threads,
         () -> {
           try {
             pending.begun();
@@ -131,9 +147,10 @@ public final class ProduceRequests {
   }
 
   /// A failure closes the connection: the outcome is unknown, and the client must not wait for it.
-  private void enqueue(Exchange exchange, Runnable step) {
+  private void enqueue(Exchange exchange, Executor threads, Runnable step) {
     queues.add(
         exchange.connectionNumber(),
+        threads,
         () -> {
           try {
             step.run();
@@ -147,12 +164,7 @@ public final class ProduceRequests {
         });
   }
 
-  private void append(Pending pending, int i) {
-    Item item = pending.items.get(i);
-    Lookup lookup =
-        pending.call.version() >= TOPIC_ID_SINCE
-            ? partitions.find(pending.call.caller(), item.topicId(), item.index())
-            : partitions.find(pending.call.caller(), item.topicName(), item.index());
+  private void append(Pending pending, int i, Lookup lookup) {
     switch (lookup) {
       case Lookup.NotServed not -> pending.fail(i, not);
       case Lookup.Served served -> {
@@ -161,19 +173,15 @@ public final class ProduceRequests {
           pending.fail(i, Errors.INVALID_REQUEST, "partition " + id + " is twice in the request");
           return;
         }
-        BatchInfo info = checked(pending, i, served);
-        if (info != null) {
-          ByteBuffer batch = bytes(item.records());
+        Admission.Admitted admitted = checked(pending, i, served);
+        if (admitted != null) {
           Exchange exchange = pending.call.exchange();
           exchange.hold();
-          served
-              .log()
-              .append(
-                  batch,
-                  info,
-                  exchange.connectionNumber(),
-                  exchange::letGo,
-                  result -> pending.finish(i, new Outcome.Answered(id, result)));
+          admitted.appendTo(
+              served.log(),
+              exchange.connectionNumber(),
+              exchange::letGo,
+              result -> pending.finish(i, new Outcome.Answered(id, result)));
         }
       }
     }
@@ -183,8 +191,8 @@ public final class ProduceRequests {
     return records instanceof MemoryRecords memory ? memory.buffer() : ByteBuffer.allocate(0);
   }
 
-  /// Facts about the one batch, or null after saying what is wrong with it.
-  private @Nullable BatchInfo checked(Pending pending, int i, Lookup.Served served) {
+  /// The batch to append, or null after saying what is wrong with it.
+  private Admission.@Nullable Admitted checked(Pending pending, int i, Lookup.Served served) {
     ByteBuffer batch = bytes(pending.items.get(i).records());
     return switch (admission.check(served.topic(), batch)) {
       case Admission.Refused refused -> {
@@ -208,19 +216,19 @@ public final class ProduceRequests {
               "zstd needs Produce version " + ZSTD_SINCE + ", this is " + version);
           yield null;
         }
-        yield admitted.info();
+        yield admitted;
       }
     };
   }
 
   private static Outcome.Failed failed(Admission.Refused refused) {
     List<BatchIndexAndErrorMessage> records = new ArrayList<>();
-    if (refused instanceof Admission.Keyless keyless) {
-      for (int record : keyless.records()) {
+    if (refused instanceof Admission.Invalid invalid) {
+      for (RecordValidation.RecordError record : invalid.records()) {
         records.add(
             new BatchIndexAndErrorMessage()
-                .setBatchIndex(record)
-                .setBatchIndexErrorMessage("a record of a compacted topic needs a key"));
+                .setBatchIndex(record.index())
+                .setBatchIndexErrorMessage(record.message()));
       }
     }
     return new Outcome.Failed(KafkaErrors.of(refused), refused.message(), records, null);
@@ -308,6 +316,18 @@ public final class ProduceRequests {
         }
       }
       return false;
+    }
+
+    Lookup find(int i) {
+      Item item = items.get(i);
+      return call.version() >= TOPIC_ID_SINCE
+          ? partitions.find(call.caller(), item.topicId(), item.index())
+          : partitions.find(call.caller(), item.topicName(), item.index());
+    }
+
+    boolean needsRecompression(int i, Lookup lookup) {
+      return lookup instanceof Lookup.Served served
+          && Admission.needsRecompression(served.topic(), bytes(items.get(i).records()));
     }
 
     boolean isFirstOf(PartitionId id) {
@@ -452,6 +472,7 @@ public final class ProduceRequests {
             response
                 .setErrorCode(KafkaErrors.of(acked).code())
                 .setBaseOffset(acked.baseOffset())
+                .setLogAppendTimeMs(acked.logAppendTime())
                 .setLogStartOffset(acked.logStartOffset());
         case AppendResult.Unknown unknown ->
             response

@@ -59,7 +59,6 @@ public final class KafkaErrors {
       case Admission.InternalTopic _ -> Errors.INVALID_TOPIC_EXCEPTION;
       case Admission.Invalid invalid -> of(invalid.reason());
       case Admission.Transactional _ -> Errors.INVALID_TXN_STATE;
-      case Admission.Keyless _ -> Errors.INVALID_RECORD;
     };
   }
 

@@ -105,12 +105,11 @@ public final class InNodeLog implements LogClient {
     TopicRecord topic = log.metadata().topic(id.topic());
     PartitionLog partition = log.partition(CALLER, id);
     if (partition != null && topic != null) {
-      Admission.Result checked = admission.check(topic, batch);
+      Admission.Result checked = admission.checkRetained(topic, batch);
       if (checked instanceof Admission.Refused refused) {
         onAnswer.accept(new AppendOutcome.Invalid(refused.message()));
       } else if (checked instanceof Admission.Admitted admitted) {
-        partition.append(
-            batch, admitted.info(), result -> onAnswer.accept(new AppendOutcome.Of(result)));
+        admitted.appendTo(partition, result -> onAnswer.accept(new AppendOutcome.Of(result)));
       } else {
         throw Exhaustive.unhandled(Admission.Result.class, checked);
       }

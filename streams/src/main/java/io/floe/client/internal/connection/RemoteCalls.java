@@ -76,7 +76,10 @@ final class RemoteCalls {
     if (reply instanceof Reply.Appended appended) {
       return new AppendOutcome.Of(
           new AppendResult.Acked(
-              appended.baseOffset(), appended.logStartOffset(), appended.isDuplicate()));
+              appended.baseOffset(),
+              appended.logStartOffset(),
+              appended.isDuplicate(),
+              appended.logAppendTime()));
     } else if (reply instanceof Reply.AppendUnknown unknown) {
       return unknown(unknown.message());
     } else if (reply instanceof Reply.AppendRefused failed) {

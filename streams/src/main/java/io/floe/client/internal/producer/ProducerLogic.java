@@ -434,7 +434,7 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
       throw Exhaustive.unhandled(AppendOutcome.class, appended);
     }
     if (result instanceof AppendResult.Acked acked) {
-      acked(queue, batch, acked.baseOffset());
+      acked(queue, batch, acked);
     } else if (result instanceof AppendResult.Unknown unknown) {
       retry(queue, unknown.message());
     } else if (result instanceof AppendResult.Refused refused) {
@@ -457,14 +457,18 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     proceed();
   }
 
-  private void acked(BatchQueue queue, BatchQueue.Batch batch, long baseOffset) {
+  private void acked(BatchQueue queue, BatchQueue.Batch batch, AppendResult.Acked acked) {
     queue.unacked.remove(batch);
     queue.isPipelining = !queue.hasRetries;
     bufferedBytes -= batch.itemBytes;
     for (int i = 0; i < batch.items.size(); i++) {
       BatchQueue.Item item = batch.items.get(i);
-      long offset = baseOffset < 0 ? RecordMetadata.UNKNOWN_OFFSET : baseOffset + i;
-      item.envelope().acked(item.part(), new RecordMetadata(queue.name, offset, item.timestamp()));
+      long offset = acked.hasOffset() ? acked.baseOffset() + i : RecordMetadata.UNKNOWN_OFFSET;
+      long timestamp =
+          acked.logAppendTime() == AppendResult.Acked.NO_TIME
+              ? item.timestamp()
+              : acked.logAppendTime();
+      item.envelope().acked(item.part(), new RecordMetadata(queue.name, offset, timestamp));
     }
   }
 
