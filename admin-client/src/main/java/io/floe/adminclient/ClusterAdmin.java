@@ -4,7 +4,9 @@ import io.floe.actors.node.HostPort;
 import io.floe.adminclient.RemoteException.Kind;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.MetadataBackup;
+import io.floe.api.admin.UpgradeStatus;
 import io.floe.api.admin.tunnel.AdminConfigs;
+import io.floe.api.admin.tunnel.NodeOperation;
 import io.floe.api.admin.tunnel.ReportCodec;
 import java.time.Duration;
 import java.util.HashMap;
@@ -109,6 +111,54 @@ public final class ClusterAdmin {
   public void setDraining(int node, boolean isDraining) {
     tunnel.setDraining(
         (isDraining ? "drain node " : "stop draining node ") + node, node, isDraining);
+  }
+
+  /// The feature level and what each node supports, as a node of the newest release sees it.
+  public UpgradeStatus upgradeStatus() {
+    return newestNode("read the upgrade status").status();
+  }
+
+  /// Raises the feature level, for good.
+  public void finalizeUpgrade(int level) {
+    String action = "finalize feature level " + level;
+    int node = newestNode(action).node();
+    try {
+      tunnel.operate(action, node, new NodeOperation.FinalizeUpgrade(level));
+    } catch (RemoteException e) {
+      if (e.kind() == RemoteException.Kind.INVALID) {
+        // The state of the cluster is in the way; the request may succeed later.
+        throw new RemoteException(String.valueOf(e.getMessage()), RemoteException.Kind.FAILED, e);
+      }
+      throw new RemoteException(
+          e.getMessage()
+              + " (the level may still rise: repeat the command, and do not roll back a node)",
+          e.kind(),
+          e);
+    }
+  }
+
+  private record Reported(int node, UpgradeStatus status) {}
+
+  /// Asks the live nodes in turn, until one supports as much as any node that it has heard from.
+  private Reported newestNode(String action) {
+    Reported newest = null;
+    for (Node node : RemoteFailures.await(action, admin.describeCluster().nodes())) {
+      UpgradeStatus status = tunnel.upgradeStatus(action, node.id());
+      if (status != null) {
+        newest = new Reported(node.id(), status);
+        if (status.nodes().stream().allMatch(n -> n.highestLevel() <= status.targetLevel())) {
+          break;
+        }
+      }
+    }
+    if (newest == null) {
+      throw new RemoteException(
+          action
+              + ": every live node runs a release that supports only feature level 1: upgrade the"
+              + " nodes first",
+          RemoteException.Kind.UNSUPPORTED);
+    }
+    return newest;
   }
 
   /// What is wrong with the cluster and what is safe to do, as the connected node sees it.

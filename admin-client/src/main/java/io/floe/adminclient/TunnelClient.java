@@ -1,6 +1,7 @@
 package io.floe.adminclient;
 
 import io.floe.adminclient.RemoteException.Kind;
+import io.floe.api.admin.UpgradeStatus;
 import io.floe.api.admin.VerificationReport;
 import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.api.admin.tunnel.NodeOperation;
@@ -27,11 +28,29 @@ final class TunnelClient {
   }
 
   <T> T report(String action, String name, Function<String, T> decoder) {
-    Map<String, String> parts = read(action, new ConfigResource(ConfigResource.Type.TOPIC, name));
+    return report(action, new ConfigResource(ConfigResource.Type.TOPIC, name), decoder);
+  }
+
+  private <T> T report(String action, ConfigResource resource, Function<String, T> decoder) {
+    Map<String, String> parts = read(action, resource);
     try {
       return decoder.apply(RemoteFailures.present(action, AdminConfigs.join(parts)));
     } catch (IllegalArgumentException e) {
       throw undecodable(action, e);
+    }
+  }
+
+  /// Returns null if the node runs a release that has no feature levels.
+  @Nullable UpgradeStatus upgradeStatus(String action, int node) {
+    var report =
+        new ConfigResource(ConfigResource.Type.BROKER, AdminConfigs.UPGRADE_STATUS_OF + node);
+    try {
+      return report(action, report, ReportCodec::decodeUpgrade);
+    } catch (RemoteException e) {
+      if (e.kind() == Kind.INVALID) {
+        return null;
+      }
+      throw e;
     }
   }
 

@@ -10,6 +10,9 @@ import io.floe.api.admin.ClusterView;
 import io.floe.api.admin.StoreUsage;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.quorum.LevelChanges;
+import io.floe.consensus.metadata.quorum.LevelRange;
+import io.floe.consensus.metadata.quorum.NodeSupport;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.NodeStatus;
 import io.floe.consensus.raft.core.Membership;
@@ -18,6 +21,7 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
@@ -101,6 +105,22 @@ public final class MemoryAdmin implements MetadataQuorum {
             List.of(
                 new ClusterView.Member(log.nodeId(), new StoreIncarnation(1), true, 17),
                 new ClusterView.Member(new NodeId(9), new StoreIncarnation(9), false, -1))));
+  }
+
+  @Override
+  public CompletionStage<List<NodeSupport>> surveyLevels() {
+    return CompletableFuture.completedStage(
+        log.metadata().nodes().stream()
+            .map(node -> new NodeSupport(node.id(), LevelRange.THIS_RELEASE, true))
+            .toList());
+  }
+
+  @Override
+  public CompletionStage<LevelChanges.Result> raiseLevel(int level) {
+    return submit(
+            MetadataCommand.RaiseFeatureLevel.supportedByAll(
+                log.metadata(), FeatureLevel.of(level)))
+        .thenApply(_ -> new LevelChanges.Result.Raised());
   }
 
   /// Node 9 can be changed, others cannot.

@@ -6,9 +6,12 @@ import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.quorum.LevelChanges;
+import io.floe.consensus.metadata.quorum.NodeSupport;
 import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.model.NodeId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +39,17 @@ record ActorQuorum(ActorRef<MetadataProtocol> actor, Scheduler scheduler)
         replyTo -> new MetadataProtocol.AwaitEverywhere(version, nodes, replyTo),
         TIMEOUT,
         scheduler);
+  }
+
+  @Override
+  public CompletionStage<List<NodeSupport>> surveyLevels() {
+    return AskPattern.ask(actor, MetadataProtocol.SurveyLevels::new, TIMEOUT, scheduler);
+  }
+
+  @Override
+  public CompletionStage<LevelChanges.Result> raiseLevel(int level) {
+    return AskPattern.ask(
+        actor, replyTo -> new MetadataProtocol.RaiseLevel(level, replyTo), TIMEOUT, scheduler);
   }
 
   @Override

@@ -5,8 +5,11 @@ import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.quorum.LevelChanges;
+import io.floe.consensus.metadata.quorum.NodeSupport;
 import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.model.NodeId;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -25,4 +28,9 @@ public interface MetadataQuorum {
   CompletionStage<Optional<MetadataCopy>> read();
 
   CompletionStage<ClusterReply> change(ClusterChange change, NodeId node);
+
+  /// Asks every node which feature levels it supports.
+  CompletionStage<List<NodeSupport>> surveyLevels();
+
+  CompletionStage<LevelChanges.Result> raiseLevel(int level);
 }

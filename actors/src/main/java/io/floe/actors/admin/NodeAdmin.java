@@ -22,6 +22,7 @@ import io.floe.api.admin.TopicChange;
 import io.floe.api.admin.TopicSegments;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.admin.TrimResult;
+import io.floe.api.admin.UpgradeStatus;
 import io.floe.api.admin.VerificationReport;
 import io.floe.api.log.PartitionLog;
 import io.floe.consensus.metadata.core.CommandResult;
@@ -65,12 +66,14 @@ public final class NodeAdmin implements Admin {
   private final ReplicationOperations replication;
   private final MetadataChanges changes;
   private final RecordDeletions deletions;
+  private final Upgrades upgrades;
 
   public NodeAdmin(NodeView node, MetadataQuorum quorum, ReplicationOperations replication) {
     this.node = node;
     this.quorum = quorum;
     this.replication = replication;
     changes = new MetadataChanges(node, quorum);
+    upgrades = new Upgrades(node, quorum);
     deletions = new RecordDeletions(node.metadata(), node.partitions(), quorum::submit);
   }
 
@@ -164,7 +167,18 @@ public final class NodeAdmin implements Admin {
     return quorum
         .describe()
         .handleAsync(
-            (view, _) -> Reports.health(node.liveness(), view, node.status().get()), BACKGROUND);
+            (view, _) -> Reports.health(node.liveness(), view, node.status().get()), BACKGROUND)
+        .thenCompose(upgrades::withNote);
+  }
+
+  @Override
+  public CompletionStage<UpgradeStatus> upgradeStatus(Caller caller) {
+    return upgrades.status();
+  }
+
+  @Override
+  public CompletionStage<AdminResult> finalizeUpgrade(Caller caller, int level) {
+    return upgrades.raise(level);
   }
 
   @Override

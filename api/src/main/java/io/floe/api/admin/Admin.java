@@ -71,6 +71,14 @@ public interface Admin {
   /// the metadata quorum confirms that this node is up to date.
   CompletionStage<Optional<MetadataBackup>> backupMetadata(Caller caller);
 
+  /// Reports the feature level and asks every node which levels it supports. Takes two seconds if a
+  /// node is silent.
+  CompletionStage<UpgradeStatus> upgradeStatus(Caller caller);
+
+  /// Raises the feature level, for good. Refused unless every node is up and supports the level.
+  /// Succeeds if the cluster is at this level already.
+  CompletionStage<AdminResult> finalizeUpgrade(Caller caller, int level);
+
   /// Measures the disk usage of this node. The stage fails if the file system does not answer.
   CompletionStage<StoreUsage> storeUsage(Caller caller);
 

@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
       ClusterCommand.Drain.class,
       RebalanceCommand.class,
       ForceSealCommand.class,
+      UpgradeCommand.class,
       RecoverCommand.class,
     },
     footer = {"", "Examples:", "  floe cluster status", "  floe cluster drain 2"})
@@ -45,7 +46,7 @@ public final class ClusterCommand implements Runnable {
     if (spec != null) {
       throw new ParameterException(
           spec.commandLine(),
-          "expected a subcommand: status, add-voter, remove-node, transfer-leader, drain, rebalance,"
+          "expected a subcommand: status, upgrade, add-voter, remove-node, transfer-leader, drain, rebalance,"
               + " force-seal or recover");
     }
   }

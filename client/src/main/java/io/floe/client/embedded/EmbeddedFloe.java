@@ -11,6 +11,7 @@ import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.spi.ListenException;
 import io.floe.client.ClientLog;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.server.Server;
 import io.floe.server.ServerSettings;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The JVM needs the flags of `config/jvm.options`; the start says which are missing.
 ///
-/// Thread-safety: any thread; [#start], [#createTopic] and [#close] block.
+/// Thread-safety: any thread; [#start], [#createTopic], [#finalizeUpgrade] and [#close] block.
 public final class EmbeddedFloe implements AutoCloseable {
   private static final int CLUSTER_REPLICATION_FACTOR = 3;
 
@@ -161,6 +162,29 @@ public final class EmbeddedFloe implements AutoCloseable {
     if (reply instanceof AdminResult.Refused refused
         && node.log().log().metadata().topic(name) == null) {
       throw new IllegalArgumentException("topic " + name + ": " + refused.message());
+    }
+  }
+
+  /// Raises the cluster's feature level to the highest of this release, as `floe cluster upgrade
+  /// finalize` does. Older releases cannot open the data afterwards. Does nothing if the cluster
+  /// has that level, as a new one does.
+  ///
+  /// Errors: `IllegalStateException` if a node is down or runs an older release, or if the outcome
+  /// is unknown. The call can be repeated.
+  public void finalizeUpgrade() {
+    AdminResult reply;
+    try {
+      reply =
+          node.log()
+              .admin()
+              .finalizeUpgrade(Caller.NODE, FeatureLevel.HIGHEST.number())
+              .toCompletableFuture()
+              .join();
+    } catch (CompletionException e) {
+      throw new IllegalStateException("it is not known whether the upgrade was finalized", e);
+    }
+    if (reply instanceof AdminResult.Refused refused) {
+      throw new IllegalStateException("the upgrade cannot be finalized: " + refused.message());
     }
   }
 

@@ -129,7 +129,10 @@ final class UpgradeNode {
       world.tell(() -> this + " is asked to finalize");
       running.run(
           () ->
-              running.member.levels().raise(FeatureLevel.HIGHEST.number(), onDone, world.nowNanos()));
+              running
+                  .member
+                  .levels()
+                  .raise(FeatureLevel.HIGHEST.number(), onDone, world.nowNanos()));
     }
   }
 
@@ -213,19 +216,30 @@ final class UpgradeNode {
       }
       switch (message) {
         case QuorumMessage.SupportAsked(String from, long nonce) ->
-            send(from, new QuorumMessage.SupportTold(nonce, id.node(), LevelRange.FIRST_RELEASE, null));
+            send(
+                from,
+                new QuorumMessage.SupportTold(nonce, id.node(), LevelRange.FIRST_RELEASE, null));
         case QuorumMessage.RaiseAsked _ -> {}
         // It drops the levels of a probe that it forwards.
-        case QuorumMessage.Probe(var from, var host, var self, var clusterId, long memberAt, var _) ->
+        case QuorumMessage.Probe(
+                var from,
+                var host,
+                var self,
+                var clusterId,
+                long memberAt,
+                var _) ->
             member.receive(
-                new QuorumMessage.Probe(from, host, self, clusterId, memberAt, LevelRange.FIRST_RELEASE),
+                new QuorumMessage.Probe(
+                    from, host, self, clusterId, memberAt, LevelRange.FIRST_RELEASE),
                 world.nowNanos());
         default -> member.receive(message, world.nowNanos());
       }
     }
 
     void submit(MetadataCommand command, Runnable onApplied) {
-      member.proposals().submit(Payload.of(CommandCodec.encode(command)), onApplied, world.nowNanos());
+      member
+          .proposals()
+          .submit(Payload.of(CommandCodec.encode(command)), onApplied, world.nowNanos());
     }
 
     @Override
@@ -333,7 +347,9 @@ final class UpgradeNode {
       if (log.entries().stream().anyMatch(UpgradeInvariants::isNew)) {
         world.count(UpgradeEvent.FOUNDED_AT_THE_HIGHEST_LEVEL);
         cluster.invariants.foundedAtNewLevel(UpgradeSimulation.SEEDS.size());
-      } else if (!log.entries().isEmpty() && isNew && cluster.foundingLevel != FeatureLevel.INITIAL) {
+      } else if (!log.entries().isEmpty()
+          && isNew
+          && cluster.foundingLevel != FeatureLevel.INITIAL) {
         world.count(UpgradeEvent.FOUNDED_LOWER_FOR_AN_OLD_SEED);
       }
       write(0, events);
@@ -342,7 +358,9 @@ final class UpgradeNode {
     @Override
     public void failed(String reason) {
       UpgradeInvariants.check(
-          !isNew && reason.contains("feature level 2"), "U4", () -> UpgradeNode.this + ": " + reason);
+          !isNew && reason.contains("feature level 2"),
+          "U4",
+          () -> UpgradeNode.this + ": " + reason);
       stop(UpgradeEvent.OLD_NODE_REFUSED_BY_A_MEMBER, reason);
     }
 

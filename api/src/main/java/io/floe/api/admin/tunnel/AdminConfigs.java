@@ -21,12 +21,18 @@ public final class AdminConfigs {
   /// Followed by the name of a topic.
   public static final String SEGMENTS_OF = "floe:segments:";
 
+  /// Followed by a node id, this names a broker whose only configs are that node's upgrade report.
+  /// Kafka's client reads the name as a number and asks that node. A report that is described as a
+  /// topic goes to any node, which during an upgrade may be one that lacks it.
+  public static final String UPGRADE_STATUS_OF = "+";
+
   // Configs of one broker.
   public static final String VERIFY = "floe.verify";
   public static final String VERIFY_REPORT = "floe.verify.report";
   public static final String MOVES = "floe.moves";
   public static final String FORCE_SEAL = "floe.force.seal";
   public static final String GIVE_UP = "floe.give.up";
+  public static final String FINALIZE_UPGRADE = "floe.finalize.upgrade";
 
   /// The replication factor of a topic, before it is lowered to the number of nodes. It can be set,
   /// and has no default to restore.

@@ -17,12 +17,17 @@ import org.jspecify.annotations.Nullable;
 ///                  TOPIC:INDEX:SEGMENT:WRITER:FROM:TO  moves the replica on FROM to TO
 /// floe.force.seal  TOPIC:INDEX:REASON
 /// floe.give.up     TOPIC:INDEX:NODE,…:REASON
+/// floe.finalize.upgrade  LEVEL
 /// ```
 public sealed interface NodeOperation {
   /// The configs that carry operations.
   Set<String> CONFIGS =
       Set.of(
-          AdminConfigs.VERIFY, AdminConfigs.MOVES, AdminConfigs.FORCE_SEAL, AdminConfigs.GIVE_UP);
+          AdminConfigs.VERIFY,
+          AdminConfigs.MOVES,
+          AdminConfigs.FORCE_SEAL,
+          AdminConfigs.GIVE_UP,
+          AdminConfigs.FINALIZE_UPGRADE);
 
   /// The name of the config that carries this operation.
   String config();
@@ -147,6 +152,27 @@ public sealed interface NodeOperation {
     }
   }
 
+  /// Raises the cluster's feature level.
+  record FinalizeUpgrade(int level) implements NodeOperation {
+    private static final Pattern FORM = Pattern.compile("\\d{1,4}");
+
+    @Override
+    public String config() {
+      return AdminConfigs.FINALIZE_UPGRADE;
+    }
+
+    @Override
+    public String encode() {
+      return Integer.toString(level);
+    }
+
+    private static FinalizeUpgrade decode(String value) {
+      Matcher form =
+          match(FORM, value, AdminConfigs.FINALIZE_UPGRADE + "=" + value, "a feature level");
+      return new FinalizeUpgrade(Integer.parseInt(form.group()));
+    }
+  }
+
   /// Decodes the value of one of the [#CONFIGS].
   ///
   /// Errors: `IllegalArgumentException`, whose message names the expected form.
@@ -156,6 +182,7 @@ public sealed interface NodeOperation {
       case AdminConfigs.MOVES -> Move.decode(value);
       case AdminConfigs.FORCE_SEAL -> ForceSeal.decode(value);
       case AdminConfigs.GIVE_UP -> GiveUp.decode(value);
+      case AdminConfigs.FINALIZE_UPGRADE -> FinalizeUpgrade.decode(value);
       default -> throw new IllegalArgumentException(config + " is not an admin operation");
     };
   }

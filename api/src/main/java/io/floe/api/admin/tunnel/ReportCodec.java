@@ -11,6 +11,7 @@ import io.floe.api.admin.TopicSegments.Gap;
 import io.floe.api.admin.TopicSegments.Replica;
 import io.floe.api.admin.TopicSegments.Segment;
 import io.floe.api.admin.TopicSegments.State;
+import io.floe.api.admin.UpgradeStatus;
 import io.floe.api.admin.VerificationReport;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
@@ -46,6 +47,8 @@ import org.jspecify.annotations.Nullable;
 ///                      | segment TAB index TAB id TAB epoch TAB base TAB end TAB state TAB
 ///                        writer TAB replica,… TAB ack quorum LF
 ///                      | gap TAB index TAB segment TAB from TAB to TAB reason LF }
+/// broker +NODE         level TAB level TAB target level LF
+///                      { change TAB text LF | node TAB id TAB lowest TAB highest TAB obstacle LF }
 /// floe.verify.report   { run TAB token TAB done|running TAB total TAB checked TAB bytes TAB
 ///                        open segments TAB unhealthy LF
 ///                      | copy TAB token TAB topic TAB index TAB segment TAB base TAB end TAB
@@ -105,6 +108,39 @@ public final class ReportCodec {
       }
     }
     return new ClusterHealth(findings, safe);
+  }
+
+  public static String encodeUpgrade(UpgradeStatus status) {
+    StringBuilder text = new StringBuilder(line("level", status.level(), status.targetLevel()));
+    status.changes().forEach(change -> text.append(line("change", change)));
+    for (UpgradeStatus.Node node : status.nodes()) {
+      text.append(
+          line("node", node.id(), node.lowestLevel(), node.highestLevel(), node.obstacle()));
+    }
+    return text.toString();
+  }
+
+  public static UpgradeStatus decodeUpgrade(String text) {
+    List<String[]> lines = lines(text);
+    if (lines.isEmpty() || !is(lines.get(0), "level", 3)) {
+      throw unknown(text);
+    }
+    List<String> changes = new ArrayList<>();
+    List<UpgradeStatus.Node> nodes = new ArrayList<>();
+    for (String[] field : lines.subList(1, lines.size())) {
+      if (is(field, "change", 2)) {
+        changes.add(field[1]);
+      } else if (is(field, "node", 5)) {
+        nodes.add(
+            new UpgradeStatus.Node(
+                node(field[1]), Integer.parseInt(field[2]), Integer.parseInt(field[3]), field[4]));
+      } else {
+        throw unknown(field);
+      }
+    }
+    String[] levels = lines.get(0);
+    return new UpgradeStatus(
+        Integer.parseInt(levels[1]), Integer.parseInt(levels[2]), changes, nodes);
   }
 
   public static String encodeMoves(List<PlannedMove> moves) {

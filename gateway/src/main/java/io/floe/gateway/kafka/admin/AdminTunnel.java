@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// | topics `floe:…` | `value`, `value.1`, … | a report, see [ReportCodec] |
 /// | one broker | `floe.verify` and others | a [NodeOperation], appended alone |
 /// | one broker | `floe.verify.report` | its verification runs |
+/// | the broker `+NODE` | `value`, `value.1`, … | the upgrade report |
 /// | the broker without a name | `floe.draining.nodes` | a list of nodes |
 ///
 /// Thread-safety: stateless.
@@ -77,6 +78,10 @@ final class AdminTunnel {
           admin.planRebalance(caller).thenApply(ReportCodec::encodeMoves).thenApply(Optional::of);
       default -> CompletableFuture.completedStage(Optional.empty());
     };
+  }
+
+  CompletionStage<String> upgradeReport(Caller caller) {
+    return admin.upgradeStatus(caller).thenApply(ReportCodec::encodeUpgrade);
   }
 
   /// The value of `floe.verify.report`; empty if there was no run, or the node does not answer.
@@ -128,6 +133,8 @@ final class AdminTunnel {
                       : admin.moveReplica(caller, id, segment, from, to, validateOnly));
       case NodeOperation.ForceSeal(var partition, var reason) ->
           onPartition(partition, id -> validateOnly ? valid : admin.forceSeal(caller, id, reason));
+      case NodeOperation.FinalizeUpgrade(int level) ->
+          validateOnly ? valid : admin.finalizeUpgrade(caller, level);
       case NodeOperation.GiveUp(var partition, var lost, var reason) ->
           onPartition(
               partition,

@@ -109,6 +109,13 @@ public final class ConfigRequests {
           .toCompletableFuture();
     }
     if (type == ConfigResource.Type.BROKER
+        && name.equals(AdminConfigs.UPGRADE_STATUS_OF + log.nodeId())) {
+      return tunnel
+          .upgradeReport(call.caller())
+          .thenApply(report -> describeReport(request, result, Optional.of(report)))
+          .toCompletableFuture();
+    }
+    if (type == ConfigResource.Type.BROKER
         && name.equals(log.nodeId().toString())
         && isWanted(resource, AdminConfigs.VERIFY_REPORT)) {
       return tunnel

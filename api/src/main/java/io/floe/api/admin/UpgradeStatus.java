@@ -1,0 +1,41 @@
+package io.floe.api.admin;
+
+import io.floe.model.NodeId;
+import java.util.List;
+
+/// The feature level of a cluster, and whether its nodes allow a higher one.
+///
+/// @param targetLevel the highest level that the reporting node supports
+/// @param changes what finalizing the target level would change, in sentences for an operator
+/// @param nodes every registered node and every member of the metadata quorum, in id order
+public record UpgradeStatus(int level, int targetLevel, List<String> changes, List<Node> nodes) {
+  public UpgradeStatus {
+    changes = List.copyOf(changes);
+    nodes = List.copyOf(nodes);
+  }
+
+  /// What one node supports.
+  ///
+  /// @param lowestLevel 0, like `highestLevel`, if the node did not answer
+  /// @param obstacle why it keeps the cluster from the target level, or empty
+  public record Node(NodeId id, int lowestLevel, int highestLevel, String obstacle) {
+    public boolean hasAnswered() {
+      return highestLevel > 0;
+    }
+  }
+
+  /// Whether the cluster is at the target level.
+  public boolean isFinalized() {
+    return level >= targetLevel;
+  }
+
+  /// Whether the cluster is below the target level and every node is ready for it.
+  public boolean canFinalize() {
+    return !isFinalized() && obstacles().isEmpty();
+  }
+
+  /// The obstacles of all nodes. Each names its node.
+  public List<String> obstacles() {
+    return nodes.stream().map(Node::obstacle).filter(obstacle -> !obstacle.isEmpty()).toList();
+  }
+}
