@@ -180,6 +180,7 @@ final class UpgradeCommand implements Runnable {
       }
     }
 
+    @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null again without a terminal.
     private void confirm(UpgradeStatus status) {
       if (!status.canFinalize()) {
         throw new CommandFailure(

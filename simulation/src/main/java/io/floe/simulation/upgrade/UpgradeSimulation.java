@@ -90,11 +90,22 @@ public final class UpgradeSimulation {
       }
       case 4, 5 -> {
         node.finalizeUpgrade(this::count);
+        if (world.below(8) == 0) {
+          world.soon(syncNanosMax, this::pauseLeaderAndRollBack);
+        }
         for (int races = world.below(4); races > 0; races--) {
           world.soon(SECOND / 2, () -> disturb(anyNode()));
         }
       }
       default -> node.work();
+    }
+  }
+
+  /// The leader wakes up with answers that no longer hold.
+  private void pauseLeaderAndRollBack() {
+    if (!world.isCalm()) {
+      nodes.stream().filter(UpgradeNode::isLeader).forEach(leader -> leader.pause(5 * SECOND));
+      anyNode().restart(false);
     }
   }
 
