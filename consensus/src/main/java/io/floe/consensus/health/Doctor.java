@@ -303,7 +303,9 @@ public final class Doctor {
       NodeRecord node = metadata.node(replica.node());
       racks.add(node == null || node.rack() == null ? "node " + replica.node() : node.rack());
     }
+    // Replicas that a user assigned stay where they are, so there is nothing to advise.
     if (replicas.size() > 1
+        && topic.partitions().get(id.index()).assignment().isAutomatic()
         && topic.copies(metadata.takerCount()) > 1
         && racks.size() == 1
         && rackCount > 1) {

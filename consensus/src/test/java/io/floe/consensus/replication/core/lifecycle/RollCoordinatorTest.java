@@ -47,6 +47,26 @@ class RollCoordinatorTest {
   }
 
   @Test
+  void handsOverToAPreferredLeaderThatHasCaughtUp() {
+    NodeId preferred = rig.preferLastReplica();
+    assertThat(propose().items().getFirst().writer().node()).isEqualTo(preferred);
+    assertThat(rig.announced).isEqualTo(preferred);
+    assertThat(rig.deprioritized).isEmpty();
+  }
+
+  @Test
+  void deprioritizesAPreferredLeaderThatMissesTheRoll() {
+    NodeId preferred = rig.preferLastReplica();
+    rig.append(1, 2, 3);
+    for (int replica = 0; replica < 2; replica++) {
+      rig.step(new WriterEvent.DurableEnd(rig.core.segment().id(), replica, 3));
+    }
+    rig.tickAfter(SECOND);
+    assertThat(rig.proposals.getFirst().items().getFirst().writer().node()).isNotEqualTo(preferred);
+    assertThat(rig.deprioritized).containsExactly(preferred);
+  }
+
+  @Test
   void backsOffWhileTheSuccessorHasNoPlace() {
     List<NodeId> all = List.copyOf(rig.live);
     rig.live.retainAll(List.of(rig.self()));

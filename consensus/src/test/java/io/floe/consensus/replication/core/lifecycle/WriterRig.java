@@ -20,6 +20,7 @@ import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
@@ -27,6 +28,7 @@ import io.floe.model.metadata.SegmentRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -99,6 +101,16 @@ final class WriterRig implements WriterHost, RollEffects, WriterEffects, AppendQ
 
   void beginSeal() {
     apply(new MetadataCommand.BeginSeal(PARTITION, lastSegment().id(), self()));
+  }
+
+  /// Prefers the present replicas in reverse order, and returns the new preferred leader.
+  NodeId preferLastReplica() {
+    List<NodeId> nodes = lastSegment().replicas().reversed().stream().map(ReplicaId::node).toList();
+    apply(MetadataCommand.RaiseFeatureLevel.supportedByAll(metadata, FeatureLevel.HIGHEST));
+    apply(
+        new MetadataCommand.AssignReplicas(
+            PARTITION.topic(), new TreeMap<>(Map.of(0, nodes)), null));
+    return nodes.getFirst();
   }
 
   NodeId self() {
