@@ -24,6 +24,8 @@
     <!-- The tools run in processes of their own, with this module's class path. ConfigCommand is in the core jar. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_${scala.suffix}</artifactId><scope>test</scope></dependency>
+    <!-- MirrorMaker 2. The Connect runtime that it needs comes with kafka-tools. -->
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><scope>test</scope></dependency>
     <!-- What people build on Kafka's clients. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-connectors-kafka_${scala.suffix}</artifactId><scope>test</scope></dependency>

@@ -75,7 +75,7 @@ final class Commands {
     return run(input, command);
   }
 
-  private static String jars() {
+  static String jars() {
     return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(entry -> entry.endsWith(".jar"))
         .collect(Collectors.joining(File.pathSeparator));
