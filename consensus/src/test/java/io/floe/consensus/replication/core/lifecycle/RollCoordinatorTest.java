@@ -61,6 +61,8 @@ class RollCoordinatorTest {
     for (int replica = 0; replica < 2; replica++) {
       rig.step(new WriterEvent.DurableEnd(rig.core.segment().id(), replica, 3));
     }
+    // The first tick starts the grace period for the last replica, and the second ends it.
+    rig.tickAfter(SECOND);
     rig.tickAfter(SECOND);
     assertThat(rig.proposals.getFirst().items().getFirst().writer().node()).isNotEqualTo(preferred);
     assertThat(rig.deprioritized).containsExactly(preferred);
