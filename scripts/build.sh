@@ -22,6 +22,11 @@ run_maven() {
   (exec_maven "$@")
 }
 
+# The class path of the program that the build packages.
+packaged_class_path() {
+  printf '%s:%s' "$CHECKOUT/cli/target/floe-cli.jar" "$(absolute_class_path "$DIST_DIR" "$DIST_DIR/classpath")"
+}
+
 # Takes the build lock of this checkout, and waits if another process holds it.
 lock_build() {
   if command -v flock >/dev/null; then

@@ -91,11 +91,13 @@ ensure_kcat() {
 }
 
 # Installs what the tests need, if that is allowed. Without ip and nft the network faults fail;
-# without kcat or shellcheck their tests are skipped.
+# without kcat, shellcheck or libseccomp their tests are skipped.
 ensure_test_tools() {
   local install_command=''
   command -v ip >/dev/null || install_package iproute2 iproute || true
   command -v nft >/dev/null || install_package nftables nftables || true
   command -v kcat >/dev/null || install_package kcat kcat || true
   command -v shellcheck >/dev/null || install_package shellcheck ShellCheck || true
+  [[ $(PATH=$PATH:/sbin ldconfig -p 2>/dev/null) == *libseccomp.so.2* ]] ||
+    install_package libseccomp2 libseccomp || true
 }

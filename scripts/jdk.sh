@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Finds the JDK and sets FOUND_JDK.
-# Sourced by ../floe.
+# Sourced by ../floe and by the archive's bin/floe.
 
 readonly JDK_MAJOR=25
 
@@ -23,7 +23,7 @@ find_jdk() {
   if [[ -n ${FLOE_JAVA_HOME:-} ]]; then
     [[ $(jdk_major "$FLOE_JAVA_HOME") == "$JDK_MAJOR" ]] ||
       fail "FLOE_JAVA_HOME=$FLOE_JAVA_HOME is not a JDK $JDK_MAJOR" \
-        "point it at one, or unset it to let floe look in the usual places"
+        "point it at one, or unset it to let floe choose"
     FOUND_JDK=$FLOE_JAVA_HOME
     return
   fi

@@ -1,6 +1,31 @@
 # shellcheck shell=bash
 # Starts the JVM of the floe command.
-# Sourced by ../floe.
+# Sourced by ../floe and by the archive's bin/floe, which set FLOE_HOME and FOUND_JDK.
+
+# Options that a launcher adds to those of the command.
+LAUNCHER_OPTIONS=()
+
+fail() {
+  printf 'floe: %s\n' "$1" >&2
+  shift
+  local line
+  for line in "$@"; do printf '      %s\n' "$line" >&2; done
+  exit 1
+}
+
+# Sets COMMAND_NAME to the first argument that is not an option.
+find_command_name() {
+  for COMMAND_NAME in "${@:-}"; do
+    [[ $COMMAND_NAME == -* ]] || break
+  done
+}
+
+# Prints the class path in file $2, which has the form lib/a.jar:lib/b.jar, below directory $1.
+absolute_class_path() {
+  local line
+  IFS= read -r line <"$2" || [[ -n $line ]]
+  printf '%s' "${line//lib\//"$1/lib/"}"
+}
 
 # Runs the floe command with class path $1; never returns.
 run_java() {
@@ -15,33 +40,17 @@ run_java() {
     # Short-lived: what counts is the time to the first line.
     *) options=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
   esac
-  # The JVM loads all of a cache when it starts, so clients have a smaller one of their own.
-  local cache=
-  case $COMMAND_NAME in
-    start) cache=$DIST_DIR/floe.aot ;;
-    demo | bench) ;;
-    *) cache=$DIST_DIR/client.aot ;;
-  esac
-  if [[ -n $cache && ${FLOE_NO_AOT:-0} != 1 && $cache -nt $CHECKOUT/cli/target/floe-cli.jar ]]; then
-    # The JVM checks the cache and goes on without it when it does not fit; no need to say so.
-    options+=("-XX:AOTCache=$cache" "-Xlog:aot*=off" "-Xlog:cds*=off")
-  fi
+  options+=(${LAUNCHER_OPTIONS[@]+"${LAUNCHER_OPTIONS[@]}"})
   # The JVM cannot ask whether descriptor 2 is a terminal.
   [[ ! -t 2 ]] || options+=(-Dfloe.stderr.terminal=true)
-  local extra=()
-  read -r -a extra <<<"${FLOE_JAVA_OPTS:-}" || true
+  # Split at white space, without globbing. A here-string would need a writable /tmp.
+  set -f
+  # shellcheck disable=SC2206
+  local extra=(${FLOE_JAVA_OPTS:-})
   # In an ASCII locale (C, POSIX, or one that is not installed) the JVM can neither open nor print
   # a name with other characters.
   local java=("$FOUND_JDK/bin/java")
   [[ $(locale charmap 2>/dev/null) != ANSI_X3.4-1968 ]] || java=(env LC_ALL=C.UTF-8 "${java[@]}")
-  exec "${java[@]}" "@$CHECKOUT/config/jvm.options" ${options[@]+"${options[@]}"} \
+  exec "${java[@]}" "@$FLOE_HOME/config/jvm.options" ${options[@]+"${options[@]}"} \
     ${extra[@]+"${extra[@]}"} -cp "$class_path${FLOE_CLASSPATH:+:$FLOE_CLASSPATH}" io.floe.cli.Floe "$@"
-}
-
-# The packaged class path, in cli/target/floe/classpath as lib/a.jar:lib/b.jar.
-packaged_class_path() {
-  local line
-  IFS= read -r line <"$DIST_DIR/classpath" || [[ -n $line ]]
-  line=${line//lib\//"$DIST_DIR/lib/"}
-  printf '%s:%s' "$CHECKOUT/cli/target/floe-cli.jar" "$line"
 }

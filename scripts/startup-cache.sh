@@ -1,11 +1,26 @@
 # shellcheck shell=bash
-# Creates the JVM's ahead-of-time caches.
+# Creates and chooses the JVM's ahead-of-time caches.
 # Sourced by ../floe.
 
 # Whether the JVM's startup cache is newer than every jar that it was made from.
 has_aot_cache() {
   [[ -f $DIST_DIR/floe.aot ]] &&
     [[ -z $(find "$DIST_DIR/lib" "$CHECKOUT/cli/target/floe-cli.jar" -type f -newer "$DIST_DIR/floe.aot" -print -quit) ]]
+}
+
+# Adds the cache for this command to LAUNCHER_OPTIONS, if there is a current one.
+choose_aot_cache() {
+  # The JVM loads all of a cache when it starts, so clients have a smaller one of their own.
+  local cache
+  case $COMMAND_NAME in
+    start) cache=$DIST_DIR/floe.aot ;;
+    demo | bench) return 0 ;;
+    *) cache=$DIST_DIR/client.aot ;;
+  esac
+  if [[ ${FLOE_NO_AOT:-0} != 1 && $cache -nt $CHECKOUT/cli/target/floe-cli.jar ]]; then
+    # The JVM checks the cache and goes on without it when it does not fit; no need to say so.
+    LAUNCHER_OPTIONS+=("-XX:AOTCache=$cache" "-Xlog:aot*=off" "-Xlog:cds*=off")
+  fi
 }
 
 # Creates the JVM's startup caches by running a node in an empty directory, and a client of it.

@@ -21,7 +21,7 @@ final class BenchCommand implements Runnable {
     try {
       entry = Class.forName(ENTRY);
     } catch (ClassNotFoundException e) {
-      throw new CommandFailure("the benchmarks are not part of this package: run ./floe bench", e);
+      throw ScriptCommands.onlyByScript("bench");
     }
     try {
       entry

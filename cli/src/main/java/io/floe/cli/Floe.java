@@ -56,6 +56,7 @@ import picocli.CommandLine.Spec;
       InspectCommand.class,
       DemoCommand.class,
       BenchCommand.class,
+      ScriptCommands.Dist.class,
       ScriptCommands.Test.class,
       ScriptCommands.Dev.class,
     },
@@ -113,6 +114,7 @@ public final class Floe implements Runnable {
 
   public static CommandLine commandLine() {
     CommandLine line = new CommandLine(new Floe());
+    ScriptCommands.hideInArchive(line);
     line.registerConverter(HostPort.class, Floe::hostPort);
     line.registerConverter(ConsumeFrom.class, ConsumeFrom::parseOption);
     line.registerConverter(Path.class, Floe::path);

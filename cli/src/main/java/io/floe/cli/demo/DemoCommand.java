@@ -222,9 +222,15 @@ public final class DemoCommand implements Callable<Integer> {
     report(verdict, damaged, failOver, isGood);
     if (!isJson) {
       say("");
-      say("Go on by hand: ./floe start, then in another terminal");
-      say("  ./floe topic create t && seq 10 | ./floe produce t && ./floe consume t --until-end");
-      say("To start your own cluster, see docs/operating/deploy.md.");
+      String floe = Launcher.isArchive() ? "floe" : "./floe";
+      say("Go on by hand: " + floe + " start, then in another terminal");
+      say(
+          "  floe topic create t && seq 10 | floe produce t && floe consume t --until-end"
+              .replace("floe", floe));
+      say(
+          "To start your own cluster, see "
+              + Launcher.home().resolve("docs/operating/deploy.md")
+              + ".");
     }
     return isGood ? ExitCodes.OK : ExitCodes.FAILURE;
   }

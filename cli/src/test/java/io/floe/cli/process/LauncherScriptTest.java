@@ -221,6 +221,8 @@ final class LauncherScriptTest {
         "shellcheck is not installed");
     ProcessBuilder builder = new ProcessBuilder("shellcheck").redirectErrorStream(true);
     scripts().forEach(script -> builder.command().add(script.toString()));
+    Stream.of("distribution/src/main/archive/bin/floe", "docker/build", "docker/try")
+        .forEach(script -> builder.command().add(Launcher.home().resolve(script).toString()));
     Process process = builder.start();
     started.add(process);
 
@@ -234,6 +236,25 @@ final class LauncherScriptTest {
         Map.of("JAVA_HOME", jdk.toString(), "FLOE_CLASSPATH", "x.jar");
 
     assertThat(start(environment, "doctor").result().out()).contains("/lib/b.jar:x.jar io.floe");
+  }
+
+  @Test
+  void splitsJavaOptionsAtAnyWhiteSpaceAndExpandsNoPattern() throws Exception {
+    Map<String, String> environment =
+        Map.of("JAVA_HOME", jdk.toString(), "FLOE_JAVA_OPTS", "-Xmx1g\n  -Da=b /*");
+
+    assertThat(start(environment, "doctor").result().out()).contains(" -Xmx1g -Da=b /* -cp ");
+  }
+
+  @Test
+  void distRefusesWrongArgumentsBeforeItBuilds() throws Exception {
+    assertThat(floe("dist", "--out"))
+        .isEqualTo(new Result(2, "", "floe: --out needs a directory\nTry 'floe dist --help'.\n"));
+    assertThat(floe("dist", "--output=a").err()).startsWith("floe: unknown argument '--output=a'");
+    assertThat(floe("dist", "--out", source.toString()).err())
+        .isEqualTo("floe: --out '" + source + "' is not a writable directory\n");
+    assertThat(floe("dist", "--help").out()).startsWith("Usage: floe dist [--out DIR]\n");
+    assertThat(builds()).isZero();
   }
 
   @Test
