@@ -1,33 +1,45 @@
-# A node of Floe. Built by ./docker/build, which prepares the context:
-#   runtime/  a Java runtime with what Floe needs (jlink)
-#   lib/      Floe and its libraries
-#   config/   the JVM flags
+# A Floe node. The build context holds the archive as floe.tar.gz; docker/build prepares it.
 ARG BASE=docker.io/library/debian:bookworm-slim
-FROM ${BASE}
 
-# Without it Floe falls back to plain file I/O and says so.
+FROM ${BASE} AS archive
+ADD floe.tar.gz /unpacked/
+RUN mv /unpacked/floe-* /opt/floe
+
+FROM ${BASE}
+# Without liburing a node falls back to file channels.
 RUN if ! ldconfig -p | grep -q 'liburing\.so\.2'; then \
       apt-get update \
       && apt-get install -y --no-install-recommends liburing2 \
       && rm -rf /var/lib/apt/lists/*; \
     fi
+# Group 0 may write the data too, for platforms that choose the user id themselves.
+RUN groupadd --gid 10001 floe \
+    && useradd --uid 10001 --gid floe --home-dir /var/lib/floe --no-create-home --no-log-init \
+      --shell /usr/sbin/nologin floe \
+    && install -d -o floe -g 0 -m 0770 /var/lib/floe \
+    && ln -s /opt/floe/bin/floe /usr/local/bin/floe
+COPY --from=archive /opt/floe /opt/floe
 
-COPY runtime /opt/floe/runtime
-COPY lib /opt/floe/lib
-COPY config /opt/floe/config
-COPY floe /usr/local/bin/floe
+ARG VERSION
+LABEL org.opencontainers.image.title=Floe \
+      org.opencontainers.image.version=${VERSION} \
+      org.opencontainers.image.licenses=Apache-2.0
 
-# Data belongs into a volume: what is written into the container goes with it.
-VOLUME /var/lib/floe
-ENV FLOE_DATA_DIR=/var/lib/floe
+# The runtime's directory has jcmd and jfr.
+ENV PATH=${PATH}:/opt/floe/runtime/bin
 # Without a locale the JVM can neither open nor print names outside ASCII.
 ENV LANG=C.UTF-8
-# 9092: Kafka clients. 25520: other nodes, who also need the ports of --data (UDP) and --native.
-EXPOSE 9092 25520
+ENV FLOE_DATA_DIR=/var/lib/floe
+# The Kafka port that the health check connects to.
+ENV FLOE_HEALTH_PORT=9092
+VOLUME /var/lib/floe
+# Numeric, so that Kubernetes can verify runAsNonRoot.
+USER 10001:10001
 
-# SIGTERM stops a node cleanly within ten seconds.
+# Kafka clients, native clients, membership and metadata, replication.
+EXPOSE 9092 9093 25520 25521/udp
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=5s --timeout=2s --start-period=60s --retries=3 \
-  CMD ["bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/9092"]
+  CMD ["bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/$FLOE_HEALTH_PORT"]
 ENTRYPOINT ["floe"]
-CMD ["start", "--kafka", "0.0.0.0:9092"]
+CMD ["start", "--kafka", "0.0.0.0:9092", "--native", "0.0.0.0:9093", "--data", "127.0.0.1:25521"]

@@ -48,7 +48,8 @@ final class DeployedArtifactsTest {
     repository = directory.resolve("deployed");
     Path copy = directory.resolve("checkout");
     List<String> parts = new ArrayList<>(List.of("pom.xml"));
-    all("module", Release.CHECKOUT.resolve("pom.xml")).forEach(name -> parts.add(name + "/pom.xml"));
+    all("module", Release.CHECKOUT.resolve("pom.xml"))
+        .forEach(name -> parts.add(name + "/pom.xml"));
     SHIPPED.forEach(name -> parts.addAll(List.of(name + "/src/main", name + "/target/classes")));
     for (String part : parts) {
       OutsideBuild.copy(Release.CHECKOUT.resolve(part), copy.resolve(part));
@@ -117,7 +118,9 @@ final class DeployedArtifactsTest {
     Path project = Files.createDirectory(directory.resolve("application"));
     String dependencies =
         OFFERED.stream()
-            .map("<dependency><groupId>io.floe</groupId><artifactId>%s</artifactId></dependency>"::formatted)
+            .map(
+                "<dependency><groupId>io.floe</groupId><artifactId>%s</artifactId></dependency>"
+                    ::formatted)
             .collect(Collectors.joining());
     Files.writeString(
         project.resolve("pom.xml"),

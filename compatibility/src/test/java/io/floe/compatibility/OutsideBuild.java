@@ -91,7 +91,8 @@ final class OutsideBuild implements AutoCloseable {
     return run(command, log, Duration.ofMinutes(2));
   }
 
-  private static List<String> run(ProcessBuilder command, Path log, Duration limit) throws Exception {
+  private static List<String> run(ProcessBuilder command, Path log, Duration limit)
+      throws Exception {
     Process process = command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
       boolean hasSucceeded = process.waitFor(limit) && process.exitValue() == 0;
@@ -111,8 +112,7 @@ final class OutsideBuild implements AutoCloseable {
     if ("offline=true".equals(System.getProperty("floe.maven.mode"))) {
       command.add("--offline");
     }
-    command.addAll(
-        List.of("-B", "-Dmaven.repo.local=" + repository));
+    command.addAll(List.of("-B", "-Dmaven.repo.local=" + repository));
     return command;
   }
 

@@ -69,7 +69,8 @@ final class Sbom {
   }
 
   private void runtime() throws IOException {
-    startComponent("platform", new Work("OpenJDK", "GPL-2.0-only WITH Classpath-exception-2.0", ""));
+    startComponent(
+        "platform", new Work("OpenJDK", "GPL-2.0-only WITH Classpath-exception-2.0", ""));
     json.writeStringField("bom-ref", RUNTIME);
     json.writeStringField("publisher", System.getProperty("java.vendor"));
     json.writeStringField("version", Runtime.version().toString());
