@@ -6,18 +6,20 @@ import io.floe.actors.node.HostPort;
 import io.floe.api.spi.Gateway;
 import io.floe.api.spi.GatewayProvider;
 import io.floe.api.spi.ListenException;
-import io.floe.api.spi.ListenException.Listener;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.group.GroupSettings;
 import io.floe.gateway.settings.GatewaySettings;
+import io.floe.gateway.settings.ListenerSettings;
 import io.floe.gateway.walrus.WalrusGateway;
 import io.floe.gateway.walrus.WalrusSettings;
 import io.floe.model.InvalidSettingsException;
+import io.floe.model.metadata.KafkaEndpoint;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,7 +58,7 @@ public final class GatewayListeners implements Gateway {
   private final WalrusSettings walrusSettings;
   private final GroupSettings groupSettings;
 
-  private @Nullable ListenSocket kafkaSocket;
+  private final List<ListenSocket> kafkaSockets = new ArrayList<>();
   private @Nullable ServerSocketChannel walrusSocket;
   private @Nullable ConsumerGroups groups;
   private @Nullable KafkaGateway kafka;
@@ -69,35 +71,45 @@ public final class GatewayListeners implements Gateway {
   }
 
   private void bind(boolean hasKafkaListener) throws ListenException {
-    try {
-      kafkaSocket = hasKafkaListener ? ListenSocket.bind(kafkaSettings) : null;
-    } catch (IOException e) {
-      throw notBound(Listener.KAFKA, e);
+    if (hasKafkaListener) {
+      for (ListenerSettings listener : kafkaSettings.listeners()) {
+        bind(listener);
+      }
+    } else if (kafkaSettings.listeners().size() > 1) {
+      throw new IllegalArgumentException(
+          "floe.gateway.listeners is set, but this node has no default Kafka listener");
     }
     try {
       walrusSocket = walrusSettings.isOn() ? WalrusGateway.bind(walrusSettings) : null;
     } catch (IOException e) {
-      throw notBound(Listener.WALRUS, e);
+      throw notBound("--walrus HOST:PORT", e);
     }
   }
 
-  private static ListenException notBound(Listener listener, IOException cause) {
+  private void bind(ListenerSettings listener) throws ListenException {
+    try {
+      kafkaSockets.add(ListenSocket.bind(kafkaSettings, listener));
+    } catch (IOException e) {
+      throw notBound(listener.isDefault() ? "--kafka HOST:PORT" : listener.section(), e);
+    }
+  }
+
+  private static ListenException notBound(String setting, IOException cause) {
     String reason = cause instanceof UnknownHostException ? ": the host is unknown" : "";
-    return new ListenException(listener, cause.getMessage() + reason, cause);
+    return new ListenException(setting, cause.getMessage() + reason, cause);
   }
 
   @Override
-  public @Nullable HostPort kafka() {
-    return kafkaSocket == null
-        ? null
-        : new HostPort(kafkaSettings.listenHost(), kafkaSocket.address().getPort());
+  public List<KafkaListener> kafka() {
+    return kafkaSockets.stream().map(GatewayListeners::describe).toList();
   }
 
-  @Override
-  public @Nullable HostPort advertisedKafka() {
-    return kafkaSocket == null
-        ? null
-        : new HostPort(kafkaSocket.advertisedHost(), kafkaSocket.advertisedPort());
+  private static KafkaListener describe(ListenSocket socket) {
+    ListenerSettings listener = socket.listener();
+    return new KafkaListener(
+        listener.section(),
+        new HostPort(listener.bind().host(), socket.address().getPort()),
+        new KafkaEndpoint(listener.name(), socket.advertisedHost(), socket.advertisedPort()));
   }
 
   @Override
@@ -112,8 +124,10 @@ public final class GatewayListeners implements Gateway {
   public void serve(LogService node) throws IOException {
     ConsumerGroups coordinator = ConsumerGroups.start(node, groupSettings);
     groups = coordinator;
-    if (kafkaSocket != null) {
-      kafka = KafkaGateway.start(node, kafkaSettings, coordinator, kafkaSocket);
+    if (!kafkaSockets.isEmpty()) {
+      kafka =
+          KafkaGateway.start(
+              node, kafkaSettings, coordinator, kafkaSockets.toArray(ListenSocket[]::new));
     }
     if (walrusSocket != null) {
       walrus = WalrusGateway.start(node, walrusSettings, coordinator.cursors(), walrusSocket);
@@ -133,7 +147,7 @@ public final class GatewayListeners implements Gateway {
       groups.close();
     }
     release(walrusSocket);
-    release(kafkaSocket == null ? null : kafkaSocket.channel());
+    kafkaSockets.forEach(socket -> release(socket.channel()));
   }
 
   private static void release(@Nullable Closeable socket) {

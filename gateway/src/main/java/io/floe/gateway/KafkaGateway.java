@@ -6,10 +6,12 @@ import io.floe.gateway.kafka.KafkaRequests;
 import io.floe.gateway.network.ResponseMemory;
 import io.floe.gateway.network.SocketServer;
 import io.floe.gateway.settings.GatewaySettings;
-import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
-/// A running Kafka listener on a node's log.
+/// The running Kafka listeners on a node's log.
 ///
 /// The address that clients are told is the one in the node's record in the metadata, which is
 /// written before the gateway starts: bind a [ListenSocket] first, register the node with
@@ -19,27 +21,31 @@ import java.net.InetSocketAddress;
 public final class KafkaGateway implements AutoCloseable {
   private final SocketServer server;
   private final KafkaRequests requests;
+  private final InetSocketAddress address;
 
-  private KafkaGateway(SocketServer server, KafkaRequests requests) {
+  private KafkaGateway(SocketServer server, KafkaRequests requests, InetSocketAddress address) {
+    this.address = address;
     this.server = server;
     this.requests = requests;
   }
 
-  /// Serves a bound socket, which the gateway then owns, as it does the group coordinator.
+  /// Serves bound sockets, which the gateway then owns, as it does the group coordinator.
   public static KafkaGateway start(
-      LogService node, GatewaySettings settings, ConsumerGroups groups, ListenSocket socket)
-      throws IOException {
+      LogService node, GatewaySettings settings, ConsumerGroups groups, ListenSocket... sockets) {
     ResponseMemory responseMemory = new ResponseMemory(settings.responseMemoryBytes());
     KafkaRequests requests = new KafkaRequests(node, settings, groups, responseMemory);
-    SocketServer server =
-        new SocketServer(socket.channel(), settings.network(), responseMemory, requests);
+    Map<String, ServerSocketChannel> listeners = new LinkedHashMap<>();
+    for (ListenSocket socket : sockets) {
+      listeners.put(socket.listener().name(), socket.channel());
+    }
+    SocketServer server = new SocketServer(listeners, settings.network(), responseMemory, requests);
     server.start();
-    return new KafkaGateway(server, requests);
+    return new KafkaGateway(server, requests, sockets[0].address());
   }
 
-  /// Where it listens, with the real port.
+  /// Where the first listener listens, with the real port.
   public InetSocketAddress boundAddress() {
-    return server.address();
+    return address;
   }
 
   /// Connections that are open.

@@ -1,8 +1,9 @@
 package io.floe.gateway;
 
+import io.floe.actors.node.HostPort;
 import io.floe.gateway.settings.GatewaySettings;
+import io.floe.gateway.settings.ListenerSettings;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
@@ -16,21 +17,30 @@ public final class ListenSocket implements AutoCloseable {
   private static final int BACKLOG = 1_024;
 
   private final ServerSocketChannel channel;
+  private final ListenerSettings listener;
   private final InetSocketAddress address;
-  private final GatewaySettings settings;
+  private final HostPort advertised;
 
-  private ListenSocket(
-      ServerSocketChannel channel, InetSocketAddress address, GatewaySettings settings) {
+  private ListenSocket(ServerSocketChannel channel, ListenerSettings listener, String nodeHost)
+      throws IOException {
     this.channel = channel;
-    this.address = address;
-    this.settings = settings;
+    this.listener = listener;
+    this.address = (InetSocketAddress) channel.getLocalAddress();
+    this.advertised = listener.advertised().of(listener.bind().host(), address, nodeHost);
+  }
+
+  /// Binds the default listener.
+  public static ListenSocket bind(GatewaySettings settings) throws IOException {
+    return bind(settings, settings.listeners().getFirst());
   }
 
   /// Errors: `IOException` that names the address when it cannot be bound.
-  public static ListenSocket bind(GatewaySettings settings) throws IOException {
-    InetSocketAddress wanted = new InetSocketAddress(settings.listenHost(), settings.listenPort());
+  public static ListenSocket bind(GatewaySettings settings, ListenerSettings listener)
+      throws IOException {
+    HostPort bind = listener.bind();
+    InetSocketAddress wanted = new InetSocketAddress(bind.host(), bind.port());
     if (wanted.isUnresolved()) {
-      throw new UnknownHostException("floe.gateway.listen-host: " + settings.listenHost());
+      throw new UnknownHostException(listener.section() + ".listen-host: " + bind.host());
     }
     ServerSocketChannel channel = ServerSocketChannel.open();
     try {
@@ -40,18 +50,16 @@ public final class ListenSocket implements AutoCloseable {
         channel.socket().setReceiveBufferSize(receiveBuffer);
       }
       channel.bind(wanted, BACKLOG);
-      return new ListenSocket(channel, (InetSocketAddress) channel.getLocalAddress(), settings);
+      return new ListenSocket(channel, listener, settings.nodeHost());
     } catch (IOException e) {
       channel.close();
       throw new IOException(
-          "cannot listen for Kafka clients on "
-              + settings.listenHost()
-              + ":"
-              + settings.listenPort()
-              + ": "
-              + e.getMessage(),
-          e);
+          "cannot listen for Kafka clients on " + bind + ": " + e.getMessage(), e);
     }
+  }
+
+  public ListenerSettings listener() {
+    return listener;
   }
 
   /// Where it listens, with the real port.
@@ -61,23 +69,11 @@ public final class ListenSocket implements AutoCloseable {
 
   /// What clients should be told to connect to.
   public String advertisedHost() {
-    if (!settings.advertisedHost().isEmpty()) {
-      return settings.advertisedHost();
-    }
-    return address.getAddress().isAnyLocalAddress() ? ownName() : settings.listenHost();
+    return advertised.host();
   }
 
   public int advertisedPort() {
-    return settings.advertisedPort() == 0 ? address.getPort() : settings.advertisedPort();
-  }
-
-  /// "Any address" is nothing that a client could connect to.
-  private static String ownName() {
-    try {
-      return InetAddress.getLocalHost().getHostName();
-    } catch (UnknownHostException e) {
-      return InetAddress.getLoopbackAddress().getHostAddress();
-    }
+    return advertised.port();
   }
 
   ServerSocketChannel channel() {

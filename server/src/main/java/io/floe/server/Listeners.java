@@ -4,13 +4,16 @@ import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NativeRole;
 import io.floe.actors.node.NodeSettings;
+import io.floe.api.spi.AdvertisedAddress;
 import io.floe.api.spi.Gateway;
 import io.floe.api.spi.GatewayProvider;
 import io.floe.api.spi.ListenException;
+import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.server.listener.NativeListener;
 import io.floe.server.listener.NativeServer;
 import io.floe.server.listener.NativeServerSettings;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,7 @@ public final class Listeners {
 
   private @Nullable Gateway gateway;
   private @Nullable NativeListener nativeSocket;
+  private @Nullable HostPort advertisedNative;
   private @Nullable NativeServer nativeServer;
 
   Listeners(ServerSettings settings) {
@@ -44,17 +48,28 @@ public final class Listeners {
       try {
         nativeSocket = NativeListener.bind(nativeAddress);
       } catch (IOException e) {
-        throw new ListenException(
-            ListenException.Listener.NATIVE, String.valueOf(e.getMessage()), e);
+        throw new ListenException("--native HOST:PORT", String.valueOf(e.getMessage()), e);
       }
-      advertised =
-          settings.with(NativeRole.CONFIG_PATH, nativeSocket.advertised(nativeSettings).toString());
+      advertisedNative = advertise(nativeSocket);
+      advertised = settings.with(NativeRole.CONFIG_PATH, advertisedNative.toString());
     }
-    // Port 0 in a node's record says that it has no Kafka listener.
+    List<KafkaEndpoint> kafka =
+        kafkaListeners().stream().map(Gateway.KafkaListener::advertised).toList();
+    if (kafka.isEmpty()) {
+      // Port 0 in a node's record says that it has no Kafka listener.
+      return advertised.node(new HostPort(settings.cluster().host(), 0), List.of());
+    }
     return advertised.node(
-        Objects.requireNonNullElse(
-            gateway == null ? null : gateway.advertisedKafka(),
-            new HostPort(settings.cluster().host(), 0)));
+        new HostPort(kafka.getFirst().host(), kafka.getFirst().port()),
+        kafka.subList(1, kafka.size()));
+  }
+
+  /// A listener on the host of the cluster listener is advertised under that one's name.
+  private HostPort advertise(NativeListener socket) {
+    String nodeHost = AdvertisedAddress.nodeHost(settings.config());
+    AdvertisedAddress configured = nativeSettings.advertised();
+    boolean isOnClusterHost = socket.address().host().equals(settings.cluster().host());
+    return socket.advertised(isOnClusterHost ? configured.orHost(nodeHost) : configured, nodeHost);
   }
 
   private @Nullable Gateway bindGateway() throws ListenException {
@@ -77,8 +92,14 @@ public final class Listeners {
     }
   }
 
+  /// Where the default Kafka listener is bound.
   public @Nullable HostPort kafka() {
-    return gateway == null ? null : gateway.kafka();
+    return kafkaListeners().isEmpty() ? null : kafkaListeners().getFirst().bound();
+  }
+
+  /// The default Kafka listener and then the named ones.
+  public List<Gateway.KafkaListener> kafkaListeners() {
+    return gateway == null ? List.of() : gateway.kafka();
   }
 
   public @Nullable HostPort walrus() {
@@ -87,6 +108,21 @@ public final class Listeners {
 
   public @Nullable HostPort nativeClients() {
     return nativeSocket == null ? null : nativeSocket.address();
+  }
+
+  public @Nullable HostPort advertisedNative() {
+    return advertisedNative;
+  }
+
+  /// The settings with every port that was picked as a free one.
+  ServerSettings withBoundPorts(ServerSettings given) {
+    ServerSettings fixed = given;
+    for (Gateway.KafkaListener listener : kafkaListeners()) {
+      fixed = fixed.with(listener.section() + ".listen-port", listener.bound().port());
+    }
+    return fixed
+        .withWalrus(Objects.toString(walrus(), ""))
+        .withNative(Objects.toString(nativeClients(), ServerSettings.OFF));
   }
 
   void close() {

@@ -12,6 +12,7 @@ import io.floe.server.listener.NativeServerSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.ServiceLoader;
 
 /// A node with its listeners, started and stopped in the right order. This is the only place that
@@ -21,11 +22,23 @@ import java.util.ServiceLoader;
 public final class Server implements AutoCloseable {
   private final FloeNode node;
   private final Listeners listeners;
+  private final ServerSettings restartSettings;
   private boolean isClosed;
 
-  private Server(FloeNode node, Listeners listeners) {
+  private Server(FloeNode node, Listeners listeners, ServerSettings settings) {
     this.node = node;
     this.listeners = listeners;
+    this.restartSettings =
+        listeners.withBoundPorts(
+            new ServerSettings(
+                settings.dataDir(),
+                node.nodeId().value(),
+                node.clusterAddress(),
+                settings.seeds(),
+                false,
+                Objects.requireNonNullElse(node.dataAddress(), settings.data()),
+                settings.hasKafkaListener(),
+                settings.config()));
   }
 
   /// Starts a node and returns when it accepts clients. A failed start holds no port or directory.
@@ -39,7 +52,7 @@ public final class Server implements AutoCloseable {
       node = FloeNode.start(listeners.bind());
       serve(listeners, node);
       isStarted = true;
-      return new Server(node, listeners);
+      return new Server(node, listeners, settings);
     } finally {
       if (!isStarted) {
         listeners.close();
@@ -53,9 +66,9 @@ public final class Server implements AutoCloseable {
   /// The mistakes in the settings, one message for each. Starts, binds and writes nothing.
   public static List<String> check(ServerSettings settings) {
     Config config = settings.config();
-    String advertised = config.getString("floe.gateway.advertised-host");
-    HostPort kafka = new HostPort(advertised.isBlank() ? "localhost" : advertised, 0);
-    List<String> mistakes = new ArrayList<>(NodeSettingsCheck.mistakes(settings.node(kafka)));
+    HostPort kafka = new HostPort("localhost", 0); // The gateway checks the real one.
+    List<String> mistakes =
+        new ArrayList<>(NodeSettingsCheck.mistakes(settings.node(kafka, List.of())));
     ServiceLoader.load(GatewayProvider.class)
         .findFirst()
         .ifPresent(gateway -> mistakes.addAll(gateway.check(config)));
@@ -77,6 +90,11 @@ public final class Server implements AutoCloseable {
 
   public Listeners listeners() {
     return listeners;
+  }
+
+  /// The settings that start this node again with the same bound and advertised addresses.
+  public ServerSettings restartSettings() {
+    return restartSettings;
   }
 
   /// Hands the node's partitions over, closes the listeners, and stops the node. Idempotent.

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeSettings;
+import io.floe.model.metadata.KafkaEndpoint;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -65,8 +66,16 @@ public record ServerSettings(
     }
   }
 
-  NodeSettings node(HostPort advertisedKafka) {
+  NodeSettings node(HostPort advertisedKafka, List<KafkaEndpoint> namedListeners) {
     return new NodeSettings(
-        dataDir, nodeId, cluster, seeds, foundCluster, data, advertisedKafka, config);
+        dataDir,
+        nodeId,
+        cluster,
+        seeds,
+        foundCluster,
+        data,
+        advertisedKafka,
+        namedListeners,
+        config);
   }
 }

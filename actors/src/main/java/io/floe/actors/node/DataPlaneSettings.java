@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 record DataPlaneSettings(
     Authentication authentication,
     @Nullable Path directory,
+    TransportSizes sizes,
     Duration peerTimeout,
     Duration idlePauseMax,
     Duration goneAfter,
@@ -38,6 +39,7 @@ record DataPlaneSettings(
     return new DataPlaneSettings(
         authentication(config.getString("authentication"), config.getString("key-file")),
         directory.isEmpty() ? null : Path.of(directory),
+        TransportSizes.of(config),
         config.getDuration("peer-timeout"),
         config.getDuration("idle-pause-max"),
         config.getDuration("gone-after"),
@@ -78,9 +80,11 @@ record DataPlaneSettings(
   }
 
   TransportSettings transport(
-      NodeId node, String clusterId, ProcessIncarnation process, HostPort bind) {
-    return TransportSettings.builder(
-            node, clusterId, process, new DataAddress(bind.host(), bind.port()))
+      NodeId node, String clusterId, ProcessIncarnation process, HostPort bind, int peers) {
+    DataAddress address = new DataAddress(bind.host(), bind.port());
+    return sizes
+        .applyTo(TransportSettings.builder(node, clusterId, process, address))
+        .peersExpected(peers)
         .authentication(authentication)
         .directory(directory)
         .peerTimeout(peerTimeout)

@@ -64,7 +64,7 @@ public final class FloeNode implements AutoCloseable {
   private static final Duration LISTENERS_OF_A_FAILED_NODE = Duration.ofSeconds(30);
 
   private final IdentityFile identity;
-  private final Path dataDir;
+  private final NodeSettings settings;
   private final DirectoryLock lock;
   private final SegmentStore store;
   private final ActorSystem<NodeGuardian.Command> system;
@@ -76,7 +76,7 @@ public final class FloeNode implements AutoCloseable {
 
   private FloeNode(
       IdentityFile identity,
-      Path dataDir,
+      NodeSettings settings,
       DirectoryLock lock,
       SegmentStore store,
       ActorSystem<NodeGuardian.Command> system,
@@ -86,7 +86,7 @@ public final class FloeNode implements AutoCloseable {
       PlaneInUse plane,
       Duration drainTimeout) {
     this.identity = identity;
-    this.dataDir = dataDir;
+    this.settings = settings;
     this.lock = lock;
     this.isClosed = isClosed;
     this.plane = plane;
@@ -200,11 +200,14 @@ public final class FloeNode implements AutoCloseable {
             identity,
             metadataSettings(settings, floe.getConfig("metadata"), identity, store),
             settings.kafka(),
+            settings.namedListeners(),
+            settings.advertisedData(),
             rack(floe.getString("node.rack")),
             store,
-            (clusterId, process, onFailed) ->
+            (clusterId, process, peers, onFailed) ->
                 DataPlane.start(
-                    dataPlane.transport(identity.nodeId(), clusterId, process, settings.data()),
+                    dataPlane.transport(
+                        identity.nodeId(), clusterId, process, settings.data(), peers),
                     onFailed),
             dataPlane.goneAfter(),
             dataPlane.repairBytesPerSecond(),
@@ -260,16 +263,7 @@ public final class FloeNode implements AutoCloseable {
       }
       service = ready.get(startTimeout.toMillis(), TimeUnit.MILLISECONDS);
       return new FloeNode(
-          identity,
-          settings.dataDir(),
-          lock,
-          store,
-          system,
-          service,
-          failed,
-          isClosed,
-          plane,
-          drainTimeout);
+          identity, settings, lock, store, system, service, failed, isClosed, plane, drainTimeout);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof NodeStartException refused
           ? refused
@@ -311,11 +305,12 @@ public final class FloeNode implements AutoCloseable {
       NodeSettings settings, Config metadata, IdentityFile identity, SegmentStore store) {
     MemberId self = new MemberId(identity.nodeId(), store.incarnation());
     FeatureLevel foundingLevel = foundingLevel(metadata);
+    String dataHost = settings.advertisedData().host();
     return address ->
         new MetadataSettings(
             self,
             address.toString(),
-            settings.data().host(),
+            dataHost,
             settings.seeds().stream().map(HostPort::toString).toList(),
             settings.foundCluster(),
             metadata.getInt("voters"),
@@ -348,19 +343,29 @@ public final class FloeNode implements AutoCloseable {
     if (whole.hasPath(NativeRole.CONFIG_PATH)) {
       roles.add(NativeRole.name(HostPort.parse(whole.getString(NativeRole.CONFIG_PATH))));
     }
+    HostPort advertised = settings.advertisedCluster();
     boolean isFirstSeed =
-        !settings.seeds().isEmpty() && settings.seeds().getFirst().equals(settings.cluster());
+        !settings.seeds().isEmpty() && settings.seeds().getFirst().equals(advertised);
     Map<String, Object> own =
         Map.of(
             "pekko.cluster.roles", roles,
             // A first seed would take the others' silence for their absence after so long: that is
             // the matter of FoundingTurn. Any other node asks them again.
             "pekko.cluster.seed-node-timeout", isFirstSeed ? "1000 d" : "2 s",
-            "pekko.remote.artery.canonical.hostname", settings.cluster().uriHost(),
-            "pekko.remote.artery.canonical.port", settings.cluster().port(),
+            "pekko.remote.artery.canonical.hostname", advertised.uriHost(),
+            "pekko.remote.artery.canonical.port", advertised.port(),
             "floe.journal.dir", settings.dataDir().resolve("metadata").toString(),
             "floe.snapshot-store.dir", settings.dataDir().resolve("metadata-snapshots").toString());
-    return ConfigFactory.parseMap(own).withFallback(whole).resolve();
+    Map<String, Object> bind =
+        advertised.equals(settings.cluster())
+            ? Map.of()
+            : Map.of(
+                "pekko.remote.artery.bind.hostname", settings.cluster().uriHost(),
+                "pekko.remote.artery.bind.port", settings.cluster().port());
+    return ConfigFactory.parseMap(own)
+        .withFallback(ConfigFactory.parseMap(bind))
+        .withFallback(whole)
+        .resolve();
   }
 
   private static String rootMessage(Throwable failure) {
@@ -380,11 +385,17 @@ public final class FloeNode implements AutoCloseable {
   }
 
   public Path dataDir() {
-    return dataDir;
+    return settings.dataDir();
   }
 
   /// Where Pekko Cluster listens.
   public HostPort clusterAddress() {
+    HostPort bind = settings.cluster();
+    return bind.port() == 0 ? new HostPort(bind.host(), advertisedCluster().port()) : bind;
+  }
+
+  /// Where other nodes reach Pekko Cluster, and how seeds name this node.
+  public HostPort advertisedCluster() {
     var address = Cluster.get(system).selfMember().address();
     return new HostPort(address.getHost().get(), address.getPort().get());
   }
@@ -395,6 +406,15 @@ public final class FloeNode implements AutoCloseable {
     return running == null
         ? null
         : new HostPort(running.address().host(), running.address().port());
+  }
+
+  /// Where other nodes reach the data plane.
+  public HostPort advertisedData() {
+    HostPort bound = dataAddress();
+    HostPort advertised = settings.advertisedData();
+    return bound == null || advertised.port() != 0
+        ? advertised
+        : new HostPort(advertised.host(), bound.port());
   }
 
   /// `io_uring` or `file_channel`.

@@ -1,5 +1,9 @@
 package io.floe.actors.node;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigValueFactory;
+import io.floe.api.spi.AdvertisedAddress;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -11,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks the addresses of a node before it starts, and reconciles `--cluster` with `--seeds`.
+/// Checks the addresses of a node before it starts, and reconciles its advertised cluster address
+/// with `--seeds`.
 ///
 /// Pekko identifies a node by the text of its address and drops messages that spell it otherwise. A
 /// node that is listed as a seed under another spelling would wait for itself, and the others for
@@ -40,10 +45,38 @@ final class NodeAddresses {
   }
 
   static NodeSettings check(NodeSettings settings, Resolver resolver) throws NodeStartException {
-    requirePekkoAddress("--cluster", settings.cluster());
-    InetAddress own = requireKnown("--cluster", settings.cluster(), resolver);
-    requireOneMachine("--data", settings.data());
+    Config config;
+    try {
+      config = NodeConfig.of(settings.config());
+    } catch (ConfigException e) {
+      throw new NodeStartException("the configuration is wrong: " + e.getMessage(), e);
+    }
+    requireAdvertised(config, "floe.cluster", "--cluster", settings.cluster());
+    requireAdvertised(config, "floe.replication", "--data", settings.data());
+    HostPort advertised = settings.advertisedCluster();
+    boolean isAdvertisedAsBound =
+        config.getString(AdvertisedAddress.CLUSTER_HOST).isEmpty()
+            && advertised.equals(settings.cluster());
+    String option = isAdvertisedAsBound ? "--cluster" : AdvertisedAddress.CLUSTER_HOST;
+    if (advertised.isAnyAddress()) {
+      throw new NodeStartException(
+          "--cluster: other nodes are told to connect to "
+              + advertised
+              + ", which is no address of one machine: set "
+              + AdvertisedAddress.CLUSTER_HOST
+              + " to the name or address that they reach this node at");
+    }
+    requirePekkoAddress(option, advertised);
+    requireKnown("--cluster", settings.cluster(), resolver);
     requireKnown("--data", settings.data(), resolver);
+    InetAddress own = resolver.resolve(advertised.host());
+    if (own == null) {
+      // Not refused: DNS may learn a container's name only after it has started.
+      LOG.warn(
+          "{} {}: the host is unknown; other nodes cannot connect until it resolves",
+          option,
+          advertised);
+    }
     requireHost("floe.gateway.advertised-host", settings.kafka());
 
     List<HostPort> seeds = settings.seeds().stream().distinct().toList();
@@ -57,18 +90,32 @@ final class NodeAddresses {
       if (resolved == null) {
         // Not refused: a container's name appears only when it starts.
         LOG.warn("--seeds {}: the host is unknown; it is misspelt or has not started yet", seed);
-      } else if (resolved.equals(own) && seed.port() == settings.cluster().port()) {
+      }
+      boolean isOwnHost =
+          seed.host().equalsIgnoreCase(advertised.host()) || (own != null && own.equals(resolved));
+      if (isOwnHost && seed.port() == advertised.port()) {
         ownSeeds.add(seed);
       }
+    }
+    if (ownSeeds.contains(advertised)) {
+      // A stale DNS record may give another seed the IP address that this node has now.
+      ownSeeds.removeIf(seed -> !isCertainlySame(seed, advertised, own));
     }
     if (ownSeeds.size() > 1) {
       throw refusal("--seeds", ownSeeds.get(1), "it is the same node as " + ownSeeds.getFirst());
     }
     HostPort cluster = settings.cluster();
     if (ownSeeds.isEmpty()) {
-      seeds = withBothLocalSpellings(seeds, cluster);
+      seeds = withBothLocalSpellings(seeds, advertised);
     } else {
-      cluster = spelledAsSeed(cluster, ownSeeds.getFirst(), own);
+      HostPort spelled = spelledAsSeed(option, advertised, ownSeeds.getFirst(), own);
+      if (isAdvertisedAsBound) {
+        cluster = spelled;
+      } else {
+        config =
+            config.withValue(
+                AdvertisedAddress.CLUSTER_HOST, ConfigValueFactory.fromAnyRef(spelled.host()));
+      }
     }
     return new NodeSettings(
         settings.dataDir(),
@@ -78,26 +125,45 @@ final class NodeAddresses {
         settings.foundCluster(),
         settings.data(),
         settings.kafka(),
-        settings.config());
+        settings.namedListeners(),
+        config);
   }
 
-  private static HostPort spelledAsSeed(HostPort cluster, HostPort seed, InetAddress resolved)
+  private static void requireAdvertised(Config config, String section, String option, HostPort bind)
+      throws NodeStartException {
+    requireHost(option, bind);
+    List<String> mistakes = new ArrayList<>();
+    AdvertisedAddress advertised = AdvertisedAddress.read(config.getConfig(section), mistakes);
+    if (advertised.port() != 0 && bind.port() == 0) {
+      mistakes.add("advertised-port needs a fixed port in " + option + ", not a free one");
+    }
+    if (!mistakes.isEmpty()) {
+      throw new NodeStartException(section + "." + String.join("; ", mistakes));
+    }
+  }
+
+  private static HostPort spelledAsSeed(
+      String option, HostPort cluster, HostPort seed, @Nullable InetAddress resolved)
       throws NodeStartException {
     if (seed.equals(cluster)) {
       return cluster;
     }
-    boolean isCertain =
-        resolved.isLoopbackAddress()
-            || seed.host().equalsIgnoreCase(cluster.host())
-            || (seed.literal() != null && cluster.literal() != null);
-    if (!isCertain) {
+    if (!isCertainlySame(seed, cluster, resolved)) {
       throw refusal(
           "--seeds",
           seed,
-          "it is this node, whose --cluster is " + cluster + "; spell both the same way");
+          "it is this node, whose " + option + " is " + cluster + "; spell both the same way");
     }
-    LOG.info("--cluster {} is spelled {} in --seeds; this node uses that spelling", cluster, seed);
+    LOG.info("{} {} is spelled {} in --seeds; this node uses that spelling", option, cluster, seed);
     return seed;
+  }
+
+  /// Of two addresses that resolve to the same IP address.
+  private static boolean isCertainlySame(
+      HostPort seed, HostPort cluster, @Nullable InetAddress resolved) {
+    return (resolved != null && resolved.isLoopbackAddress())
+        || seed.host().equalsIgnoreCase(cluster.host())
+        || (seed.literal() != null && cluster.literal() != null);
   }
 
   /// A node that is no seed cannot know how a seed on its machine spells itself, so it asks both.
@@ -154,13 +220,11 @@ final class NodeAddresses {
     }
   }
 
-  private static InetAddress requireKnown(String option, HostPort address, Resolver resolver)
+  private static void requireKnown(String option, HostPort address, Resolver resolver)
       throws NodeStartException {
-    InetAddress resolved = resolver.resolve(address.host());
-    if (resolved == null) {
+    if (resolver.resolve(address.host()) == null) {
       throw refusal(option, address, "the host is unknown");
     }
-    return resolved;
   }
 
   private static NodeStartException refusal(String option, HostPort address, String reason) {

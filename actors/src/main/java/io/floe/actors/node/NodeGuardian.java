@@ -21,6 +21,7 @@ import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
+import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
@@ -39,6 +40,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
@@ -86,12 +88,14 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   /// How the data plane is opened.
   @FunctionalInterface
   interface PlaneStarter {
-    DataPlane start(String clusterId, ProcessIncarnation process, Consumer<Throwable> onFailed)
+    DataPlane start(
+        String clusterId, ProcessIncarnation process, int peers, Consumer<Throwable> onFailed)
         throws TransportException;
   }
 
   /// What a node is made of before its actors start.
   ///
+  /// @param data the advertised address of the data plane; port 0 = the one that it binds
   /// @param rack failure domain of the node, or null
   /// @param directory of the partitions that it will serve
   /// @param retentionInterval between two looks at what is old enough to go
@@ -102,6 +106,8 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
       IdentityFile identity,
       Function<HostPort, MetadataSettings> metadata,
       HostPort kafka,
+      List<KafkaEndpoint> namedListeners,
+      HostPort data,
       @Nullable String rack,
       SegmentStore store,
       PlaneStarter planes,
@@ -258,15 +264,33 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
             parts.kafka().host(),
             parts.kafka().port(),
             parts.rack(),
-            plane.address().host(),
-            plane.address().port(),
-            false));
+            parts.data().host(),
+            parts.data().port() == 0 ? plane.address().port() : parts.data().port(),
+            false,
+            parts.namedListeners()));
+  }
+
+  /// The other registered nodes, or the other seeds while not all of them have registered.
+  private int expectedPeers() {
+    NodeId self = parts.identity().nodeId();
+    long registered =
+        startup.metadata().nodes().stream().filter(node -> !node.id().equals(self)).count();
+    // A seed on this machine may be listed under both spellings.
+    UnaryOperator<String> spelling = address -> address.replaceFirst("^localhost:", "127.0.0.1:");
+    String own = spelling.apply(cluster.address().toString());
+    long seeds =
+        parts.metadata().apply(cluster.address()).seeds().stream()
+            .map(spelling)
+            .filter(seed -> !seed.equals(own))
+            .distinct()
+            .count();
+    return (int) Math.max(registered, seeds);
   }
 
   private void onAnswered(Answered answered) {
     Outcome outcome = answered.outcome();
     if (outcome == null) {
-      onFatal(new NodeStartException("the metadata log did not answer: " + answered.failure()));
+      startup.unanswered(String.valueOf(answered.failure()));
     } else if (outcome.reply() instanceof CommandResult.Refused refused) {
       startup.answered(new Decision.Refused(refused.refusal()));
     } else {
@@ -336,6 +360,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     public void openDataPlane(ProcessIncarnation incarnation) {
       String clusterId = Objects.requireNonNull(parts.identity().clusterId());
       ActorRef<Command> self = getContext().getSelf();
+      int peers = expectedPeers();
       getContext()
           .pipeToSelf(
               CompletableFuture.supplyAsync(
@@ -344,7 +369,11 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
                       DataPlane plane =
                           parts
                               .planes()
-                              .start(clusterId, incarnation, cause -> self.tell(new Fatal(cause)));
+                              .start(
+                                  clusterId,
+                                  incarnation,
+                                  peers,
+                                  cause -> self.tell(new Fatal(cause)));
                       // Recorded here, because this actor may stop before it gets the result.
                       parts.plane().opened(plane);
                       return plane;

@@ -1,7 +1,10 @@
 package io.floe.actors.node;
 
 import com.typesafe.config.Config;
+import io.floe.api.spi.AdvertisedAddress;
+import io.floe.model.metadata.KafkaEndpoint;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// @param cluster where Pekko Cluster binds; port 0 = any free one
 /// @param seeds first nodes of a cluster to join; empty = this node is a cluster of one
 /// @param foundCluster found a new cluster even if not every seed can be asked whether it has one
-/// @param data where the data planes of other nodes connect (UDP); port 0 = any free one
+/// @param data where the data plane binds (UDP); port 0 = any free one
 /// @param kafka the address that clients are told; its listener belongs to the gateway
+/// @param namedListeners the advertised addresses of the gateway's other listeners
 /// @param config what the user set, or the [NodeConfig] made of it
 public record NodeSettings(
     Path dataDir,
@@ -24,14 +28,52 @@ public record NodeSettings(
     boolean foundCluster,
     HostPort data,
     HostPort kafka,
+    List<KafkaEndpoint> namedListeners,
     Config config) {
   public NodeSettings {
     seeds = List.copyOf(seeds);
+    namedListeners = List.copyOf(namedListeners);
+  }
+
+  /// Without named Kafka listeners.
+  public NodeSettings(
+      Path dataDir,
+      @Nullable Integer nodeId,
+      HostPort cluster,
+      List<HostPort> seeds,
+      boolean foundCluster,
+      HostPort data,
+      HostPort kafka,
+      Config config) {
+    this(dataDir, nodeId, cluster, seeds, foundCluster, data, kafka, List.of(), config);
+  }
+
+  /// Where other nodes reach Pekko Cluster; port 0 = the one that it binds.
+  HostPort advertisedCluster() {
+    return advertised("floe.cluster").of(cluster);
+  }
+
+  /// Where other nodes reach the data plane; port 0 = the one that it binds.
+  HostPort advertisedData() {
+    AdvertisedAddress configured = advertised("floe.replication");
+    boolean isOnClusterHost = data.isAnyAddress() || data.host().equals(cluster.host());
+    return (isOnClusterHost ? configured.orHost(advertisedCluster().host()) : configured).of(data);
+  }
+
+  /// Mistakes are reported by [NodeAddresses].
+  private AdvertisedAddress advertised(String section) {
+    // Resolving the whole configuration takes milliseconds, so it is skipped where it can be.
+    boolean hasKeys =
+        config.isResolved()
+            && config.hasPath(section + ".advertised-host")
+            && config.hasPath(section + ".advertised-port");
+    Config whole = hasKeys ? config : NodeConfig.of(config);
+    return AdvertisedAddress.read(whole.getConfig(section), new ArrayList<>());
   }
 
   /// Whether there are no other nodes to come to.
   boolean isAlone() {
-    return seeds.stream().allMatch(cluster::equals);
+    return seeds.stream().allMatch(advertisedCluster()::equals);
   }
 
   /// With the data plane on any free port of the cluster's host.

@@ -87,7 +87,7 @@ public final class NodeSettingsCheck {
     run(
         () ->
             DataPlaneSettings.of(open)
-                .transport(new NodeId(1), "check", new ProcessIncarnation(1), settings.data()));
+                .transport(new NodeId(1), "check", new ProcessIncarnation(1), settings.data(), 0));
     duration("floe.replication.gone-after", Duration.ZERO, AGE_MAX);
     bytes("floe.replication.repair-rate", 1, Long.MAX_VALUE);
     duration("floe.replication.scrub-interval", Duration.ZERO, AGE_MAX);

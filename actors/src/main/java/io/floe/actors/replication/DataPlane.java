@@ -133,6 +133,11 @@ public final class DataPlane implements AutoCloseable {
     transport().peer(node, address);
   }
 
+  /// Says which process of a peer the metadata names.
+  public void registered(NodeId node, ProcessIncarnation process) {
+    transport().registered(node, process);
+  }
+
   public void forget(NodeId node) {
     transport().forget(node);
   }

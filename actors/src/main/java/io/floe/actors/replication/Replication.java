@@ -282,6 +282,7 @@ public final class Replication {
       if (!node.id().equals(self) && node.dataPort() > 0) {
         registered.add(node.id());
         plane.peer(node.id(), new DataAddress(node.dataHost(), node.dataPort()));
+        plane.registered(node.id(), node.process());
       }
     }
     for (NodeId old : Set.copyOf(peers)) {

@@ -2,7 +2,9 @@ package io.floe.api.spi;
 
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
+import io.floe.model.metadata.KafkaEndpoint;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The group coordinator and the Kafka and Walrus listeners of a node.
@@ -10,10 +12,15 @@ import org.jspecify.annotations.Nullable;
 /// The listeners are bound before the node starts, because the node registers their real ports.
 /// Clients that connect before [#serve] wait. An address is null if that listener is off.
 public interface Gateway extends AutoCloseable {
-  @Nullable HostPort kafka();
+  /// A Kafka listener that is bound.
+  ///
+  /// @param section the path of its keys in the configuration
+  /// @param bound the configured host, and the real port
+  /// @param advertised its name, and the address that its clients are told to connect to
+  record KafkaListener(String section, HostPort bound, KafkaEndpoint advertised) {}
 
-  /// The address that Kafka clients are told to connect to.
-  @Nullable HostPort advertisedKafka();
+  /// The default listener and then the named ones; empty if the node serves no Kafka clients.
+  List<KafkaListener> kafka();
 
   @Nullable HostPort walrus();
 

@@ -6,21 +6,15 @@ import java.io.IOException;
 public final class ListenException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /// The listeners of a node.
-  public enum Listener {
-    KAFKA,
-    WALRUS,
-    NATIVE
-  }
+  private final String setting;
 
-  private final Listener listener;
-
-  public ListenException(Listener listener, String message, IOException cause) {
+  /// @param setting the option or the section of settings that chooses the address
+  public ListenException(String setting, String message, IOException cause) {
     super(message, cause);
-    this.listener = listener;
+    this.setting = setting;
   }
 
-  public Listener listener() {
-    return listener;
+  public String setting() {
+    return setting;
   }
 }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param walrus `host:port` where Walrus clients connect; null when that is off
 /// @param nativeClients `host:port` of the native listener, `native` in the line; null when that is
 ///   off
+/// @param advertised null in the line of a release that did not print it
 public record ReadyLine(
     int nodeId,
     String kafka,
@@ -27,10 +28,40 @@ public record ReadyLine(
     String dataDir,
     String io,
     @Nullable String walrus,
-    @Nullable String nativeClients) {
+    @Nullable String nativeClients,
+    @Nullable Advertised advertised) {
+
+  /// What the node tells others; the other addresses are those that it binds. The fields are flat
+  /// and have names of their own, so that a script that searches the line for `"kafka"` finds one.
+  ///
+  /// @param cluster `advertisedCluster` in the line
+  /// @param data `advertisedData` in the line
+  /// @param nativeClients `advertisedNative` in the line; null when that listener is off
+  /// @param listeners where the Kafka listeners are bound: `NAME://host:port`, separated by commas
+  /// @param advertisedListeners their advertised addresses, in the same form
+  public record Advertised(
+      String cluster,
+      String data,
+      @Nullable String nativeClients,
+      String listeners,
+      String advertisedListeners) {}
+
   private static final String PREFIX = "READY ";
 
   private static final JsonFactory JSON = new JsonFactory();
+
+  /// Without advertised addresses.
+  public ReadyLine(
+      int nodeId,
+      String kafka,
+      String cluster,
+      String data,
+      String dataDir,
+      String io,
+      @Nullable String walrus,
+      @Nullable String nativeClients) {
+    this(nodeId, kafka, cluster, data, dataDir, io, walrus, nativeClients, null);
+  }
 
   /// Of a node without other listeners.
   public ReadyLine(
@@ -73,10 +104,20 @@ public record ReadyLine(
           field(fields, "dataDir", line),
           field(fields, "io", line),
           fields.get("walrus"),
-          fields.get("native"));
+          fields.get("native"),
+          fields.containsKey("listeners") ? advertised(fields, line) : null);
     } catch (IOException | NumberFormatException e) {
       throw new IllegalArgumentException("READY line cannot be read: " + line, e);
     }
+  }
+
+  private static Advertised advertised(Map<String, String> fields, String line) {
+    return new Advertised(
+        field(fields, "advertisedCluster", line),
+        field(fields, "advertisedData", line),
+        fields.get("advertisedNative"),
+        field(fields, "listeners", line),
+        field(fields, "advertisedListeners", line));
   }
 
   private static String field(Map<String, String> fields, String name, String line) {
@@ -103,6 +144,15 @@ public record ReadyLine(
       }
       if (nativeClients != null) {
         json.writeStringField("native", nativeClients);
+      }
+      if (advertised != null) {
+        json.writeStringField("listeners", advertised.listeners());
+        json.writeStringField("advertisedListeners", advertised.advertisedListeners());
+        json.writeStringField("advertisedCluster", advertised.cluster());
+        json.writeStringField("advertisedData", advertised.data());
+        if (advertised.nativeClients() != null) {
+          json.writeStringField("advertisedNative", advertised.nativeClients());
+        }
       }
       json.writeEndObject();
     } catch (IOException e) {

@@ -4,6 +4,7 @@ import io.floe.actors.node.FloeNode;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeRejoinException;
 import io.floe.actors.node.NodeStartException;
+import io.floe.api.spi.Gateway;
 import io.floe.api.spi.ListenException;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.ExitCodes;
@@ -15,10 +16,11 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
-import java.util.Locale;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,9 +54,8 @@ public final class RunningNode implements AutoCloseable {
     } catch (NodeStartException e) {
       throw new CommandFailure(String.valueOf(e.getMessage()), e);
     } catch (ListenException e) {
-      String option = e.listener().name().toLowerCase(Locale.ROOT);
       throw new CommandFailure(
-          "%s (choose another by --%s HOST:PORT)".formatted(e.getMessage(), option), e);
+          "%s (choose another by %s)".formatted(e.getMessage(), e.setting()), e);
     }
     try {
       return new RunningNode(server, readyLine(server));
@@ -74,7 +75,20 @@ public final class RunningNode implements AutoCloseable {
         node.dataDir().toRealPath().toString(),
         node.ioName(),
         Objects.toString(server.listeners().walrus(), null),
-        Objects.toString(server.listeners().nativeClients(), null));
+        Objects.toString(server.listeners().nativeClients(), null),
+        advertised(server));
+  }
+
+  private static ReadyLine.Advertised advertised(Server server) {
+    List<Gateway.KafkaListener> kafka = server.listeners().kafkaListeners();
+    return new ReadyLine.Advertised(
+        server.node().advertisedCluster().toString(),
+        server.node().advertisedData().toString(),
+        Objects.toString(server.listeners().advertisedNative(), null),
+        kafka.stream()
+            .map(each -> each.advertised().listener() + "://" + each.bound())
+            .collect(Collectors.joining(",")),
+        kafka.stream().map(each -> each.advertised().toString()).collect(Collectors.joining(",")));
   }
 
   /// Says which option to change before anything is made; the actor system and the transport would
@@ -102,6 +116,11 @@ public final class RunningNode implements AutoCloseable {
 
   public ReadyLine ready() {
     return ready;
+  }
+
+  /// The settings that start this node again on the same addresses.
+  ServerSettings restartSettings() {
+    return server.restartSettings();
   }
 
   /// Waits until another node may go without harm: until all count this one as a member, the node

@@ -1,6 +1,5 @@
 package io.floe.cli.start;
 
-import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeRejoinException;
 import io.floe.actors.node.NodeStartException;
 import io.floe.cli.config.NodeOptions;
@@ -8,10 +7,8 @@ import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.ExitCodes;
 import io.floe.cli.output.StandardOutput;
-import io.floe.cli.process.ReadyLine;
 import io.floe.server.ServerSettings;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +36,9 @@ import picocli.CommandLine.Mixin;
       "",
       "The READY line on standard output holds a JSON object: nodeId, kafka, cluster,",
       "data, dataDir, io (io_uring or file_channel), native unless that is off, and",
-      "walrus where that is on. Logs go to standard error.",
+      "walrus where that is on. These are bound addresses; listeners,",
+      "advertisedListeners, advertisedCluster, advertisedData and advertisedNative",
+      "add the named and advertised ones. Logs go to standard error.",
       "SIGTERM and Ctrl-C stop the node cleanly with exit code 0, or 1 when that took",
       "more than 9 s; a failed disk, or a start that did not work, ends it with 1.",
     })
@@ -61,6 +60,7 @@ public final class StartCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    NameLookups.shortenCache();
     ServerSettings settings = settings();
     ProcessEnd end = ProcessEnd.install(STOP_LIMIT);
     try {
@@ -70,7 +70,7 @@ public final class StartCommand implements Callable<Integer> {
       try (StandardOutput out = StandardOutput.open()) {
         out.line(node.ready().format());
       }
-      int code = awaitEnd(node, end, settings);
+      int code = awaitEnd(node, end);
       end.exitCode(code);
       return code;
     } catch (RuntimeException e) {
@@ -85,8 +85,7 @@ public final class StartCommand implements Callable<Integer> {
 
   /// A node that the cluster removed, after a long pause say, comes back in the same process, on
   /// the same ports.
-  private int awaitEnd(RunningNode first, ProcessEnd end, ServerSettings settings)
-      throws InterruptedException {
+  private int awaitEnd(RunningNode first, ProcessEnd end) throws InterruptedException {
     RunningNode node = first;
     while (true) {
       try {
@@ -94,32 +93,18 @@ public final class StartCommand implements Callable<Integer> {
       } catch (NodeRejoinException removed) {
         LOG.warn("{}: it starts again", removed.getMessage());
         node.close();
-        node = start(onSamePorts(settings, first.ready()));
+        node = start(first.restartSettings());
         end.owns(node);
         LOG.info("the node is back");
       }
     }
   }
 
-  private static ServerSettings onSamePorts(ServerSettings settings, ReadyLine before) {
-    return new ServerSettings(
-            settings.dataDir(),
-            before.nodeId(),
-            HostPort.parse(before.cluster()),
-            settings.seeds(),
-            false,
-            HostPort.parse(before.data()),
-            true,
-            settings.config())
-        .withKafka(HostPort.parse(before.kafka()))
-        .withWalrus(Objects.requireNonNullElse(before.walrus(), ""))
-        .withNative(Objects.requireNonNullElse(before.nativeClients(), ServerSettings.OFF));
-  }
-
   /// Retries for as long as the cluster cannot be reached or has removed the node: a node with a
   /// wiped disk may wait for an operator, and a first seed for the other seeds.
   private static RunningNode start(ServerSettings settings) throws InterruptedException {
     for (int attempt = 1; ; attempt++) {
+      NameLookups.awaitOwnNames(settings);
       try {
         return RunningNode.start(settings);
       } catch (CommandFailure failure) {

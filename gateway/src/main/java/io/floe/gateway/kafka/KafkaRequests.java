@@ -101,9 +101,6 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 ///
 /// Thread-safety: any thread.
 public final class KafkaRequests implements RequestHandler, AutoCloseable {
-  private static final ListenerName LISTENER =
-      ListenerName.forSecurityProtocol(SecurityProtocol.PLAINTEXT);
-
   private final int otherRequestBytesMax;
   private final ThreadPoolExecutor readers;
   private final ExecutorService validators =
@@ -255,7 +252,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
         exchange.connectionId(),
         exchange.clientAddress(),
         KafkaPrincipal.ANONYMOUS,
-        LISTENER,
+        new ListenerName(exchange.listener()),
         SecurityProtocol.PLAINTEXT,
         ClientInformation.EMPTY,
         false);

@@ -27,6 +27,7 @@ public final class Connection {
 
   private final long number = OPENED.incrementAndGet();
   private final String id;
+  private final String listener;
   private final InetAddress clientAddress;
   private final NetworkThread thread;
   private final Selector selector;
@@ -49,11 +50,13 @@ public final class Connection {
 
   Connection(
       String id,
+      String listener,
       InetAddress clientAddress,
       NetworkThread thread,
       Selector selector,
       NetworkSettings settings) {
     this.id = id;
+    this.listener = listener;
     this.clientAddress = clientAddress;
     this.thread = thread;
     this.selector = selector;
@@ -67,6 +70,10 @@ public final class Connection {
 
   public String id() {
     return id;
+  }
+
+  String listener() {
+    return listener;
   }
 
   long number() {

@@ -49,6 +49,11 @@ public final class Exchange {
     return connection.number();
   }
 
+  /// Name of the listener that accepted the connection.
+  public String listener() {
+    return connection.listener();
+  }
+
   public InetAddress clientAddress() {
     return connection.clientAddress();
   }

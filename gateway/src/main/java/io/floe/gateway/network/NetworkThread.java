@@ -33,6 +33,8 @@ final class NetworkThread implements Runnable {
 
   private static final long FAILURE_PAUSE_NANOS = 100_000_000;
 
+  private record Accepted(SocketChannel socket, String listener) {}
+
   private final int index;
   private final Selector selector;
   private final RequestMemory memory;
@@ -41,7 +43,7 @@ final class NetworkThread implements Runnable {
   private final RequestHandler handler;
   private final ConnectionCount counts;
   private final Map<String, Connection> connections = new HashMap<>();
-  private final ConcurrentLinkedQueue<SocketChannel> adopted = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<Accepted> adopted = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<Connection> woken = new ConcurrentLinkedQueue<>();
   private final Thread thread;
 
@@ -82,8 +84,8 @@ final class NetworkThread implements Runnable {
   }
 
   /// Takes over an accepted socket that was counted.
-  void adopt(SocketChannel socket) {
-    adopted.add(socket);
+  void adopt(SocketChannel socket, String listener) {
+    adopted.add(new Accepted(socket, listener));
     selector.wakeup();
   }
 
@@ -173,14 +175,16 @@ final class NetworkThread implements Runnable {
   }
 
   private void registerAdopted() {
-    SocketChannel socket;
-    while ((socket = adopted.poll()) != null) {
+    Accepted accepted;
+    while ((accepted = adopted.poll()) != null) {
+      SocketChannel socket = accepted.socket();
       InetAddress address = socket.socket().getInetAddress();
       String id = ServerConnectionId.generateConnectionId(socket.socket(), index, nextConnection);
       nextConnection = (nextConnection + 1) & Integer.MAX_VALUE;
       try {
         selector.register(id, socket);
-        connections.put(id, new Connection(id, address, this, selector, settings));
+        connections.put(
+            id, new Connection(id, accepted.listener(), address, this, selector, settings));
       } catch (IOException | RuntimeException e) {
         LOG.atDebug().addKeyValue("peer", address).setCause(e).log("connection lost during setup");
         counts.remove(address);
@@ -268,8 +272,9 @@ final class NetworkThread implements Runnable {
     for (String id : List.copyOf(connections.keySet())) {
       forget(id);
     }
-    SocketChannel socket;
-    while ((socket = adopted.poll()) != null) {
+    Accepted accepted;
+    while ((accepted = adopted.poll()) != null) {
+      SocketChannel socket = accepted.socket();
       counts.remove(socket.socket().getInetAddress());
       closeQuietly(socket);
     }

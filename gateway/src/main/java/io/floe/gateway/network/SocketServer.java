@@ -1,12 +1,6 @@
 package io.floe.gateway.network;
 
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,45 +13,30 @@ import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// A listening socket, the thread that accepts from it and the network threads that serve what was
-/// accepted.
+/// The listening sockets of a node, and the network threads that serve their connections. All
+/// listeners share the threads, the connection limits and the memory.
 ///
 /// The security protocol is a parameter of Kafka's channel builder: TLS and SASL need its
 /// configuration here and nothing elsewhere.
 ///
 /// Thread-safety: any thread.
 public final class SocketServer implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(SocketServer.class);
-
-  /// After an accept failed, most likely for want of file descriptors: time for some to be freed.
-  private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
-
-  /// A refused connection is logged at most this often.
-  private static final long REFUSAL_LOG_NANOS = Duration.ofSeconds(10).toNanos();
-
-  private final ServerSocketChannel listening;
-  private final InetSocketAddress address;
   private final NetworkSettings settings;
   private final ConnectionCount counts;
   private final RequestMemory memory;
   private final Metrics metrics = new Metrics();
   private final List<NetworkThread> threads = new ArrayList<>();
-  private final Thread acceptor;
-  private long nextRefusalLogNanos = System.nanoTime();
-  private volatile boolean isClosing;
+  private final List<Acceptor> acceptors = new ArrayList<>();
 
-  /// Serves a bound socket, which it then owns.
+  /// Serves bound sockets, which it then owns.
+  ///
+  /// @param listeners the sockets by the names of their listeners
   public SocketServer(
-      ServerSocketChannel listening,
+      Map<String, ServerSocketChannel> listeners,
       NetworkSettings settings,
       ResponseMemory responseMemory,
-      RequestHandler handler)
-      throws IOException {
-    this.listening = listening;
-    this.address = (InetSocketAddress) listening.getLocalAddress();
+      RequestHandler handler) {
     this.settings = settings;
     this.counts =
         new ConnectionCount(settings.connectionsMax(), settings.connectionsPerAddressMax());
@@ -69,8 +48,8 @@ public final class SocketServer implements AutoCloseable {
           new NetworkThread(
               i, newSelector(i, memory), memory, responseMemory, settings, handler, counts));
     }
-    this.acceptor = new Thread(this::accept, "floe-kafka-acceptor");
-    this.acceptor.setDaemon(true);
+    listeners.forEach(
+        (name, socket) -> acceptors.add(new Acceptor(name, socket, settings, counts, threads)));
   }
 
   private Selector newSelector(int index, RequestMemory memory) {
@@ -104,12 +83,7 @@ public final class SocketServer implements AutoCloseable {
 
   public void start() {
     threads.forEach(NetworkThread::start);
-    acceptor.start();
-  }
-
-  /// Where it listens; the port is the real one when 0 was asked for.
-  public InetSocketAddress address() {
-    return address;
+    acceptors.forEach(Acceptor::start);
   }
 
   /// Connections that are open.
@@ -122,72 +96,11 @@ public final class SocketServer implements AutoCloseable {
     return memory.usedBytes();
   }
 
-  private void accept() {
-    int next = 0;
-    while (!isClosing) {
-      try {
-        SocketChannel socket = listening.accept();
-        if (adopt(socket, threads.get(next))) {
-          next = (next + 1) % threads.size();
-        }
-      } catch (ClosedChannelException e) {
-        return;
-      } catch (IOException | RuntimeException | Error e) {
-        // Without this thread, clients would connect and wait in the backlog for ever.
-        LOG.atWarn().addKeyValue("cause", e.toString()).log("a connection was not accepted");
-        pause();
-      }
-    }
-  }
-
-  private boolean adopt(SocketChannel socket, NetworkThread thread) {
-    String refusal = counts.add(socket.socket().getInetAddress());
-    if (refusal != null) {
-      logRefusal(socket, refusal);
-      NetworkThread.closeQuietly(socket);
-      return false;
-    }
-    try {
-      socket.configureBlocking(false);
-      socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
-      socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-      if (settings.sendBufferBytes() > 0) {
-        socket.setOption(StandardSocketOptions.SO_SNDBUF, settings.sendBufferBytes());
-      }
-    } catch (IOException e) {
-      counts.remove(socket.socket().getInetAddress());
-      NetworkThread.closeQuietly(socket);
-      return false;
-    }
-    thread.adopt(socket);
-    return true;
-  }
-
-  private void logRefusal(SocketChannel socket, String refusal) {
-    long now = System.nanoTime();
-    if (now - nextRefusalLogNanos >= 0) {
-      nextRefusalLogNanos = now + REFUSAL_LOG_NANOS;
-      LOG.atWarn()
-          .addKeyValue("peer", socket.socket().getInetAddress())
-          .addKeyValue("cause", refusal)
-          .log("connection refused");
-    }
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(ACCEPT_PAUSE);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
   /// Stops accepting and reading, waits until everything in flight was answered, for at most the
   /// shutdown timeout, and closes all connections.
   @Override
   public void close() {
-    isClosing = true;
-    NetworkThread.closeQuietly(listening);
+    acceptors.forEach(Acceptor::close);
     long timeoutNanos = settings.shutdownTimeout().toNanos();
     long deadlineNanos = System.nanoTime() + timeoutNanos;
     threads.forEach(thread -> thread.beginShutdown(deadlineNanos));
@@ -196,7 +109,9 @@ public final class SocketServer implements AutoCloseable {
         // A little longer than their own deadline, for the closing itself.
         thread.join(settings.shutdownTimeout().toMillis() + 1_000);
       }
-      acceptor.join(1_000);
+      for (Acceptor acceptor : acceptors) {
+        acceptor.join(1_000);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -2,6 +2,7 @@ package io.floe.gateway.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import io.floe.api.spi.AdvertisedAddress;
 import io.floe.gateway.kafka.session.FetchSessionSettings;
 import io.floe.gateway.network.NetworkSettings;
 import io.floe.model.InvalidSettingsException;
@@ -15,11 +16,13 @@ import java.util.function.Supplier;
 /// `floe.gateway`.
 ///
 /// Errors: [#of] throws `IllegalArgumentException` with all mistakes together.
+///
+/// @param listeners the default listener, then the named ones
+/// @param nodeHost advertised by listeners that bind a wildcard address; empty for the machine's
+///   name
 public record GatewaySettings(
-    String listenHost,
-    int listenPort,
-    String advertisedHost,
-    int advertisedPort,
+    List<ListenerSettings> listeners,
+    String nodeHost,
     int readThreads,
     NetworkSettings network,
     int otherRequestBytesMax,
@@ -36,7 +39,7 @@ public record GatewaySettings(
 
   /// Reads `floe.gateway` of a resolved configuration.
   public static GatewaySettings of(Config config) {
-    return new Reader(config.getConfig("floe.gateway")).read();
+    return new Reader(config.getConfig("floe.gateway")).read(AdvertisedAddress.nodeHost(config));
   }
 
   /// Collects the mistakes of all settings, so that they can be fixed at once.
@@ -48,7 +51,7 @@ public record GatewaySettings(
       this.config = config;
     }
 
-    GatewaySettings read() {
+    GatewaySettings read(String nodeHost) {
       int processors = Runtime.getRuntime().availableProcessors();
       int requestBytesMax = bytes("request-bytes-max", 1 << 10, 1 << 30);
       int batchBytesMax = bytes("batch-bytes-max", 1 << 10, 1 << 30);
@@ -77,10 +80,8 @@ public record GatewaySettings(
               duration("shutdown-timeout", Duration.ZERO, Duration.ofMinutes(10)));
       GatewaySettings settings =
           new GatewaySettings(
-              host("listen-host"),
-              number("listen-port", 0, 65_535),
-              text("advertised-host"),
-              number("advertised-port", 0, 65_535),
+              ListenerSettings.readAll(config, mistakes),
+              nodeHost,
               orElse(number("read-threads", 0, 1_024), () -> Math.max(4, 2 * processors)),
               network,
               bytes("other-request-bytes-max", 1 << 10, 1 << 30),
@@ -138,23 +139,6 @@ public record GatewaySettings(
 
     private Duration duration(String name, Duration min, Duration max) {
       return checked(name, () -> config.getDuration(name), min, max, "");
-    }
-
-    private String host(String name) {
-      String host = text(name);
-      if (host.isBlank()) {
-        mistakes.add(name + " is empty; 0.0.0.0 is any address of this machine");
-      }
-      return host;
-    }
-
-    private String text(String name) {
-      try {
-        return config.getString(name);
-      } catch (ConfigException e) {
-        mistakes.add(name + ": " + e.getMessage());
-        return "";
-      }
     }
 
     private boolean flag(String name) {

@@ -51,7 +51,8 @@ final class ConnectionTest {
             read,
             exchange -> {},
             new ConnectionCount(1, 1));
-    return new Connection("c", InetAddress.getLoopbackAddress(), thread, selector, read);
+    return new Connection(
+        "c", "PLAINTEXT", InetAddress.getLoopbackAddress(), thread, selector, read);
   }
 
   @Test

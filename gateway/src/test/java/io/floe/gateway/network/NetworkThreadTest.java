@@ -9,18 +9,22 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
+import java.util.Map;
 import org.apache.kafka.common.network.ByteBufferSend;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 final class NetworkThreadTest {
-  private static SocketServer start(RequestHandler handler) throws IOException {
+  private int port;
+
+  private SocketServer start(RequestHandler handler) throws IOException {
     ServerSocketChannel listening =
         ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    port = listening.socket().getLocalPort();
     SocketServer server =
         new SocketServer(
-            listening,
+            Map.of("PLAINTEXT", listening),
             GatewayFixture.settings("network-threads = 1").network(),
             new ResponseMemory(1 << 20),
             handler);
@@ -49,8 +53,8 @@ final class NetworkThreadTest {
                   }
                   echo(exchange);
                 });
-        RawClient other = new RawClient(server.address().getPort());
-        RawClient client = new RawClient(server.address().getPort())) {
+        RawClient other = new RawClient(port);
+        RawClient client = new RawClient(port)) {
       assertEchoes(other);
       client.sendFrame(new byte[] {0});
       assertThat(client.isClosedByPeer()).isTrue();
@@ -61,7 +65,7 @@ final class NetworkThreadTest {
 
   @Test
   void servesNewConnectionsAfterAnErrorThatIsNoConnectionsOwn() throws Exception {
-    try (SocketServer server =
+    try (SocketServer _ =
         start(
             exchange -> {
               if (exchange.request().get(0) == 0) {
@@ -74,11 +78,11 @@ final class NetworkThreadTest {
                 echo(exchange);
               }
             })) {
-      try (RawClient client = new RawClient(server.address().getPort())) {
+      try (RawClient client = new RawClient(port)) {
         client.sendFrame(new byte[] {0});
         assertThat(client.isClosedByPeer()).isTrue();
       }
-      try (RawClient client = new RawClient(server.address().getPort())) {
+      try (RawClient client = new RawClient(port)) {
         assertEchoes(client);
       }
     }

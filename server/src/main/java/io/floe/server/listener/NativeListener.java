@@ -1,8 +1,8 @@
 package io.floe.server.listener;
 
 import io.floe.actors.node.HostPort;
+import io.floe.api.spi.AdvertisedAddress;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
@@ -49,22 +49,10 @@ public final class NativeListener implements AutoCloseable {
   }
 
   /// What clients should be told to connect to.
-  public HostPort advertised(NativeServerSettings settings) {
-    String host = settings.advertisedHost();
-    if (host.isEmpty()) {
-      host = address.getAddress().isAnyLocalAddress() ? ownName() : wanted.host();
-    }
-    return new HostPort(
-        host, settings.advertisedPort() == 0 ? address.getPort() : settings.advertisedPort());
-  }
-
-  /// "Any address" is nothing that a client could connect to.
-  private static String ownName() {
-    try {
-      return InetAddress.getLocalHost().getHostName();
-    } catch (UnknownHostException e) {
-      return InetAddress.getLoopbackAddress().getHostAddress();
-    }
+  ///
+  /// @param nodeHost replaces a wildcard; if it is empty, the machine's name does
+  public HostPort advertised(AdvertisedAddress configured, String nodeHost) {
+    return configured.of(wanted.host(), address, nodeHost);
   }
 
   ServerSocketChannel channel() {

@@ -2,7 +2,7 @@ package io.floe.server.listener;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import io.floe.actors.node.HostPort;
+import io.floe.api.spi.AdvertisedAddress;
 import io.floe.model.InvalidSettingsException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,8 +13,7 @@ import java.util.List;
 ///
 /// Errors: `IllegalArgumentException` with all mistakes together.
 public record NativeServerSettings(
-    String advertisedHost,
-    int advertisedPort,
+    AdvertisedAddress advertised,
     int connectionsMax,
     int requestsMax,
     int awaitsMax,
@@ -54,16 +53,6 @@ public record NativeServerSettings(
               + PRODUCE_OVERHEAD_BYTES
               + ")");
     }
-    if (!advertisedHost.isEmpty()) {
-      try {
-        HostPort.requireHost(new HostPort(advertisedHost, 0).host());
-      } catch (IllegalArgumentException e) {
-        mistakes.add("advertised-host " + e.getMessage());
-      }
-    }
-    if (advertisedPort < 0 || advertisedPort > 65_535) {
-      mistakes.add("advertised-port is " + advertisedPort + ", must be 0 to 65535");
-    }
     positive(mistakes, "receive-timeout", receiveTimeout);
     positive(mistakes, "send-timeout", sendTimeout);
     positive(mistakes, "idle-timeout", idleTimeout);
@@ -89,9 +78,13 @@ public record NativeServerSettings(
   public static NativeServerSettings of(Config whole) {
     try {
       Config config = whole.getConfig(CONFIG_PATH);
+      List<String> mistakes = new ArrayList<>();
+      AdvertisedAddress advertised = AdvertisedAddress.read(config, mistakes);
+      if (!mistakes.isEmpty()) {
+        throw new InvalidSettingsException(CONFIG_PATH, mistakes);
+      }
       return new NativeServerSettings(
-          config.getString("advertised-host"),
-          config.getInt("advertised-port"),
+          advertised,
           config.getInt("connections-max"),
           config.getInt("requests-max"),
           config.getInt("awaits-max"),

@@ -1,8 +1,8 @@
 package io.floe.gateway.kafka.admin;
 
-import io.floe.actors.node.HostPort;
 import io.floe.api.log.MetadataView;
 import io.floe.gateway.settings.GatewaySettings;
+import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigRules;
@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 import org.apache.kafka.common.utils.AppInfoParser;
 
@@ -51,6 +53,16 @@ public final class BrokerConfigs {
                 ConfigType.STRING,
                 "Level of the Kafka protocol that clients are offered, for tools that go by it;"
                     + " nodes have a protocol of their own."),
+            new Entry(
+                "listeners",
+                join(settings.listeners(), each -> each.name() + "://" + each.bind()),
+                ConfigType.LIST,
+                "Where the node listens (floe.gateway.listen-host, listen-port, listeners)."),
+            new Entry(
+                "listener.security.protocol.map",
+                join(settings.listeners(), each -> each.name() + ":PLAINTEXT"),
+                ConfigType.STRING,
+                "The security protocol of each listener."),
             number(
                 "max.incremental.fetch.session.cache.slots",
                 settings.fetchSessions().slots(),
@@ -137,13 +149,12 @@ public final class BrokerConfigs {
                 new Entry("node.id", id, ConfigType.INT, "Number of the node (--node-id).")));
     NodeRecord node = log.metadata().node(log.nodeId());
     if (node != null) {
-      String listener = "PLAINTEXT://" + new HostPort(node.kafkaHost(), node.kafkaPort());
       entries.add(
           new Entry(
               "advertised.listeners",
-              listener,
+              join(node.kafkaEndpoints(), KafkaEndpoint::toString),
               ConfigType.LIST,
-              "Where clients connect (floe.gateway.advertised-host, advertised-port)."));
+              "Where clients connect (floe.gateway.advertised-host, advertised-port, listeners)."));
       if (node.rack() != null) {
         entries.add(
             new Entry(
@@ -151,6 +162,10 @@ public final class BrokerConfigs {
       }
     }
     return entries;
+  }
+
+  private static <T> String join(List<T> items, Function<T, String> text) {
+    return items.stream().map(text).collect(Collectors.joining(","));
   }
 
   private static Entry number(String name, int value, String describe) {

@@ -12,6 +12,7 @@ import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.NodeRecord;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -111,13 +112,15 @@ public final class ClusterRequests {
     if (version >= 2) {
       for (NodeRecord node : Topology.brokers(log, log.metadata())) {
         Node listed = new Node().setNodeId(node.id().value());
-        listed
-            .listeners()
-            .add(
-                new Listener()
-                    .setName("PLAINTEXT")
-                    .setHost(node.kafkaHost())
-                    .setPort(node.kafkaPort()));
+        for (KafkaEndpoint endpoint : node.kafkaEndpoints()) {
+          listed
+              .listeners()
+              .add(
+                  new Listener()
+                      .setName(endpoint.listener())
+                      .setHost(endpoint.host())
+                      .setPort(endpoint.port()));
+        }
         data.nodes().add(listed);
       }
     }

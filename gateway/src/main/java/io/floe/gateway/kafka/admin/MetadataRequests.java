@@ -1,12 +1,12 @@
 package io.floe.gateway.kafka.admin;
 
-import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.log.MetadataView;
 import io.floe.gateway.kafka.protocol.AuthorizedOperations;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.gateway.settings.GatewaySettings;
+import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
@@ -42,6 +42,9 @@ public final class MetadataRequests {
 
   /// First version of DescribeCluster that tells of nodes that are down.
   private static final short FENCED_SINCE = 2;
+
+  /// First version of Metadata that tells a leader without the client's listener from no leader.
+  private static final short LISTENER_NOT_FOUND_SINCE = 6;
 
   /// First version in which a topic may be asked for by its id, and a name may be null.
   private static final short BY_ID_SINCE = 12;
@@ -119,16 +122,19 @@ public final class MetadataRequests {
   }
 
   private MetadataResponse response(Call<MetadataRequest> call) {
-    Caller caller = call.caller();
     MetadataState state = log.metadata();
     MetadataResponseData data = new MetadataResponseData();
     for (NodeRecord node : Topology.brokers(log, state)) {
+      KafkaEndpoint endpoint = node.kafkaEndpoint(call.listener());
+      if (endpoint == null) {
+        continue;
+      }
       data.brokers()
           .add(
               new MetadataResponseBroker()
                   .setNodeId(node.id().value())
-                  .setHost(node.kafkaHost())
-                  .setPort(node.kafkaPort())
+                  .setHost(endpoint.host())
+                  .setPort(endpoint.port())
                   .setRack(node.rack()));
     }
     data.setClusterId(state.clusterId());
@@ -137,7 +143,7 @@ public final class MetadataRequests {
       data.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER);
     }
     if (call.request().isAllTopics()) {
-      state.topics().forEach(topic -> data.topics().add(describe(caller, state, topic)));
+      state.topics().forEach(topic -> data.topics().add(describe(call, state, topic)));
     } else {
       // Each once: a small request that names a large topic often would have an answer without end.
       Set<Object> answered = new HashSet<>();
@@ -146,8 +152,8 @@ public final class MetadataRequests {
           data.topics()
               .add(
                   isById(wanted)
-                      ? byId(caller, state, wanted.topicId())
-                      : byName(caller, state, wanted));
+                      ? byId(call, state, wanted.topicId())
+                      : byName(call, state, wanted));
         }
       }
     }
@@ -161,21 +167,21 @@ public final class MetadataRequests {
     return new MetadataResponse(data, call.version());
   }
 
-  private MetadataResponseTopic byId(Caller caller, MetadataState state, Uuid id) {
+  private MetadataResponseTopic byId(Call<MetadataRequest> call, MetadataState state, Uuid id) {
     TopicRecord topic = state.topic(Topology.topicId(id));
     return topic == null
         ? new MetadataResponseTopic()
             .setErrorCode(Errors.UNKNOWN_TOPIC_ID.code())
             .setName(null)
             .setTopicId(id)
-        : describe(caller, state, topic);
+        : describe(call, state, topic);
   }
 
   private MetadataResponseTopic byName(
-      Caller caller, MetadataState state, MetadataRequestTopic wanted) {
+      Call<MetadataRequest> call, MetadataState state, MetadataRequestTopic wanted) {
     TopicRecord topic = state.topic(wanted.name());
     if (topic != null) {
-      return describe(caller, state, topic);
+      return describe(call, state, topic);
     }
     Errors error =
         isUsableName(wanted.name())
@@ -184,7 +190,8 @@ public final class MetadataRequests {
     return new MetadataResponseTopic().setErrorCode(error.code()).setName(wanted.name());
   }
 
-  private MetadataResponseTopic describe(Caller caller, MetadataState state, TopicRecord topic) {
+  private MetadataResponseTopic describe(
+      Call<MetadataRequest> call, MetadataState state, TopicRecord topic) {
     MetadataResponseTopic described =
         new MetadataResponseTopic()
             .setName(topic.name())
@@ -192,14 +199,22 @@ public final class MetadataRequests {
             .setIsInternal(TopicNames.isInternal(topic.name()));
     for (PartitionRecord partition : topic.partitions()) {
       NodeRecord leader = Topology.leader(log, state, partition);
+      Errors error = leader == null ? Errors.LEADER_NOT_AVAILABLE : Errors.NONE;
+      if (leader != null && !leader.hasListener(call.listener())) {
+        leader = null;
+        error =
+            call.version() >= LISTENER_NOT_FOUND_SINCE
+                ? Errors.LISTENER_NOT_FOUND
+                : Errors.LEADER_NOT_AVAILABLE;
+      }
       Topology.Replicas replicas =
-          Topology.Replicas.of(caller, log, admin, state, topic, partition);
+          Topology.Replicas.of(call.caller(), log, admin, state, topic, partition)
+              .through(call.listener(), state);
       described
           .partitions()
           .add(
               new MetadataResponsePartition()
-                  .setErrorCode(
-                      leader == null ? Errors.LEADER_NOT_AVAILABLE.code() : Errors.NONE.code())
+                  .setErrorCode(error.code())
                   .setPartitionIndex(partition.index())
                   .setLeaderId(leader == null ? Topology.NO_LEADER : leader.id().value())
                   .setLeaderEpoch(partition.last().epoch())
@@ -228,11 +243,15 @@ public final class MetadataRequests {
     }
     boolean isAllWanted = call.request().data().includeFencedBrokers();
     for (NodeRecord node : isAllWanted ? Topology.listeners(state) : Topology.brokers(log, state)) {
+      KafkaEndpoint endpoint = node.kafkaEndpoint(call.listener());
+      if (endpoint == null) {
+        continue;
+      }
       DescribeClusterBroker broker =
           new DescribeClusterBroker()
               .setBrokerId(node.id().value())
-              .setHost(node.kafkaHost())
-              .setPort(node.kafkaPort())
+              .setHost(endpoint.host())
+              .setPort(endpoint.port())
               .setRack(node.rack());
       if (call.version() >= FENCED_SINCE) {
         broker.setIsFenced(!log.isLive(node.id()));

@@ -1,6 +1,5 @@
 package io.floe.gateway.kafka.admin;
 
-import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.log.MetadataView;
 import io.floe.gateway.kafka.protocol.AuthorizedOperations;
@@ -47,11 +46,11 @@ public final class TopicPartitionsRequests {
               "cursor partition " + cursor.partitionIndex() + " is negative"));
       return;
     }
-    call.answerInTurn(() -> new DescribeTopicPartitionsResponse(page(call.caller(), wanted)));
+    call.answerInTurn(() -> new DescribeTopicPartitionsResponse(page(call, wanted)));
   }
 
   private DescribeTopicPartitionsResponseData page(
-      Caller caller, DescribeTopicPartitionsRequestData wanted) {
+      Call<?> call, DescribeTopicPartitionsRequestData wanted) {
     DescribeTopicPartitionsRequestData.Cursor cursor = wanted.cursor();
     MetadataState state = log.metadata();
     TreeSet<String> names = new TreeSet<>();
@@ -70,7 +69,7 @@ public final class TopicPartitionsRequests {
         break;
       }
       boolean isResumed = cursor != null && name.equals(cursor.topicName());
-      room -= add(caller, page, state, name, isResumed ? cursor.partitionIndex() : 0, room);
+      room -= add(call, page, state, name, isResumed ? cursor.partitionIndex() : 0, room);
       if (page.nextCursor() != null) {
         break;
       }
@@ -80,7 +79,7 @@ public final class TopicPartitionsRequests {
 
   /// Adds a topic as far as there is room; returns how many partitions it took.
   private int add(
-      Caller caller,
+      Call<?> call,
       DescribeTopicPartitionsResponseData page,
       MetadataState state,
       String name,
@@ -104,7 +103,7 @@ public final class TopicPartitionsRequests {
         .setIsInternal(TopicNames.isInternal(topic.name()));
     int end = (int) Math.min(topic.partitions().size(), (long) firstPartition + room);
     for (int index = firstPartition; index < end; index++) {
-      described.partitions().add(describe(caller, state, topic, topic.partitions().get(index)));
+      described.partitions().add(describe(call, state, topic, topic.partitions().get(index)));
     }
     if (end < topic.partitions().size()) {
       page.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(end));
@@ -113,9 +112,14 @@ public final class TopicPartitionsRequests {
   }
 
   private DescribeTopicPartitionsResponsePartition describe(
-      Caller caller, MetadataState state, TopicRecord topic, PartitionRecord partition) {
+      Call<?> call, MetadataState state, TopicRecord topic, PartitionRecord partition) {
     NodeRecord leader = Topology.leader(log, state, partition);
-    Topology.Replicas replicas = Topology.Replicas.of(caller, log, admin, state, topic, partition);
+    if (leader != null && !leader.hasListener(call.listener())) {
+      leader = null;
+    }
+    Topology.Replicas replicas =
+        Topology.Replicas.of(call.caller(), log, admin, state, topic, partition)
+            .through(call.listener(), state);
     return new DescribeTopicPartitionsResponsePartition()
         .setErrorCode(leader == null ? Errors.LEADER_NOT_AVAILABLE.code() : Errors.NONE.code())
         .setPartitionIndex(partition.index())

@@ -9,6 +9,7 @@ import io.floe.gateway.kafka.session.FetchPart;
 import io.floe.gateway.kafka.session.SessionFetch;
 import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.NodeRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -237,6 +238,7 @@ final class FetchResponseBuilder implements AutoCloseable {
       // minutes. It does follow this field, despite the error.
       if (call.version() >= FetchTargets.FOLLOWER_SINCE
           && !call.request().data().rackId().isEmpty()
+          && leader.hasListener(call.listener())
           && !not.isLeaderNew()) {
         answer.setPreferredReadReplica(leader.id().value());
       }
@@ -244,14 +246,16 @@ final class FetchResponseBuilder implements AutoCloseable {
     }
     answer.setCurrentLeader(
         new LeaderIdAndEpoch().setLeaderId(leader.id().value()).setLeaderEpoch(not.leaderEpoch()));
+    KafkaEndpoint endpoint = leader.kafkaEndpoint(call.listener());
     if (call.version() >= LEADER_ENDPOINT_SINCE
+        && endpoint != null
         && data.nodeEndpoints().find(leader.id().value()) == null) {
       data.nodeEndpoints()
           .add(
               new NodeEndpoint()
                   .setNodeId(leader.id().value())
-                  .setHost(leader.kafkaHost())
-                  .setPort(leader.kafkaPort())
+                  .setHost(endpoint.host())
+                  .setPort(endpoint.port())
                   .setRack(leader.rack()));
     }
   }

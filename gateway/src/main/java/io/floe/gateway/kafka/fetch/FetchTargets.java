@@ -85,7 +85,7 @@ final class FetchTargets {
         NodeId nearer =
             version < FOLLOWER_SINCE || rack.isEmpty()
                 ? null
-                : nearer(served, partition, part, rack);
+                : nearer(served, partition, part, rack, call.listener());
         yield nearer == null ? new Target.Writer(served) : new Target.Redirect(served, nearer);
       }
       case Lookup.NotServed not -> {
@@ -99,7 +99,11 @@ final class FetchTargets {
   }
 
   private @Nullable NodeId nearer(
-      PartitionLog served, PartitionRecord partition, FetchPart part, String rack) {
+      PartitionLog served,
+      PartitionRecord partition,
+      FetchPart part,
+      String rack,
+      String listener) {
     MetadataState state = log.metadata();
     NodeRecord self = state.node(log.nodeId());
     if (self != null && rack.equals(self.rack())) {
@@ -110,6 +114,7 @@ final class FetchTargets {
       // Clients ask only nodes that the metadata lists as replicas, and not as offline.
       if (node != null
           && rack.equals(node.rack())
+          && node.hasListener(listener)
           && Topology.liveReplicas(log, state, partition).contains(holder.value())) {
         return holder;
       }

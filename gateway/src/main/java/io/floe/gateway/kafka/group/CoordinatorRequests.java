@@ -2,6 +2,7 @@ package io.floe.gateway.kafka.group;
 
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.NodeRecord;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
@@ -34,20 +35,19 @@ public final class CoordinatorRequests {
     }
     call.whenComplete(
         groups.ensureTopic(),
-        (_, _) ->
-            call.answerInTurn(
-                () ->
-                    new FindCoordinatorResponse(
-                        find(call.version() >= SEVERAL_SINCE, call.request()))));
+        (_, _) -> call.answerInTurn(() -> new FindCoordinatorResponse(response(call))));
   }
 
-  private FindCoordinatorResponseData find(boolean isSeveral, FindCoordinatorRequest request) {
+  private FindCoordinatorResponseData response(Call<FindCoordinatorRequest> call) {
+    FindCoordinatorRequest request = call.request();
     FindCoordinatorResponseData data = new FindCoordinatorResponseData();
-    if (isSeveral) {
+    if (call.version() >= SEVERAL_SINCE) {
       return data.setCoordinators(
-          request.data().coordinatorKeys().stream().map(this::coordinator).toList());
+          request.data().coordinatorKeys().stream()
+              .map(group -> coordinator(group, call.listener()))
+              .toList());
     }
-    Coordinator one = coordinator(request.data().key());
+    Coordinator one = coordinator(request.data().key(), call.listener());
     return data.setErrorCode(one.errorCode())
         .setErrorMessage(one.errorMessage())
         .setNodeId(one.nodeId())
@@ -55,11 +55,12 @@ public final class CoordinatorRequests {
         .setPort(one.port());
   }
 
-  private Coordinator coordinator(String group) {
+  private Coordinator coordinator(String group, String listener) {
     NodeRecord node = groups.coordinatorOf(group);
-    return node == null || node.kafkaPort() == 0
+    KafkaEndpoint endpoint = node == null ? null : node.kafkaEndpoint(listener);
+    return node == null || endpoint == null
         ? answer(group, Errors.COORDINATOR_NOT_AVAILABLE, NO_NODE, "", -1)
-        : answer(group, Errors.NONE, node.id().value(), node.kafkaHost(), node.kafkaPort());
+        : answer(group, Errors.NONE, node.id().value(), endpoint.host(), endpoint.port());
   }
 
   private static Coordinator answer(

@@ -16,6 +16,7 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordValidation;
+import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import java.nio.ByteBuffer;
@@ -503,13 +504,14 @@ public final class ProduceRequests {
           new LeaderIdAndEpoch()
               .setLeaderId(leader.id().value())
               .setLeaderEpoch(not.leaderEpoch()));
-      if (data.nodeEndpoints().find(leader.id().value()) == null) {
+      KafkaEndpoint endpoint = leader.kafkaEndpoint(call.listener());
+      if (endpoint != null && data.nodeEndpoints().find(leader.id().value()) == null) {
         data.nodeEndpoints()
             .add(
                 new NodeEndpoint()
                     .setNodeId(leader.id().value())
-                    .setHost(leader.kafkaHost())
-                    .setPort(leader.kafkaPort())
+                    .setHost(endpoint.host())
+                    .setPort(endpoint.port())
                     .setRack(leader.rack()));
       }
     }

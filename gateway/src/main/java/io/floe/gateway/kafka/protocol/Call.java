@@ -39,6 +39,11 @@ public record Call<R extends AbstractRequest>(
     return Caller.ANONYMOUS;
   }
 
+  /// Name of the listener that the client came through. It is told only that listener's addresses.
+  public String listener() {
+    return exchange.listener();
+  }
+
   public short version() {
     return context.header.apiVersion();
   }

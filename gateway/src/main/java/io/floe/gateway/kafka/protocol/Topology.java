@@ -12,6 +12,7 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
@@ -138,6 +139,21 @@ public final class Topology {
           with(all, lacking),
           inSync,
           with(offline, lacking.stream().filter(node -> !log.isLive(node.id())).toList()));
+    }
+
+    /// As a client of one listener sees them: a node without that listener is offline, as in Kafka.
+    public Replicas through(String listener, MetadataState state) {
+      List<Integer> unreachable = new ArrayList<>(offline);
+      for (int id : all) {
+        NodeRecord node = state.node(new NodeId(id));
+        if (node != null
+            && isReachable(node)
+            && !node.hasListener(listener)
+            && !offline.contains(id)) {
+          unreachable.add(id);
+        }
+      }
+      return new Replicas(all, inSync, unreachable);
     }
 
     /// Kafka's clients know no leader that is out of sync.
