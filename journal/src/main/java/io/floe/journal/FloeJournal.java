@@ -1,6 +1,7 @@
 package io.floe.journal;
 
 import com.typesafe.config.Config;
+import io.floe.model.bytes.MalformedBytes;
 import io.floe.storage.StoreException;
 import java.io.NotSerializableException;
 import java.util.ArrayList;
@@ -159,7 +160,14 @@ public final class FloeJournal extends AsyncWriteJournal {
   }
 
   private PersistentRepr decode(byte[] event) {
-    return serialization.deserialize(event, PersistentRepr.class).get();
+    try {
+      return serialization.deserialize(event, PersistentRepr.class).get();
+    } catch (MalformedBytes e) {
+      // Floe's own codecs do not know where their bytes are stored.
+      MalformedBytes located = new MalformedBytes(config.getString("dir") + ": " + e.getMessage());
+      located.setStackTrace(e.getStackTrace());
+      throw located;
+    }
   }
 
   private <T extends @Nullable Object> Future<T> withStore(

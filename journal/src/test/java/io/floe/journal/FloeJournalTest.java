@@ -69,8 +69,12 @@ class FloeJournalTest {
 
   @Test
   void doesNotFallBackFromASnapshotOfALaterVersion() throws Exception {
-    Path snapshots = Files.createDirectories(directory.resolve("one/snapshots"));
-    ActorSystem system = system("one");
+    Path snapshots = Files.createDirectories(directory.resolve("snapshots"));
+    ActorSystem system =
+        ActorSystem.create(
+            "test",
+            ConfigFactory.parseString("floe.snapshot-store.max-load-attempts = 2")
+                .withFallback(TestConfig.of(directory)));
     try {
       byte[] state = SerializationExtension.get(system).serialize(new Snapshot("a")).get();
       Files.write(snapshots.resolve("p~1~1.snapshot"), snapshotFile(1, state));
