@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 ///   probe     u8 1, address, text data host, member, u8 hasCluster [text], i64 memberAt,
 ///             [levels]
 ///   answer    u8 1, text address, member, u8 hasCluster [text], u8 wouldFound, text problem,
-///             u8 isFatal, [levels, u16 missing level]
+///             u8 isFatal, [levels, u16 missing level, [member that asked]]
 ///   ask       u8 1, address, i64 nonce, i64 version
 ///   reached   u8 1, i64 nonce, i32 node
 ///   support   u8 1, i64 nonce, i32 node, levels, u8 isRegistered [i64 store, i64 process]
@@ -163,6 +163,10 @@ public final class RaftSerializer extends SerializerWithStringManifest {
         out.writeBoolean(answer.isFatal());
         writeLevels(out, answer.levels());
         out.writeShort(answer.missingLevel());
+        MemberId to = m.to();
+        if (to != null) {
+          writeMember(out, to);
+        }
       }
       case QuorumMessage.SupportAsked m ->
           writeFields(out, new MetadataProtocol.AskApplied(m.from(), m.nonce(), ASKS_FOR_LEVELS));
@@ -309,7 +313,8 @@ public final class RaftSerializer extends SerializerWithStringManifest {
                   in.readUTF(),
                   in.readBoolean(),
                   readOptionalLevels(in),
-                  in.available() == 0 ? 0 : in.readUnsignedShort()));
+                  in.available() == 0 ? 0 : in.readUnsignedShort()),
+              in.available() == 0 ? null : readMember(in));
       case "ask" -> ask(readAddress(in), in.readLong(), in.readLong());
       case "reached" -> reached(in.readLong(), new NodeId(in.readInt()));
       case "support" -> readSupport(in);

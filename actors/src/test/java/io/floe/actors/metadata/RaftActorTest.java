@@ -203,7 +203,8 @@ class RaftActorTest {
                       "",
                       false,
                       LevelRange.THIS_RELEASE,
-                      0))));
+                      0),
+                  null)));
       life.status();
       life.node.expectNoMessage(Duration.ofMillis(100));
     }

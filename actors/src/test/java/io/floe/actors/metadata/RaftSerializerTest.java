@@ -48,10 +48,12 @@ class RaftSerializerTest {
             new QuorumMessage.Probe(FROM, "data", MEMBER, CLUSTER, 77, LevelRange.THIS_RELEASE),
             new QuorumMessage.ProbeAnswered(
                 new Bootstrap.Answer(
-                    "a:1", MEMBER, null, true, "", false, LevelRange.THIS_RELEASE, 0)),
+                    "a:1", MEMBER, null, true, "", false, LevelRange.THIS_RELEASE, 0),
+                null),
             new QuorumMessage.ProbeAnswered(
                 new Bootstrap.Answer(
-                    "a:1", MEMBER, CLUSTER, false, "in use", true, LevelRange.THIS_RELEASE, 0)),
+                    "a:1", MEMBER, CLUSTER, false, "in use", true, LevelRange.THIS_RELEASE, 0),
+                MEMBER),
             new QuorumMessage.SupportAsked(FROM, -3),
             new QuorumMessage.SupportTold(-3, MEMBER.node(), new LevelRange(2, 9), null),
             new QuorumMessage.SupportTold(

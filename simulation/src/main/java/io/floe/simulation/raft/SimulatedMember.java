@@ -88,7 +88,6 @@ final class SimulatedMember implements QuorumHost {
   private boolean isFlushDelayed;
   private boolean isFlushDue;
   private boolean isTickDue;
-  private boolean isHandlingProbeAnswer;
   private @Nullable String failure;
   private long appliedIndex;
   private long membershipIndex;
@@ -260,13 +259,10 @@ final class SimulatedMember implements QuorumHost {
   /// The node stops with an error. An operator adds a removed node again, with an empty directory.
   private void exit(String reason) {
     world.tell(() -> this + " stops: " + reason);
-    boolean wasRemoved = invariants.wasRemoved(id);
-    // The reply to a probe does not name its addressee, so it may be for a previous incarnation.
-    boolean mayBeStale = isHandlingProbeAnswer && id.incarnation().value() > 1;
     RaftInvariants.check(
-        wasRemoved || mayBeStale, "R17 stops only when removed", () -> this + ": " + reason);
-    world.count(wasRemoved ? RaftFault.REMOVED_NODE_STOPPED : RaftFault.RESTART);
-    if (wasRemoved && !invariants.committedMembership().isMember(id)) {
+        invariants.wasRemoved(id), "R17 stops only when removed", () -> this + ": " + reason);
+    world.count(RaftFault.REMOVED_NODE_STOPPED);
+    if (!invariants.committedMembership().isMember(id)) {
       wipe();
     } else {
       kill();
@@ -347,7 +343,6 @@ final class SimulatedMember implements QuorumHost {
     if (isPaused) {
       missed.add(() -> handle(input));
     } else if (current != null) {
-      isHandlingProbeAnswer = false;
       input.accept(current);
       while (failure == null && (isFlushDue || isTickDue)) {
         if (isFlushDue) {
@@ -384,11 +379,7 @@ final class SimulatedMember implements QuorumHost {
   }
 
   void receive(QuorumMessage message) {
-    handle(
-        member -> {
-          isHandlingProbeAnswer = message instanceof QuorumMessage.ProbeAnswered;
-          member.receive(message, nowNanos());
-        });
+    handle(member -> member.receive(message, nowNanos()));
   }
 
   /// Submits a command. `reply` receives its result, or null if it will never be executed.

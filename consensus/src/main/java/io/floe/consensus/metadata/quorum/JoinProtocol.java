@@ -232,7 +232,11 @@ final class JoinProtocol {
     }
   }
 
-  void probeAnswered(Bootstrap.Answer answer, long nowNanos) {
+  void probeAnswered(QuorumMessage.ProbeAnswered reply, long nowNanos) {
+    if (reply.to() != null && !reply.to().equals(settings.self())) {
+      return; // Meant for the incarnation that ran at this address before.
+    }
+    Bootstrap.Answer answer = reply.answer();
     if (settings.setup().levels().contains(answer.missingLevel())) {
       return; // Meant for the older release that ran at this address before.
     }
@@ -284,14 +288,14 @@ final class JoinProtocol {
 
   /// Rejects a Raft message of another cluster, whose sender must not be taken for a member with
   /// the same node id. Returns whether it did.
-  boolean rejectsOtherCluster(GroupId group, String address) {
+  boolean rejectsOtherCluster(GroupId group, MemberId sender, String address) {
     String clusterId = identity.clusterId();
     if (clusterId == null || group.equals(ClusterId.group(clusterId))) {
       return false;
     }
     if (ClusterId.succeeds(clusterId, ClusterId.of(group.value()))) {
       // Voters that were only cut off have a leader, so they send no probes.
-      answer(address, clusterId, QuorumPolicy.recovered(clusterId), true);
+      answer(sender, address, clusterId, QuorumPolicy.recovered(clusterId), true);
     }
     return true;
   }
@@ -305,14 +309,20 @@ final class JoinProtocol {
     if (core == null || clusterId == null) {
       // While the log is being read, "no cluster" could make the sender found a second one.
       if (bootstrap != null) {
-        answer(probe.from(), null, "", false);
+        answer(probe.self(), probe.from(), null, "", false);
       }
       return;
     }
     int level = host.metadata().featureLevel().number();
     if (!rules.mayAdmit(probe.levels(), level)
         && (probe.clusterId() == null || clusterId.equals(probe.clusterId()))) {
-      answer(probe.from(), clusterId, QuorumPolicy.unsupported(level, probe.levels()), true, level);
+      answer(
+          probe.self(),
+          probe.from(),
+          clusterId,
+          QuorumPolicy.unsupported(level, probe.levels()),
+          true,
+          level);
       return;
     }
     if (core.membership().isMember(probe.self())
@@ -338,7 +348,7 @@ final class JoinProtocol {
         verdict.isNew() || verdict.previous() != null
             ? admit(core, probe, verdict.previous(), nowNanos)
             : verdict.problem();
-    answer(probe.from(), clusterId, problem, verdict.isFatal());
+    answer(probe.self(), probe.from(), clusterId, problem, verdict.isFatal());
   }
 
   /// Admits a node, or forwards its probe to the leader. Returns why the node must wait, or empty.
@@ -371,6 +381,7 @@ final class JoinProtocol {
       return false;
     }
     answer(
+        member,
         address,
         identity.clusterId(),
         QuorumPolicy.duplicate(member.node(), other),
@@ -378,14 +389,20 @@ final class JoinProtocol {
     return true;
   }
 
-  private void answer(String to, @Nullable String clusterId, String problem, boolean isFatal) {
-    answer(to, clusterId, problem, isFatal, 0);
+  private void answer(
+      MemberId to, String address, @Nullable String clusterId, String problem, boolean isFatal) {
+    answer(to, address, clusterId, problem, isFatal, 0);
   }
 
   private void answer(
-      String to, @Nullable String clusterId, String problem, boolean isFatal, int missingLevel) {
+      MemberId to,
+      String address,
+      @Nullable String clusterId,
+      String problem,
+      boolean isFatal,
+      int missingLevel) {
     host.send(
-        to,
+        address,
         new QuorumMessage.ProbeAnswered(
             new Bootstrap.Answer(
                 settings.address(),
@@ -395,6 +412,7 @@ final class JoinProtocol {
                 problem,
                 isFatal,
                 settings.setup().levels(),
-                missingLevel)));
+                missingLevel),
+            to));
   }
 }

@@ -118,8 +118,7 @@ public final class QuorumMember<A> {
       case QuorumMessage.ForwardedChange request -> changes.forwarded(request);
       case QuorumMessage.ChangeAnswered answer -> changes.answered(answer);
       case QuorumMessage.Probe probe -> join.probed(probe, nowNanos);
-      case QuorumMessage.ProbeAnswered(Bootstrap.Answer answer) ->
-          join.probeAnswered(answer, nowNanos);
+      case QuorumMessage.ProbeAnswered reply -> join.probeAnswered(reply, nowNanos);
       case QuorumMessage.SupportAsked question -> surveys.asked(question);
       case QuorumMessage.SupportTold answer -> surveys.told(answer, nowNanos);
       case QuorumMessage.RaiseAsked request -> levels.asked(request, nowNanos);
@@ -136,7 +135,7 @@ public final class QuorumMember<A> {
       return;
     }
     MemberId sender = message.header().from();
-    if (!join.rejectsOtherCluster(message.header().group(), from)
+    if (!join.rejectsOtherCluster(message.header().group(), message.header().from(), from)
         && !join.rejectsDuplicate(sender, from, nowNanos)) {
       peers.heard(sender.node(), from, nowNanos);
       changes.heard(sender.node());

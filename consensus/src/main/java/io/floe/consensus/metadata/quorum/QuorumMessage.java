@@ -40,7 +40,11 @@ public sealed interface QuorumMessage {
       LevelRange levels)
       implements QuorumMessage {}
 
-  record ProbeAnswered(Bootstrap.Answer answer) implements QuorumMessage {}
+  /// The reply to a [Probe].
+  ///
+  /// @param to the incarnation that asked, since another may have taken its address by now; null
+  ///   from release f4bb073f
+  record ProbeAnswered(Bootstrap.Answer answer, @Nullable MemberId to) implements QuorumMessage {}
 
   /// Asks a node which feature levels it supports.
   ///

@@ -129,6 +129,29 @@ class QuorumMemberTest {
   }
 
   @Test
+  void ignoresTheRefusalOfAnotherIncarnation() {
+    start(SELF, OTHER);
+    var removed =
+        new Bootstrap.Answer(
+            "other:1",
+            OTHER,
+            CLUSTER,
+            false,
+            QuorumPolicy.REMOVED,
+            true,
+            LevelRange.THIS_RELEASE,
+            0);
+    MemberId previous = new MemberId(SELF.node(), new StoreIncarnation(7));
+
+    member.receive(new QuorumMessage.ProbeAnswered(removed, previous), 0);
+    assertThat(events).isEmpty();
+
+    member.receive(new QuorumMessage.ProbeAnswered(removed, SELF), 0);
+    member.receive(new QuorumMessage.ProbeAnswered(removed, null), 0);
+    assertThat(events).containsExactly(QuorumPolicy.REMOVED, QuorumPolicy.REMOVED);
+  }
+
+  @Test
   void stopsADuplicateProcessOnlyAfterItHasPersisted() {
     start(SELF, OTHER);
     List<Boolean> isFatal = new ArrayList<>();
