@@ -1,0 +1,7 @@
+apiVersion: v2
+name: floe
+description: A Floe cluster, a distributed log that Kafka clients can use
+type: application
+version: 0.1.0
+appVersion: 0.1.0-SNAPSHOT
+kubeVersion: ">=1.25.0-0"

@@ -1,0 +1,64 @@
+{{/* The name of the objects. It leaves room for the longest suffix in 63 characters. */}}
+{{- define "floe.name" -}}
+{{- $byRelease := ternary .Release.Name (printf "%s-floe" .Release.Name) (contains "floe" .Release.Name) -}}
+{{- .Values.fullnameOverride | default $byRelease | replace "." "-" | trunc 50 | trimAll "-" -}}
+{{- end -}}
+
+{{/* What follows a pod's name in its DNS name. */}}
+{{- define "floe.domain" -}}
+{{ include "floe.name" . }}-headless.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end -}}
+
+{{- define "floe.selectorLabels" -}}
+app.kubernetes.io/name: floe
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{- define "floe.labels" -}}
+{{ include "floe.selectorLabels" . }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+{{- end -}}
+
+{{/* The entries of the ConfigMap. None depends on `replicas`, so that scaling restarts no pod. */}}
+{{- define "floe.files" -}}
+floe.conf: |
+  floe.node.data-dir = "/var/lib/floe"
+  floe.cluster.listen = "0.0.0.0:25520"
+  floe.cluster.advertised-host = ${POD_NAME}".{{ include "floe.domain" . }}"
+  floe.cluster.seeds = [
+  {{- range until (int .Values.seeds) }}
+    "{{ include "floe.name" $ }}-{{ . }}.{{ include "floe.domain" $ }}:25520"
+  {{- end }}
+  ]
+  floe.replication.listen = "0.0.0.0:25521"
+  {{- if .Values.replication.keySecret }}
+  floe.replication.authentication = {{ .Values.replication.authentication }}
+  floe.replication.key-file = "/etc/floe-key/key"
+  {{- end }}
+  floe.gateway.listen-host = "0.0.0.0"
+  floe.gateway.listen-port = 9092
+  {{- if .Values.external.enabled }}
+  floe.gateway.listeners.external.listen-port = 9094
+  {{- end }}
+  floe.native.listen = "0.0.0.0:9093"
+  include required("values.conf")
+values.conf: {{ .Values.config | quote }}
+{{ (.Files.Glob "files/*.sh").AsConfig }}
+{{- end -}}
+
+{{/* The checks that values.schema.json cannot make. */}}
+{{- define "floe.validate" -}}
+{{- $replicas := int .Values.replicas -}}
+{{- if and (gt $replicas 0) (lt $replicas (int .Values.seeds)) -}}
+{{- fail (printf "seeds is %d, more than replicas (%d): a new cluster would wait for seeds that never start" (int .Values.seeds) $replicas) -}}
+{{- end -}}
+{{- with .Values.external -}}
+{{- if and .enabled (eq .type "LoadBalancer") (not (contains "{ordinal}" .host)) -}}
+{{- fail "external.host needs {ordinal} with type LoadBalancer, as in floe-{ordinal}.example.com: each pod has its own load balancer" -}}
+{{- end -}}
+{{- if and .enabled (eq .type "NodePort") .sourceRanges (not $.Values.networkPolicy.enabled) -}}
+{{- fail "external.sourceRanges needs networkPolicy.enabled with type NodePort: nothing else would enforce it" -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}

@@ -1,0 +1,32 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "floe.name" . }}-headless
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "floe.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  # No node is ready before the seeds have found each other by these names.
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "floe.selectorLabels" . | nindent 4 }}
+  ports:
+    - {name: kafka, port: 9092, targetPort: kafka}
+    - {name: native, port: 9093, targetPort: native}
+    - {name: cluster, port: 25520, targetPort: cluster}
+    - {name: data, port: 25521, targetPort: data, protocol: UDP}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "floe.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "floe.labels" . | nindent 4 }}
+spec:
+  selector:
+    {{- include "floe.selectorLabels" . | nindent 4 }}
+  ports:
+    - {name: kafka, port: 9092, targetPort: kafka}
+    - {name: native, port: 9093, targetPort: native}

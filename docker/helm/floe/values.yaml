@@ -1,0 +1,98 @@
+# Nodes. Pod N is node N + 1. Drain and remove the last nodes before you lower this.
+replicas: 3
+
+# How many of the first pods are seeds. A new cluster waits for all of them. Leave it at 3 when you
+# scale; lower it only for a cluster of fewer nodes.
+seeds: 3
+
+image:
+  # Build it with docker/build and push it to a registry that the cluster can reach.
+  repository: floe
+  # Empty: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# Replaces the name of the objects, which is the release's name or RELEASE-floe.
+fullnameOverride: ""
+
+clusterDomain: cluster.local
+
+# More settings, in HOCON. They override the chart's own.
+config: ""
+
+# Options of the JVM. Memory beyond the heap goes to buffers, /dev/shm and the page cache.
+javaOptions: -Xmx1g
+
+# More environment variables, as in a container's specification.
+extraEnv: []
+
+resources:
+  requests:
+    cpu: "1"
+    memory: 3Gi
+  limits:
+    memory: 3Gi
+
+persistence:
+  size: 100Gi
+  # Empty: the cluster's default.
+  storageClass: ""
+
+# /dev/shm holds the replication buffers. Only the part in use counts as the pod's memory.
+sharedMemory:
+  # Raise it together with floe.replication.term-length.
+  perNodeMiB: 55
+  # It has room for this many nodes, or for `replicas` if that is more. Scaling within this number
+  # restarts no pod. Raise it first, in an upgrade of its own, to scale beyond it.
+  nodes: 8
+
+replication:
+  # A Secret whose entry "key" has at least 16 random bytes. Empty: replication is not authenticated.
+  keySecret: ""
+  # With a key: aes-gcm, or hmac-sha256 without encryption.
+  authentication: aes-gcm
+
+seccomp:
+  # Empty: RuntimeDefault, which usually blocks io_uring, so that nodes use file channels. Otherwise
+  # the path of docker/seccomp.json below the kubelet's seccomp directory on every machine.
+  localhostProfile: ""
+
+# The pod label whose value is the node's rack. A pod without it has no rack. Empty: the chart sets
+# no rack.
+rackLabel: topology.kubernetes.io/zone
+
+spread:
+  # Two nodes on one machine fail together. Set it to false on a cluster with few machines.
+  onePerMachine: true
+  # DoNotSchedule or ScheduleAnyway, for pods that would make the zones uneven.
+  unevenZones: ScheduleAnyway
+
+networkPolicy:
+  enabled: true
+  # Who may reach the Kafka and native ports, as the `from` of a NetworkPolicy. The default is every
+  # pod of the namespace.
+  clients:
+    - podSelector: {}
+
+# A second Kafka listener for clients outside Kubernetes, with one Service for each pod. Clients are
+# not authenticated.
+external:
+  enabled: false
+  # NodePort or LoadBalancer.
+  type: NodePort
+  # The host that clients are told; {ordinal} is the pod's number. Empty, for NodePort only: the
+  # address of the pod's machine.
+  host: ""
+  # For NodePort: pod N has this port + N.
+  firstNodePort: 30090
+  # Of each Service; {ordinal} is replaced in the values.
+  annotations: {}
+  # The address ranges that may connect, such as 192.0.2.0/24. Empty: all.
+  sourceRanges: []
+
+podAnnotations: {}
+podLabels: {}
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""

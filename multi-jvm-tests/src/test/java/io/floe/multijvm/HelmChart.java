@@ -1,0 +1,142 @@
+package io.floe.multijvm;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.floe.cli.process.Launcher;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The Helm chart, rendered for the release `floe` in the namespace `logs`. It stands in for the
+/// kubelet as far as a process needs one: it writes a pod's files and resolves its environment.
+final class HelmChart {
+  static final Path DIRECTORY = Launcher.home().resolve("docker/helm/floe");
+
+  /// Where `./floe test --full` installs it.
+  private static final Path INSTALLED = Launcher.home().resolve("target/helm/bin/helm");
+
+  private static final String HELM = Files.isExecutable(INSTALLED) ? INSTALLED.toString() : "helm";
+  private static final Pattern MOUNTED = Pattern.compile("/etc/floe|/var/lib/floe");
+
+  private final List<JsonNode> objects;
+
+  /// One pod, with its mount points below a directory of the test.
+  record Pod(List<String> command, List<String> probe, Map<String, String> environment) {
+    /// The pod's command with other arguments, in its environment.
+    List<String> with(String... arguments) {
+      List<String> line = new ArrayList<>(List.of("env"));
+      environment.forEach((name, value) -> line.add(name + "=" + value));
+      line.addAll(command);
+      line.addAll(List.of(arguments));
+      return line;
+    }
+  }
+
+  private HelmChart(List<JsonNode> objects) {
+    this.objects = objects;
+  }
+
+  static boolean hasHelm() throws InterruptedException {
+    return Files.isExecutable(INSTALLED) || Commands.shell("command -v helm").exitCode() == 0;
+  }
+
+  /// Runs helm on the chart with values in YAML.
+  static Commands.Result helm(String values, String... arguments) throws InterruptedException {
+    List<String> line = new ArrayList<>(List.of(HELM));
+    line.addAll(List.of(arguments));
+    line.addAll(List.of(DIRECTORY.toString(), "--namespace", "logs", "--values", "-"));
+    return Commands.run(values, line);
+  }
+
+  static HelmChart render(String values) throws IOException, InterruptedException {
+    helm(values, "lint", "--strict").ok();
+    String yaml = helm(values, "template", "floe").ok().out();
+    return new HelmChart(
+        new YAMLMapper().readerFor(JsonNode.class).<JsonNode>readValues(yaml).readAll());
+  }
+
+  /// `KIND/NAME` of every object.
+  List<String> names() {
+    return objects.stream().map(HelmChart::name).toList();
+  }
+
+  JsonNode get(String name) {
+    return objects.stream().filter(each -> name(each).equals(name)).findAny().orElseThrow();
+  }
+
+  private static String name(JsonNode object) {
+    return object.path("kind").asText() + "/" + object.at("/metadata/name").asText();
+  }
+
+  JsonNode podTemplate() {
+    return get("StatefulSet/floe").at("/spec/template");
+  }
+
+  JsonNode container() {
+    return podTemplate().at("/spec/containers/0");
+  }
+
+  Pod pod(int ordinal, Path root) throws IOException {
+    for (JsonNode mount : container().path("volumeMounts")) {
+      Path directory = Files.createDirectories(Path.of(root + mount.path("mountPath").asText()));
+      JsonNode volume = volume(mount.path("name").asText());
+      if (volume.has("secret")) {
+        Files.writeString(directory.resolve("key"), "a key of more than sixteen bytes");
+      } else if (volume.has("configMap")) {
+        JsonNode data = get("ConfigMap/" + volume.at("/configMap/name").asText()).path("data");
+        for (Map.Entry<String, JsonNode> file : data.properties()) {
+          Files.writeString(directory.resolve(file.getKey()), below(root, file.getValue()));
+        }
+      }
+    }
+    Map<String, String> fields =
+        Map.of(
+            "metadata.name", "floe-" + ordinal,
+            "metadata.labels['topology.kubernetes.io/zone']", "zone-" + ordinal,
+            "status.hostIP", "192.0.2." + (ordinal + 1));
+    Map<String, String> environment = new HashMap<>();
+    environment.put("PATH", Launcher.home() + ":" + System.getenv("PATH"));
+    for (JsonNode variable : container().path("env")) {
+      String field = variable.at("/valueFrom/fieldRef/fieldPath").asText();
+      environment.put(
+          variable.path("name").asText(),
+          field.isEmpty()
+              ? below(root, variable.path("value"))
+              : Objects.requireNonNull(fields.get(field), field));
+    }
+    return new Pod(
+        words(root, container().path("command")),
+        words(root, container().at("/readinessProbe/exec/command")),
+        environment);
+  }
+
+  /// The pod's volume, or its claim template.
+  JsonNode volume(String name) {
+    JsonNode claim = get("StatefulSet/floe").at("/spec/volumeClaimTemplates/0");
+    return claim.at("/metadata/name").asText().equals(name)
+        ? claim
+        : podTemplate()
+            .at("/spec/volumes")
+            .valueStream()
+            .filter(volume -> volume.path("name").asText().equals(name))
+            .findAny()
+            .orElseThrow();
+  }
+
+  private static List<String> words(Path root, JsonNode array) {
+    return array.valueStream().map(word -> below(root, word)).toList();
+  }
+
+  private static String below(Path root, JsonNode text) {
+    return MOUNTED
+        .matcher(text.asText())
+        .replaceAll(Matcher.quoteReplacement(root.toString()) + "$0");
+  }
+}

@@ -1,0 +1,306 @@
+package io.floe.multijvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.floe.cli.process.Launcher;
+import io.floe.cli.process.NodeProcess;
+import io.floe.multijvm.cluster.TestCluster;
+import io.floe.multijvm.net.Network;
+import io.floe.multijvm.net.Networks;
+import io.floe.multijvm.net.RunRegistry;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The Helm chart: what it renders, and that real nodes accept it and form a cluster from it.
+@Tag("full")
+final class HelmChartMultiJvmTest {
+  private static final String DOMAIN = ".floe-headless.logs.svc.cluster.local";
+  private static final String EXTERNAL = "floe.gateway.listeners.external.";
+
+  private static final String LOAD_BALANCERS =
+      """
+      external:
+        enabled: true
+        type: LoadBalancer
+        host: "kafka-{ordinal}.example.test"
+        annotations: {dns: "kafka-{ordinal}.example.test"}
+        sourceRanges: [192.0.2.0/24]
+      replication: {keySecret: floe-key}
+      """;
+
+  @TempDir Path dir;
+
+  @BeforeAll
+  static void requireHelm() throws InterruptedException {
+    boolean hasHelm = HelmChart.hasHelm();
+    if (!hasHelm) {
+      System.out.println(
+          "SKIPPED the Helm chart: install helm, or micromamba to have it installed");
+    }
+    assumeTrue(hasHelm, "helm is not installed");
+  }
+
+  @Test
+  void rendersASetThatCanFoundAClusterAndRunsWithoutPrivileges() throws Exception {
+    HelmChart chart = HelmChart.render("");
+    assertThat(chart.names())
+        .containsExactlyInAnyOrder(
+            "StatefulSet/floe",
+            "ConfigMap/floe",
+            "Service/floe",
+            "Service/floe-headless",
+            "PodDisruptionBudget/floe",
+            "NetworkPolicy/floe");
+    assertFields(
+        chart.get("StatefulSet/floe").path("spec"),
+        "/serviceName=floe-headless",
+        "/podManagementPolicy=Parallel",
+        "/template/spec/securityContext/runAsNonRoot=true",
+        "/template/spec/securityContext/seccompProfile/type=RuntimeDefault",
+        "/template/spec/topologySpreadConstraints/0/topologyKey=topology.kubernetes.io/zone");
+    assertFields(
+        chart.container(), "/args/0=start", "/securityContext/readOnlyRootFilesystem=true");
+    assertThat(chart.container().has("livenessProbe")).isFalse();
+    assertFields(chart.volume("shm"), "/emptyDir/medium=Memory", "/emptyDir/sizeLimit=456Mi");
+    assertFields(
+        chart.get("Service/floe-headless"),
+        "/spec/clusterIP=None",
+        "/spec/publishNotReadyAddresses=true");
+    assertFields(chart.get("PodDisruptionBudget/floe"), "/spec/maxUnavailable=1");
+    JsonNode labels = chart.podTemplate().at("/metadata/labels");
+    assertThat(
+            List.of(
+                chart.get("StatefulSet/floe").at("/spec/selector/matchLabels"),
+                chart.get("Service/floe").at("/spec/selector"),
+                chart.get("Service/floe-headless").at("/spec/selector"),
+                chart.get("PodDisruptionBudget/floe").at("/spec/selector/matchLabels"),
+                chart.get("NetworkPolicy/floe").at("/spec/podSelector/matchLabels")))
+        .containsOnly(labels);
+
+    String version = Commands.floe("", "--version").ok().lines().getFirst().split(" ", -1)[1];
+    assertFields(chart.container(), "/image=floe:" + version);
+    for (int ordinal = 0; ordinal < 3; ordinal++) {
+      assertThat(settings(chart, ordinal))
+          .containsEntry("floe.node.id", String.valueOf(ordinal + 1))
+          .containsEntry("floe.node.rack", "zone-" + ordinal)
+          .containsEntry("floe.cluster.advertised-host", "floe-" + ordinal + DOMAIN)
+          .containsEntry(
+              "floe.cluster.seeds",
+              "floe-0%1$s:25520,floe-1%1$s:25520,floe-2%1$s:25520".formatted(DOMAIN));
+    }
+  }
+
+  @Test
+  void aSettingRestartsThePodsAndScalingDoesNot() throws Exception {
+    HelmChart three = HelmChart.render("");
+    HelmChart five = HelmChart.render("replicas: 5");
+    assertThat(five.podTemplate()).isEqualTo(three.podTemplate());
+    assertThat(five.get("ConfigMap/floe")).isEqualTo(three.get("ConfigMap/floe"));
+
+    HelmChart large =
+        HelmChart.render(
+            """
+            replicas: 12
+            seccomp: {localhostProfile: floe.json}
+            networkPolicy: {clients: []}
+            config: |
+              floe.metadata.voters = 5
+              floe.gateway { idle-timeout = "1 h" }
+            """);
+    String checksum = "/metadata/annotations/checksum~1config";
+    assertThat(large.podTemplate().at(checksum).asText())
+        .hasSize(64)
+        .isNotEqualTo(three.podTemplate().at(checksum).asText());
+    assertFields(large.volume("shm"), "/emptyDir/sizeLimit=676Mi");
+    assertFields(
+        large.podTemplate().at("/spec/securityContext/seccompProfile"),
+        "/type=Localhost",
+        "/localhostProfile=floe.json");
+    // A rule with an empty list of clients would admit everyone.
+    assertThat(large.get("NetworkPolicy/floe").at("/spec/ingress")).hasSize(1);
+    assertThat(settings(large, 11))
+        .containsEntry("floe.node.id", "12")
+        .containsEntry("floe.metadata.voters", "5")
+        .containsEntry("floe.gateway.idle-timeout", "1 h");
+  }
+
+  @Test
+  void eachPodAdvertisesItsOwnOutsideService() throws Exception {
+    HelmChart nodePorts = HelmChart.render("external: {enabled: true}");
+    assertFields(
+        nodePorts.get("Service/floe-2-external"),
+        "/spec/ports/0/nodePort=30092",
+        "/spec/selector/statefulset.kubernetes.io~1pod-name=floe-2");
+    assertThat(settings(nodePorts, 2))
+        .containsEntry(EXTERNAL + "advertised-host", "192.0.2.3")
+        .containsEntry(EXTERNAL + "advertised-port", "30092");
+
+    HelmChart balancers = HelmChart.render(LOAD_BALANCERS);
+    assertFields(
+        balancers.get("Service/floe-1-external"),
+        "/metadata/annotations/dns=kafka-1.example.test",
+        "/spec/loadBalancerSourceRanges/0=192.0.2.0/24");
+    assertFields(
+        balancers.get("NetworkPolicy/floe").at("/spec/ingress/2"),
+        "/ports/0/port=9094",
+        "/from/0/ipBlock/cidr=192.0.2.0/24");
+    assertThat(settings(balancers, 1))
+        .containsEntry(EXTERNAL + "advertised-host", "kafka-1.example.test")
+        .containsEntry("floe.replication.authentication", "aes-gcm");
+  }
+
+  @Test
+  void refusesValuesThatCannotWork() throws Exception {
+    Map<String, String> refusals =
+        Map.of(
+            "replicas: 2",
+            "seeds is 3, more than replicas (2)",
+            "replica: 5",
+            "replica",
+            "external: {enabled: true, type: LoadBalancer}",
+            "external.host needs {ordinal}",
+            "{external: {enabled: true, sourceRanges: [192.0.2.0/24]}, networkPolicy: {enabled: false}}",
+            "needs networkPolicy.enabled");
+    for (Map.Entry<String, String> refusal : refusals.entrySet()) {
+      Commands.Result result = HelmChart.helm(refusal.getKey(), "template", "floe");
+      assertThat(result.exitCode()).as(refusal.getKey()).isNotZero();
+      assertThat(result.err()).contains(refusal.getValue());
+    }
+  }
+
+  /// Each pod has a network namespace, so that it binds the chart's own addresses and ports.
+  @Test
+  void podsFoundAClusterAndAreReadyOnlyThen() throws Exception {
+    HelmChart chart = HelmChart.render(LOAD_BALANCERS);
+    List<NodeProcess> nodes = new ArrayList<>();
+    try (Network network = Networks.open()) {
+      assumeTrue(network.canDrop(), network.describe());
+      String inside = hostsOption(network, "inside", "floe-%d" + DOMAIN);
+      String outside = hostsOption(network, "outside", "kafka-%d.example.test");
+      List<HelmChart.Pod> pods = new ArrayList<>();
+      for (int ordinal = 0; ordinal < 3; ordinal++) {
+        pods.add(chart.pod(ordinal, dir.resolve("pod-" + ordinal)));
+        pods.getLast().environment().merge("FLOE_JAVA_OPTS", inside, (a, b) -> a + " " + b);
+      }
+      try {
+        nodes.add(start(network, 0, pods.getFirst()));
+        awaitOpenPort(nodes.getFirst(), network.address(1));
+        assertThat(probe(network, 0, pods.getFirst())).as("without its seeds").isNotZero();
+
+        nodes.add(start(network, 1, pods.get(1)));
+        nodes.add(start(network, 2, pods.get(2)));
+        for (int ordinal = 0; ordinal < 3; ordinal++) {
+          assertThat(nodes.get(ordinal).awaitReady(TestCluster.READY_LIMIT).nodeId())
+              .isEqualTo(ordinal + 1);
+          assertThat(probe(network, ordinal, pods.get(ordinal))).isZero();
+        }
+
+        // Each client can resolve only the names of its own listener.
+        String external = "--bootstrap=kafka-1.example.test:9094";
+        client(outside, "", "topic", "create", "t", "--partitions=3", external);
+        client(outside, "a\nb\nc\n", "produce", "t", external);
+        assertThat(
+                client(
+                    inside, "", "consume", "t", "--until-end", "-b", "floe-2" + DOMAIN + ":9092"))
+            .containsExactlyInAnyOrder("a", "b", "c");
+      } finally {
+        nodes.forEach(NodeProcess::close);
+      }
+    }
+  }
+
+  /// The JVM option for a hosts file with one name for each pod.
+  private String hostsOption(Network network, String file, String name) throws IOException {
+    StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
+    for (int ordinal = 0; ordinal < 3; ordinal++) {
+      hosts.append(network.address(ordinal + 1) + " " + name.formatted(ordinal) + "\n");
+    }
+    return "-Djdk.net.hosts.file=" + Files.writeString(dir.resolve(file), hosts);
+  }
+
+  private NodeProcess start(Network network, int ordinal, HelmChart.Pod pod) throws IOException {
+    String command =
+        Stream.concat(network.enter(ordinal + 1).stream(), pod.command().stream())
+            .collect(Collectors.joining("' '", "'", "'"));
+    Path script = dir.resolve("start-" + ordinal);
+    Files.writeString(script, "#!/bin/sh\nexec " + command + " \"$@\"\n");
+    Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+    NodeProcess node =
+        NodeProcess.launch(script, List.of(), pod.environment(), dir.resolve(ordinal + ".log"));
+    RunRegistry.current().started(node.pid());
+    return node;
+  }
+
+  private static void awaitOpenPort(NodeProcess node, String host) throws Exception {
+    long deadlineNanos = System.nanoTime() + TestCluster.READY_LIMIT.toNanos();
+    while (true) {
+      try {
+        new Socket(InetAddress.ofLiteral(host), 9092).close();
+        return;
+      } catch (ConnectException e) {
+        assertThat(node.isAlive() && System.nanoTime() < deadlineNanos).as(node.logTail()).isTrue();
+        Thread.sleep(100);
+      }
+    }
+  }
+
+  private static int probe(Network network, int ordinal, HelmChart.Pod pod) throws Exception {
+    List<String> command = new ArrayList<>(network.enter(ordinal + 1));
+    command.addAll(pod.probe());
+    return Commands.run("", command).exitCode();
+  }
+
+  private static List<String> client(String javaOptions, String input, String... arguments)
+      throws InterruptedException {
+    List<String> command =
+        new ArrayList<>(
+            List.of("env", "FLOE_JAVA_OPTS=" + javaOptions, Launcher.find().toString()));
+    command.addAll(List.of(arguments));
+    return Commands.run(input, command).ok().lines();
+  }
+
+  /// What `floe config check` makes of a pod's files, environment and command.
+  private Map<String, String> settings(HelmChart chart, int ordinal) throws Exception {
+    HelmChart.Pod pod = chart.pod(ordinal, Files.createTempDirectory(dir, "pod"));
+    Commands.Result result = Commands.run("", pod.with("config", "check", "--json")).ok();
+    assertThat(result.err()).doesNotContain("warning");
+    ObjectMapper json = new ObjectMapper();
+    Map<String, String> settings = new HashMap<>();
+    for (String line : result.lines()) {
+      JsonNode setting = json.readTree(line);
+      JsonNode value = setting.path("value");
+      settings.put(
+          setting.path("key").asText(),
+          value.isArray()
+              ? value.valueStream().map(JsonNode::asText).collect(Collectors.joining(","))
+              : value.asText());
+    }
+    return settings;
+  }
+
+  /// @param expected each `POINTER=VALUE`
+  private static void assertFields(JsonNode object, String... expected) {
+    for (String field : expected) {
+      String pointer = field.substring(0, field.indexOf('='));
+      assertThat(pointer + "=" + object.at(pointer).asText()).isEqualTo(field);
+    }
+  }
+}
