@@ -76,6 +76,9 @@ final class ConfigFile {
 
   private List<Setting> settings(Config above, Config defaults, Map<String, String> environment) {
     Config written = parse(main);
+    if (written.root().isEmpty()) {
+      findings.warning(main + ": the file sets nothing");
+    }
     ConfigResolveOptions options =
         ConfigResolveOptions.noSystem().appendResolver(new Variables(environment));
     Config others = above.withFallback(defaults);
@@ -105,7 +108,7 @@ final class ConfigFile {
         all.add(withPathResolved(used == null ? setting : setting.withValue(used), origin));
       }
     }
-    all.forEach(this::requirePlainQuotes);
+    all.forEach(this::refuseShellSyntax);
     return all;
   }
 
@@ -159,6 +162,9 @@ final class ConfigFile {
     if (e instanceof ConfigException.Parse && ADDRESS.matcher(bare).find()) {
       return "an address needs double quotes, as in \"10.0.0.1:9092\"";
     }
+    if (withoutOrigin(e).matches("expecting a close paren.*end of file")) {
+      return "the file ends before a { is closed";
+    }
     // The advice in brackets is about other file formats, which are not read.
     return withoutOrigin(e).replaceFirst("(?s), or you may be able to rename the file.*", ")");
   }
@@ -166,7 +172,7 @@ final class ConfigFile {
   private static String withoutOrigin(ConfigException e) {
     String message = String.valueOf(e.getMessage());
     String origin = e.origin() == null ? "" : e.origin().description() + ": ";
-    return message.startsWith(origin) ? message.substring(origin.length()) : message;
+    return message.startsWith(origin) ? message.substring(origin.length()).strip() : message;
   }
 
   /// Walks the unresolved tree, because a substituted value has the origin of its source.
@@ -234,11 +240,13 @@ final class ConfigFile {
     }
   }
 
-  /// HOCON would keep other quotes, and a shell's `~`, as part of the value.
-  private void requirePlainQuotes(Setting setting) {
+  /// HOCON would keep what a shell removes or expands as part of the value.
+  private void refuseShellSyntax(Setting setting) {
     if (setting.value().unwrapped() instanceof String text) {
       if (WRONG_QUOTES.matcher(text).matches()) {
         findings.mistake(setting, "only plain double quotes (\") enclose a value");
+      } else if (SUBSTITUTION.matcher(text).find() && setting.key().startsWith(KnownKeys.PREFIX)) {
+        findings.mistake(setting, "${...} is not replaced inside quotes; write ${NAME}\"text\"");
       } else if (text.startsWith("~") && PATH_KEY.matcher(setting.key()).matches()) {
         findings.mistake(setting, "~ is not expanded; write ${HOME}\"/...\"");
       }

@@ -76,6 +76,14 @@ final class ConfigurationLoader {
         StartSettings.read(loader.whole(null)), loader.inForce, loader.known);
   }
 
+  /// The keys of Pekko Streams clients, and those of Pekko that the node always overrides. Earlier
+  /// releases accepted them, so they are not refused.
+  static boolean isWithoutEffect(String key) {
+    return key.startsWith("floe.client.")
+        || key.equals("pekko.cluster.roles")
+        || key.equals("pekko.cluster.seed-node-timeout");
+  }
+
   static boolean isDerived(String key) {
     return DERIVED.containsKey(key);
   }
@@ -104,6 +112,9 @@ final class ConfigurationLoader {
     text.variables(environment).forEach(this::add);
     text.properties(properties).forEach(this::add);
     if (file != null) {
+      if (file.toString().isEmpty()) {
+        throw new InvalidConfigurationException("--config: the file name is empty");
+      }
       ConfigFile.read(file, given(null), known, environment, findings).forEach(this::add);
     }
     String dataDir = environment.get(DATA_DIR_VARIABLE);
@@ -145,6 +156,9 @@ final class ConfigurationLoader {
     if (isDerived(key)) {
       throw new IllegalArgumentException("it follows from " + DERIVED.get(key) + ", set that");
     }
+    if (isWithoutEffect(key)) {
+      findings.warning(setting, "it has no effect on a node");
+    }
     ConfigValue byDefault = known.floe().get(key);
     if (byDefault == null) {
       return checkedWithoutDefault(setting);
@@ -175,6 +189,9 @@ final class ConfigurationLoader {
     }
     if (known.isForeign(key)) {
       return foreign(setting);
+    }
+    if (key.contains("\"") && known.floe().containsKey(key.replace("\"", ""))) {
+      throw new IllegalArgumentException("write the key without quotes");
     }
     String above = known.valueAbove(key);
     if (above != null) {
@@ -230,7 +247,12 @@ final class ConfigurationLoader {
             .map(cause -> names(mistake, cause.key()) ? cause.origin() : cause.label())
             .distinct()
             .collect(Collectors.joining(", "));
-    return mistake.startsWith(label) ? mistake : label + ": " + mistake;
+    String text = mistake;
+    for (Setting cause : causes) {
+      // The library's own messages have its spelling of the origin.
+      text = text.replace(cause.value().origin().description() + ": ", "");
+    }
+    return text.startsWith(label) ? text : label + ": " + text;
   }
 
   /// Whether a message has the last part of the key as a word.
@@ -242,10 +264,12 @@ final class ConfigurationLoader {
   }
 
   private List<String> moduleMistakes(@Nullable String leftOut) {
+    Config config = whole(leftOut);
     List<String> mistakes = new ArrayList<>();
     mistakes.addAll(
         InvalidSettingsException.collect(
-            () -> mistakes.addAll(Server.check(StartSettings.read(whole(leftOut))))));
+            () -> mistakes.addAll(Server.check(StartSettings.read(config)))));
+    mistakes.addAll(StartSettings.portConflicts(config));
     return mistakes;
   }
 

@@ -11,9 +11,6 @@ import java.util.TreeMap;
 
 /// The validated configuration of a node, and the origin of each value.
 public final class NodeConfiguration {
-  /// Pekko Streams clients have this section. A node does not read it.
-  private static final String CLIENT_SECTION = "floe.client.";
-
   private final ServerSettings server;
   private final Map<String, Setting> given;
   private final KnownKeys known;
@@ -32,7 +29,7 @@ public final class NodeConfiguration {
   List<Setting> settings() {
     SortedMap<String, Setting> all = new TreeMap<>();
     for (String key : known.floe().keySet()) {
-      if (!key.startsWith(CLIENT_SECTION) && !ConfigurationLoader.isDerived(key)) {
+      if (!ConfigurationLoader.isWithoutEffect(key) && !ConfigurationLoader.isDerived(key)) {
         ConfigValue value = server.config().getValue(key);
         // A default can name a variable, as floe.walrus.segment-records does.
         boolean isVariable = value.origin().description().equals("env variables");

@@ -127,8 +127,8 @@ public final class NodeOptions {
         dataDir == null ? null : dataDir.toAbsolutePath());
     add(all, "--node-id", StartSettings.NODE_ID, nodeId);
     if (kafka != null) {
-      add(all, "--kafka", "floe.gateway.listen-host", kafka.host());
-      add(all, "--kafka", "floe.gateway.listen-port", kafka.port());
+      add(all, "--kafka", StartSettings.KAFKA_HOST, kafka.host());
+      add(all, "--kafka", StartSettings.KAFKA_PORT, kafka.port());
     }
     add(all, "--walrus", StartSettings.WALRUS, walrus);
     add(all, "--native", StartSettings.NATIVE, nativeClients);

@@ -5,7 +5,10 @@ import com.typesafe.config.ConfigValue;
 import io.floe.actors.node.HostPort;
 import io.floe.server.ServerSettings;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,8 @@ final class StartSettings {
   static final String SEEDS = "floe.cluster.seeds";
   static final String FOUND = "floe.cluster.found";
   static final String DATA = "floe.replication.listen";
+  static final String KAFKA_HOST = "floe.gateway.listen-host";
+  static final String KAFKA_PORT = "floe.gateway.listen-port";
   static final String NATIVE = "floe.native.listen";
   static final String WALRUS = "floe.walrus.listen";
 
@@ -60,9 +65,41 @@ final class StartSettings {
           HostPort.parse(one.getString("it"));
         }
       }
+      case KAFKA_PORT -> {
+        if (!one.getString("it").matches("\\d{1,5}") || one.getInt("it") > 65_535) {
+          throw new IllegalArgumentException(
+              one.getString("it") + " is not a port from 0 to 65535");
+        }
+      }
+      case KAFKA_HOST -> HostPort.requireHost(new HostPort(one.getString("it"), 0).host());
       case NATIVE, WALRUS -> requireAddressOrOff(one.getString("it"));
       default -> {}
     }
+  }
+
+  /// One message for each pair of TCP listeners that cannot both be bound.
+  static List<String> portConflicts(Config config) {
+    Map<String, HostPort> earlier = new LinkedHashMap<>();
+    earlier.put(KAFKA_PORT, new HostPort(config.getString(KAFKA_HOST), config.getInt(KAFKA_PORT)));
+    List<String> conflicts = new ArrayList<>();
+    for (String key : List.of(CLUSTER, NATIVE, WALRUS)) {
+      if (OFF.contains(config.getString(key))) {
+        continue;
+      }
+      HostPort address = HostPort.parse(config.getString(key));
+      earlier.forEach(
+          (otherKey, other) -> {
+            boolean isSameHost =
+                address.host().equals(other.host())
+                    || address.isAnyAddress()
+                    || other.isAnyAddress();
+            if (isSameHost && address.port() == other.port() && address.port() != 0) {
+              conflicts.add(otherKey + " and " + key + " both use port " + address.port());
+            }
+          });
+      earlier.put(key, address);
+    }
+    return conflicts;
   }
 
   private static @Nullable Integer nodeId(String text) {

@@ -157,21 +157,30 @@ final class ConfigFileTest {
                     unused = 1
                     floe.metadata.tick = [1]
                     floe.gateway {}
+                    floe.replication.directory = "${HOME}/shm"
+                    "floe.node.id" = 1
                     """)))
         .map(mistake -> mistake.replaceFirst(";.*", ""))
         .containsExactly(
             "floe.conf:1: floe.node.rack: only plain double quotes (\") enclose a value",
             "floe.conf:2: floe.node.data-dir: ~ is not expanded",
+            "floe.conf:8: floe.replication.directory: ${...} is not replaced inside quotes",
             "floe.conf:3: floe.store.io: null is no value",
             "floe.conf:4: floe.stoer: there is no such setting",
             "floe.conf:5: unused: there is no such setting",
-            "floe.conf:6: floe.metadata.tick: '[1]' is not a single value");
+            "floe.conf:6: floe.metadata.tick: '[1]' is not a single value",
+            "floe.conf:9: \"floe.node.id\": write the key without quotes");
+    assertThat(mistakesIn(file("floe { node {\n}")))
+        .containsExactly("floe.conf:2: the file ends before a { is closed");
   }
 
   @Test
   void reportsMissingAndCircularIncludes() throws IOException {
     check.server("-c", file("include \"local.conf\""));
-    assertThat(check.warnings).singleElement().asString().endsWith("local.conf does not exist");
+    assertThat(check.warnings)
+        .satisfiesExactly(
+            first -> assertThat(first).endsWith("local.conf does not exist"),
+            second -> assertThat(second).endsWith("floe.conf: the file sets nothing"));
 
     assertThat(mistakesIn(file("include required(\"local.conf\")")))
         .containsExactly("local.conf: there is no such configuration file");

@@ -180,6 +180,18 @@ final class ConfigurationSourcesTest {
   }
 
   @Test
+  void refusesListenersThatCannotBeBound() {
+    assertThat(check.mistakes("--kafka=0.0.0.0:9093", "--native=127.0.0.1:9093"))
+        .singleElement()
+        .asString()
+        .endsWith("--native: floe.gateway.listen-port and floe.native.listen both use port 9093");
+    assertThat(check.mistakes("--set=floe.gateway.listen-host=a:9092"))
+        .containsExactly(
+            "--set floe.gateway.listen-host: 'a:9092' is not a host name or an IP address");
+    check.server("--kafka=127.0.0.1:9093", "--native=127.0.0.2:9093");
+  }
+
+  @Test
   void suggestsTheKeyThatWasMeant() {
     KnownKeys known = new KnownKeys();
     Map.of(
@@ -241,7 +253,7 @@ final class ConfigurationSourcesTest {
             "--set=floe.native.listen=[::1]:9093",
             "--set=floe.walrus.listen=off",
             "--set=floe.store.io=file_channel",
-            "--set=pekko.cluster.roles=[x, y]");
+            "--set=pekko.extensions=[x, y]");
 
     assertThat(config.getBoolean("floe.gateway.auto-create-topics")).isFalse();
     assertThat(config.getBoolean("pekko.log-config-on-start")).isFalse();
@@ -250,7 +262,7 @@ final class ConfigurationSourcesTest {
     assertThat(config.getString("floe.native.listen")).isEqualTo("[::1]:9093");
     assertThat(config.getString("floe.walrus.listen")).isEmpty();
     assertThat(config.getString("floe.journal.io")).isEqualTo("file_channel");
-    assertThat(config.getStringList("pekko.cluster.roles")).containsExactly("x", "y");
+    assertThat(config.getStringList("pekko.extensions")).containsExactly("x", "y");
     assertThat(config.getInt("floe.groups.kafka.offsets.retention.minutes")).isEqualTo(5);
     assertThat(check.warnings).isEmpty();
   }
@@ -263,6 +275,7 @@ final class ConfigurationSourcesTest {
         check.config(
             "--set=floe.node.drain-timeout=30",
             "--set=floe.node.start-timeout=60000",
+            "--set=floe.client.producer.linger=5ms",
             "--set=pekko.loglevl=DEBUG");
 
     assertThat(config.getDuration("floe.node.drain-timeout")).isEqualTo(Duration.ofMillis(30));
@@ -272,6 +285,7 @@ final class ConfigurationSourcesTest {
                 + " default is 4 s)",
             "--set pekko.loglevl: no library has a default for this key; did you mean"
                 + " pekko.loglevel?",
+            "--set floe.client.producer.linger: it has no effect on a node",
             "FLOE_NODE_ID is not read; did you mean FLOE_SET_NODE_ID?",
             "-Dfloe.store.oi: there is no such setting; did you mean floe.store.io?");
   }
