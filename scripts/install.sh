@@ -101,3 +101,17 @@ ensure_test_tools() {
   [[ $(PATH=$PATH:/sbin ldconfig -p 2>/dev/null) == *libseccomp.so.2* ]] ||
     install_package libseccomp2 libseccomp || true
 }
+
+# Installs helm from conda-forge into target/helm, if micromamba is there and that is allowed.
+# Without helm the tests of the chart are skipped.
+ensure_helm() {
+  if command -v helm >/dev/null || [[ -x $WORK_DIR/helm/bin/helm || ${FLOE_NO_INSTALL:-0} == 1 ]] ||
+    ! command -v micromamba >/dev/null; then
+    return 0
+  fi
+  printf 'floe: installing helm in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$WORK_DIR/helm" >&2
+  mkdir -p -- "$WORK_DIR"
+  timeout --foreground 300 micromamba create -y -q -p "$WORK_DIR/helm" -c conda-forge \
+    kubernetes-helm >"$WORK_DIR/install.log" 2>&1 </dev/null 9>&- ||
+    printf 'floe: helm was not installed; see %s\n' "$WORK_DIR/install.log" >&2
+}

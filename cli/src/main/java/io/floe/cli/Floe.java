@@ -4,6 +4,7 @@ import io.floe.actors.node.HostPort;
 import io.floe.adminclient.RemoteException;
 import io.floe.cli.cluster.ClusterCommand;
 import io.floe.cli.cluster.DoctorCommand;
+import io.floe.cli.config.ConfigCommand;
 import io.floe.cli.demo.DemoCommand;
 import io.floe.cli.group.GroupCommand;
 import io.floe.cli.inspect.InspectCommand;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Spec;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       StartCommand.class,
+      ConfigCommand.class,
       TopicCommand.class,
       ClusterCommand.class,
       DoctorCommand.class,

@@ -162,7 +162,7 @@ final class ConfigFile {
     if (e instanceof ConfigException.Parse && ADDRESS.matcher(bare).find()) {
       return "an address needs double quotes, as in \"10.0.0.1:9092\"";
     }
-    if (withoutOrigin(e).matches("expecting a close paren.*end of file")) {
+    if (withoutOrigin(e).matches("(?i)expecting (a close paren|close brace).*end of file")) {
       return "the file ends before a { is closed";
     }
     // The advice in brackets is about other file formats, which are not read.

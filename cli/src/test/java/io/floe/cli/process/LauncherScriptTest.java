@@ -221,7 +221,12 @@ final class LauncherScriptTest {
         "shellcheck is not installed");
     ProcessBuilder builder = new ProcessBuilder("shellcheck").redirectErrorStream(true);
     scripts().forEach(script -> builder.command().add(script.toString()));
-    Stream.of("distribution/src/main/archive/bin/floe", "docker/build", "docker/try")
+    Stream.of(
+            "distribution/src/main/archive/bin/floe",
+            "docker/build",
+            "docker/try",
+            "docker/helm/floe/files/node.sh",
+            "docker/helm/floe/files/ready.sh")
         .forEach(script -> builder.command().add(Launcher.home().resolve(script).toString()));
     Process process = builder.start();
     started.add(process);
