@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -134,6 +135,27 @@ final class OperatorOutputTest {
         .contains("WARNING the ack quorum is 1, below min.insync.replicas=2");
     assertThat(written(out -> TopicCommand.Describe.writeJson(out, topic)))
         .contains("\"quorumBelowMinInsync\":{\"ackQuorum\":1,\"minInsyncReplicas\":2}");
+  }
+
+  @Test
+  void describeMarksSettingsThatHaveNoEffectUnlessTheBrokerIsKafkas() {
+    IntFunction<TopicDescription> withFactor =
+        factor ->
+            new TopicDescription(
+                new UUID(1, 2),
+                "t",
+                List.of(),
+                new TreeMap<>(Map.of("preallocate", "true", "retention.ms", "5")),
+                new TreeMap<>(),
+                factor,
+                List.of(),
+                null);
+    assertThat(written(out -> TopicCommand.Describe.writeText(out, withFactor.apply(1))))
+        .contains("preallocate=true (no effect in Floe)\n", "retention.ms=5\n");
+    assertThat(written(out -> TopicCommand.Describe.writeJson(out, withFactor.apply(1))))
+        .contains("\"configNotes\":{\"preallocate\":\"no effect in Floe\"}");
+    assertThat(written(out -> TopicCommand.Describe.writeText(out, withFactor.apply(-1))))
+        .contains("preallocate=true\n");
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.TopicRecord;
@@ -64,7 +65,7 @@ public final class InMemoryLog implements LogService, Log, AutoCloseable {
   volatile boolean hasProducerIds = true;
 
   public InMemoryLog() {
-    apply(new MetadataCommand.FoundCluster("test"));
+    apply(new MetadataCommand.FoundCluster("test", FeatureLevel.HIGHEST));
     register(NODE);
   }
 

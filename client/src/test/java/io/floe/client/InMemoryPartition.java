@@ -293,7 +293,7 @@ final class InMemoryPartition implements PartitionLog {
   @Override
   public void append(ByteBuffer batch, BatchInfo info, Consumer<AppendResult> onResult) {
     if (!(BatchValidation.check(
-            batch, batch.position(), Integer.MAX_VALUE, BatchValidation.Origin.CLIENT)
+            batch, batch.position(), Integer.MAX_VALUE, BatchValidation.Origin.INTERNAL)
         instanceof BatchValidation.Valid valid)) {
       throw new AssertionError("an invalid batch was appended");
     }
@@ -369,9 +369,13 @@ final class InMemoryPartition implements PartitionLog {
       last.add(new Remembered(info.baseSequence(), info.lastSequence(), logEndOffset()));
     }
     long base = logEndOffset();
+    long time =
+        BatchHeader.isLogAppendTime(batch, batch.position())
+            ? info.maxTimestamp()
+            : AppendResult.Acked.NO_TIME;
     store(batch);
     wake();
-    return new AppendResult.Acked(base, logStartOffset, false);
+    return new AppendResult.Acked(base, logStartOffset, false, time);
   }
 
   /// From now on reads and lookups wait, as for a silent peer, until the result is completed.

@@ -26,6 +26,7 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -408,6 +409,22 @@ final class NativeServerTest {
       other.send(1, new Request.Ping());
       assertThat(other.receive().reply()).isEqualTo(new Reply.Pong());
       assertThat(stalled.isClosedByNode()).isTrue();
+    }
+  }
+
+  @Test
+  void sendsTheLogAppendTimeOnlyToClientsThatCanReadIt() throws Exception {
+    log.createTopic(TOPIC, 1, Map.of("message.timestamp.type", "LogAppendTime"));
+    NativeServer serving = serve("");
+    ByteBuffer batch = new BatchBuilder(Compression.NONE, 1).append(7, null, NOTHING).build();
+    try (Raw older = new Raw(serving);
+        Raw current = new Raw(serving).greeted()) {
+      older.send(0, new Request.Hello(2, 2, "older"));
+      older.receive();
+      older.send(1, new Request.Produce(partition(), batch.duplicate()));
+      assertThat(older.receive().reply()).isEqualTo(new Reply.Appended(0, 0, false, -1));
+      current.send(1, new Request.Produce(partition(), batch.duplicate()));
+      assertThat(((Reply.Appended) current.receive().reply()).logAppendTime()).isGreaterThan(7);
     }
   }
 

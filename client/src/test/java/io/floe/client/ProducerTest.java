@@ -274,6 +274,16 @@ class ProducerTest extends StreamFixture {
     assertThat(partition.baseSequences.subList(0, 2)).containsExactly(0, 0);
   }
 
+  @Test
+  void retriesABatchForALogAppendTimeTopic() {
+    log.createTopic(TOPIC, 1, Map.of("message.timestamp.type", "LogAppendTime"));
+    InMemoryPartition partition = log.partition(TOPIC, 0);
+    AtomicInteger appends = new AtomicInteger();
+    partition.fates = info -> appends.getAndIncrement() == 0 ? Fate.OVERLOADED : Fate.WRITTEN;
+    get(write(producer(), 3));
+    assertThat(partition.values()).isEqualTo(numbers(0, 3));
+  }
+
   /// The log knows a batch again only while no more than four came behind it.
   @Test
   void sendsNothingFarAheadOfABatchWhoseAnswerWasOvertaken() {

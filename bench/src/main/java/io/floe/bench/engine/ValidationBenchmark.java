@@ -7,6 +7,7 @@ import io.floe.bench.report.Ratio.Direction;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.RoundLog;
 import io.floe.model.batch.BatchValidation;
+import io.floe.model.batch.Recompression;
 import io.floe.model.batch.RecordRules;
 import io.floe.model.batch.RecordValidation;
 import java.nio.ByteBuffer;
@@ -28,8 +29,8 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.LogValidator;
 
-/// The time that one thread needs to validate a produced batch, CRC and records: Floe's code
-/// against Kafka's `LogValidator`, on the same batches from Kafka's own builder.
+/// The time that one thread needs to validate a produced batch, CRC and records, and to recompress
+/// it: Floe's code against Kafka's `LogValidator`, on the same batches from Kafka's own builder.
 public final class ValidationBenchmark {
   private static final String FLOE = "Floe";
   private static final String KAFKA = "Kafka";
@@ -49,11 +50,22 @@ public final class ValidationBenchmark {
           new Shape(CompressionType.ZSTD, 1_000, 1_024),
           new Shape(CompressionType.LZ4, 128, 1_024),
           new Shape(CompressionType.SNAPPY, 128, 1_024),
-          new Shape(CompressionType.GZIP, 128, 1_024));
+          new Shape(CompressionType.GZIP, 128, 1_024),
+          new Shape(CompressionType.NONE, CompressionType.LZ4, 128, 1_024),
+          new Shape(CompressionType.NONE, CompressionType.ZSTD, 128, 1_024),
+          new Shape(CompressionType.NONE, CompressionType.GZIP, 128, 1_024),
+          new Shape(CompressionType.LZ4, CompressionType.ZSTD, 160, 100),
+          new Shape(CompressionType.ZSTD, CompressionType.NONE, 128, 1_024));
 
-  private record Shape(CompressionType codec, int records, int valueBytes) {
+  /// @param stored the topic's `compression.type`
+  private record Shape(CompressionType codec, CompressionType stored, int records, int valueBytes) {
+    Shape(CompressionType codec, int records, int valueBytes) {
+      this(codec, codec, records, valueBytes);
+    }
+
     String title() {
-      return "%s, %d × %d B".formatted(codec, records, valueBytes);
+      return "%s, %d × %d B"
+          .formatted(codec == stored ? codec : codec + " to " + stored, records, valueBytes);
     }
   }
 
@@ -126,7 +138,13 @@ public final class ValidationBenchmark {
     received.put(batch.buffer()).flip();
     // As each request handler thread of a Kafka broker has.
     BufferSupplier buffers = BufferSupplier.create();
-    return new Case(shape.title(), () -> floe(received), () -> kafka(batch, compression, buffers));
+    Compression stored = Compression.of(shape.stored()).build();
+    return new Case(
+        shape.title(),
+        shape.codec() == shape.stored()
+            ? () -> floe(received)
+            : recompression(received, shape.stored()),
+        () -> kafka(batch, shape.codec(), stored, buffers));
   }
 
   private static byte[] text(Random random, int sizeBytes) {
@@ -147,14 +165,28 @@ public final class ValidationBenchmark {
     }
   }
 
-  private static void kafka(MemoryRecords batch, Compression compression, BufferSupplier buffers) {
+  private static Runnable recompression(ByteBuffer batch, CompressionType stored) {
+    int level = stored == CompressionType.NONE ? 0 : stored.defaultLevel();
+    var target = new Recompression.Target(io.floe.model.batch.Compression.of(stored.id), level);
+    return () -> {
+      if (!(BatchValidation.check(batch, 0, Integer.MAX_VALUE, BatchValidation.Origin.CLIENT)
+              instanceof BatchValidation.Valid
+          && Recompression.apply(batch, 0, RecordRules.NONE, target, Integer.MAX_VALUE)
+              instanceof Recompression.Recompressed)) {
+        throw new BenchException("Floe refused a valid batch");
+      }
+    };
+  }
+
+  private static void kafka(
+      MemoryRecords batch, CompressionType sent, Compression stored, BufferSupplier buffers) {
     batch.firstBatch().ensureValid();
     new LogValidator(
             batch,
             PARTITION,
             Time.SYSTEM,
-            compression.type(),
-            compression,
+            sent,
+            stored,
             false,
             RecordBatch.MAGIC_VALUE_V2,
             TimestampType.CREATE_TIME,

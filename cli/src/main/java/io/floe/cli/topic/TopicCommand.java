@@ -320,11 +320,12 @@ public final class TopicCommand implements Runnable {
             json.writeStringField("topic", topic.name());
             json.writeStringField("id", topic.id().toString());
             Json.strings(json, "configs", topic.configs());
-            Json.strings(json, "configNotes", configNotes(topic));
+
             Json.strings(json, "retentionDefaults", topic.retentionDefaults());
             Json.known(json, "replicationFactor", topic.replicationFactor());
             // An earlier name of the same field.
             Json.known(json, "replicasWished", topic.replicationFactor());
+            Json.strings(json, "configNotes", configNotes(topic));
             Json.strings(json, "damagedSegments", topic.damagedSegments());
             json.writeFieldName("quorumBelowMinInsync");
             if (topic.quorumShortfall() instanceof QuorumShortfall(int ackQuorum, int minInsync)) {

@@ -65,6 +65,26 @@ final class InspectSegmentCommandTest {
   }
 
   @Test
+  void showsTheLogAppendTimeOfBatchesAndRecords() throws IOException {
+    ByteBuffer batch =
+        new BatchBuilder(Compression.NONE, 1 << 10)
+            .logAppendTime(777)
+            .append(1, null, null)
+            .build();
+    byte[] bytes = new byte[batch.remaining()];
+    batch.get(bytes);
+    Files.write(directory.resolve("1.log"), bytes);
+    command.isBatches = true;
+    command.isRecords = true;
+    command.isJson = true;
+    assertThat(inspect(false))
+        .contains(
+            "\"timestampType\":\"LogAppendTime\"",
+            "\"timestampType\":\"CreateTime\"",
+            "\"timestamp\":777");
+  }
+
+  @Test
   void aListingIsItsOwnProgress() throws IOException {
     command.isBatches = true;
     assertThat(inspect(true)).doesNotContain(REDRAW).contains("producer");

@@ -8,6 +8,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.AlterTopicConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.MetadataCommand.ForceSeal;
+import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
 import io.floe.consensus.metadata.core.MetadataCommand.SetDraining;
 import io.floe.consensus.placement.NextSegment;
@@ -15,6 +16,7 @@ import io.floe.consensus.placement.PlacementCluster;
 import io.floe.consensus.placement.SuccessorPlanner;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
@@ -187,6 +189,19 @@ class DoctorTest {
     assertThat(finding.what()).isEqualTo("the ack quorum is 2, below min.insync.replicas=3");
     assertThat(finding.advice()).startsWith("add nodes");
     assertThat(examine(cluster).isHealthy()).isFalse();
+  }
+
+  @Test
+  void judgesMinInsyncReplicasAsCappedAtTheReplicationFactor() {
+    PlacementCluster cluster = PlacementCluster.of(2);
+    cluster.apply(
+        RaiseFeatureLevel.supportedByAll(
+            cluster.livenessView().metadata(), FeatureLevel.TOPIC_SETTINGS));
+    cluster.topic(1, 1, 3, "min.insync.replicas", "5");
+    cluster.topic(2, 1, 2, "min.insync.replicas", "5");
+    Finding finding = only(examine(cluster), Finding.Kind.QUORUM_BELOW_MIN_INSYNC);
+    assertThat(finding.partitions()).containsExactly(P);
+    assertThat(finding.what()).endsWith("min.insync.replicas=3 (capped at the replication factor)");
   }
 
   @Test
