@@ -1,5 +1,7 @@
 package io.floe.simulation.cluster;
 
+import java.util.Collections;
+import java.util.SortedMap;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataEvent.SealedAndOpened;
@@ -102,7 +104,12 @@ final class ClusterHistory {
     private final Map<Long, SegmentId> unknown = new TreeMap<>();
 
     /// The log, as far as it was checked.
-    private LogCheck log = new LogCheck();
+    private LogCheck log = new LogCheck(0);
+
+    /// Where the log continues after a recovery, or 0. [RecoveryCheck] judges what lies below.
+    private long startOffset;
+
+    private byte[] tableAtStart = new ProducerState().encode();
 
     private long exposedEnd;
   }
@@ -147,6 +154,40 @@ final class ClusterHistory {
   /// First offset that nobody was ever shown.
   long exposedEnd(PartitionId id) {
     return of(id).exposedEnd;
+  }
+
+  // ---- recovery
+
+  /// The offset at which each content was acknowledged.
+  SortedMap<Long, Long> ackedOffsets(PartitionId id) {
+    return Collections.unmodifiableSortedMap(of(id).ackedOffsets);
+  }
+
+  /// The end of all offsets that any writer has assigned.
+  long assignedEnd(PartitionId id) {
+    return segments.values().stream()
+        .filter(each -> each.description.partition().equals(id) && !each.assigned.isEmpty())
+        .mapToLong(each -> each.assigned.lastEntry().getValue().endOffset())
+        .max()
+        .orElse(0);
+  }
+
+  /// Starts each partition's history again, at its last segment.
+  void recovered(MetadataState state, Map<PartitionId, byte[]> tables) {
+    newest = state;
+    partitions.clear();
+    tables.forEach(
+        (id, table) -> {
+          Partition partition = of(id);
+          partition.startOffset = Objects.requireNonNull(state.partition(id)).last().baseOffset();
+          partition.tableAtStart = table;
+          partition.log = new LogCheck(partition.startOffset);
+        });
+  }
+
+  /// Where a partition continues after a recovery, or 0.
+  long startOffset(PartitionId id) {
+    return of(id).startOffset;
   }
 
   // ---- disks
@@ -338,6 +379,10 @@ final class ClusterHistory {
   /// A producer is told that its content is at this offset.
   void acked(SegmentDescription segment, long content, long baseOffset, int records) {
     acks++;
+    long startOffset = of(segment.partition()).startOffset;
+    if (startOffset > 0 && baseOffset < startOffset) {
+      return; // A duplicate of a batch from before the recovery.
+    }
     Segment owner = ownerOf(segment.partition(), baseOffset, segment);
     StoredBatch stored = owner.assigned.get(baseOffset);
     long end = baseOffset + records;
@@ -419,6 +464,9 @@ final class ClusterHistory {
 
   void read(SegmentDescription segment, StoredBatch batch, boolean isBad) {
     reads++;
+    if (batch.baseOffset() < of(segment.partition()).startOffset) {
+      return;
+    }
     Segment of = of(segment);
     SegmentState.Sealed sealed = of.sealed;
     long limit = sealed == null ? of.committed() : sealed.endOffset();
@@ -463,6 +511,7 @@ final class ClusterHistory {
   private List<SegmentRecord> everything(PartitionId id, PartitionRecord record) {
     List<SegmentRecord> all = new ArrayList<>(of(id).trimmed);
     all.addAll(record.chain());
+    all.removeIf(segment -> segment.baseOffset() < of(id).startOffset);
     return all;
   }
 
@@ -503,9 +552,9 @@ final class ClusterHistory {
   /// log below it. What the log is the newest metadata says: a node that is fenced, or fetches the
   /// table, may not have applied the seals of what lies below.
   void tableLoaded(SegmentDescription segment, byte[] table) {
-    ProducerState expected = new ProducerState();
+    ProducerState expected = ProducerState.decode(of(segment.partition()).tableAtStart);
     PartitionRecord record = newest.partition(segment.partition());
-    if (record == null) {
+    if (record == null || segment.baseOffset() < expected.endOffset()) {
       return;
     }
     for (SegmentRecord each : everything(segment.partition(), record)) {
@@ -725,7 +774,7 @@ final class ClusterHistory {
   }
 
   private void chain(PartitionId id, PartitionRecord partition) {
-    long expected = partition.afterGaps(0);
+    long expected = partition.afterGaps(of(id).startOffset);
     int epoch = -1;
     @Nullable SegmentRecord previous = null;
     for (SegmentRecord segment : everything(id, partition)) {
@@ -797,7 +846,7 @@ final class ClusterHistory {
 
   /// Checks the whole log of a partition, and that everything is in it that was promised.
   void checkLog(PartitionId id, PartitionRecord record) {
-    LogCheck log = new LogCheck();
+    LogCheck log = new LogCheck(of(id).startOffset);
     log(id, record).forEach(batch -> log.append(record, batch));
     Partition partition = of(id);
     partition.log = log;

@@ -82,6 +82,10 @@ final class ClusterProducer {
     world.soon(PAUSE_NANOS_MAX, this::tick);
   }
 
+  PartitionId partition() {
+    return partition;
+  }
+
   boolean isIdle() {
     return unacked.isEmpty();
   }

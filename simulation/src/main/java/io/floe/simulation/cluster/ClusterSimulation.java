@@ -1,5 +1,6 @@
 package io.floe.simulation.cluster;
 
+import io.floe.model.metadata.MetadataState;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -39,20 +40,23 @@ public final class ClusterSimulation {
   private static final long AWAY_NANOS = 500 * World.MILLISECOND;
   private static final long UNINFORMED_NANOS = 400 * World.MILLISECOND;
   private static final long FORCED_AFTER_NANOS = 150 * World.MILLISECOND;
-  private static final TopicId TOPIC = new TopicId(new UUID(1, 1));
+  static final TopicId TOPIC = new TopicId(new UUID(1, 1));
 
   private final Plan plan;
-  private final World<ClusterFault> world;
-  private final ClusterHistory history;
-  private final List<SimulatedHost> nodes = new ArrayList<>();
+  final World<ClusterFault> world;
+  final ClusterHistory history;
+  final List<SimulatedHost> nodes = new ArrayList<>();
   private final List<ClusterProducer> producers = new ArrayList<>();
   private final Map<PartitionId, ClusterConsumer> consumers = new TreeMap<>();
   private final ClusterNetwork network;
-  private final MetadataLog log;
-  private final int replicationFactor;
+  final MetadataLog log;
+  final int replicationFactor;
 
   /// How rare faults are in this run: some clusters get work done, others hardly.
   private final int mildness;
+
+  /// After a recovery there are segments with one replica, so faults no longer destroy records.
+  private boolean isRecovered;
 
   /// What to run.
   ///
@@ -106,7 +110,7 @@ public final class ClusterSimulation {
       Map<ClusterFault, Long> faults,
       Map<ClusterOutcome, Long> outcomes) {}
 
-  private ClusterSimulation(
+  ClusterSimulation(
       Plan plan, @Nullable Consumer<String> story, @Nullable Consumer<String> traceLines) {
     this.plan = plan;
     replicationFactor = plan.special() == Special.SINGLE_REPLICA ? 1 : 3;
@@ -150,11 +154,30 @@ public final class ClusterSimulation {
 
   private Report run() {
     found();
-    long lastStep = world.steps() + plan.steps();
+    runWithFaults(plan.steps());
+    return finish();
+  }
+
+  void runWithFaults(int steps) {
+    long lastStep = world.steps() + steps;
     while (world.steps() < lastStep) {
       step();
       disturb();
     }
+  }
+
+  /// Continues from the metadata that a recovery has made. All nodes must be down.
+  ///
+  /// @param tables the producer state at the base of each partition's last segment
+  void recovered(MetadataState state, Map<PartitionId, byte[]> tables) {
+    isRecovered = true;
+    log.restartFrom(state);
+    history.recovered(state, tables);
+    producers.removeIf(producer -> state.partition(producer.partition()) == null);
+  }
+
+  /// Ends the faults, waits until the cluster is whole, and checks it.
+  Report finish() {
     heal();
     settle();
     partitions().forEach(history::checkLog);
@@ -170,7 +193,7 @@ public final class ClusterSimulation {
         history.outcomes());
   }
 
-  private void found() {
+  void found() {
     nodes.forEach(SimulatedHost::start);
     while (!nodes.stream().allMatch(SimulatedHost::isServing)) {
       step();
@@ -178,19 +201,25 @@ public final class ClusterSimulation {
     must(
         new MetadataCommand.CreateTopic(
             TOPIC, "simulated", PARTITIONS, replicationFactor, new TreeMap<String, String>()));
-    long id = 1;
     for (int index = 0; index < PARTITIONS; index++) {
-      PartitionId partition = new PartitionId(TOPIC, index);
-      for (int i = 0; i < PRODUCERS_OF_A_PARTITION; i++) {
-        producers.add(
-            new ClusterProducer(
-                world, nodes, partition, id++, plan.special() == Special.MOVING_PRODUCERS));
-      }
-      consumers.put(partition, new ClusterConsumer(world, history, nodes, partition));
+      addClients(new PartitionId(TOPIC, index));
     }
   }
 
-  private void must(MetadataCommand command) {
+  void addClients(PartitionId partition) {
+    for (int i = 0; i < PRODUCERS_OF_A_PARTITION; i++) {
+      producers.add(
+          new ClusterProducer(
+              world,
+              nodes,
+              partition,
+              producers.size() + 1L,
+              plan.special() == Special.MOVING_PRODUCERS));
+    }
+    consumers.put(partition, new ClusterConsumer(world, history, nodes, partition));
+  }
+
+  void must(MetadataCommand command) {
     if (!(log.run(command) instanceof Decision.Accepted)) {
       throw new IllegalStateException("refused: " + command);
     }
@@ -256,6 +285,9 @@ public final class ClusterSimulation {
     }
     if (strikes(90)) {
       roll();
+    }
+    if (isRecovered) {
+      return;
     }
     if (plan.special() == Special.FORCED_SEALS && world.strikes(300)) {
       loseQuorum();
@@ -553,11 +585,9 @@ public final class ClusterSimulation {
         || writer.core.state() != WriterState.OPEN) {
       return "nobody writes " + last;
     }
-    if (Objects.requireNonNull(consumers.get(id)).position() < writer.core.highWatermark()) {
-      return "consumer at "
-          + Objects.requireNonNull(consumers.get(id)).position()
-          + " of "
-          + writer.core.highWatermark();
+    ClusterConsumer consumer = consumers.get(id);
+    if (consumer != null && consumer.position() < writer.core.highWatermark()) {
+      return "consumer at " + consumer.position() + " of " + writer.core.highWatermark();
     }
     long present =
         last.replicas().stream()

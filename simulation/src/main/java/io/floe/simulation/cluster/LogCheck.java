@@ -14,6 +14,12 @@ final class LogCheck {
   private long endOffset;
   private boolean hasGap;
 
+  /// @param startOffset 0, or where the log continues after a recovery
+  LogCheck(long startOffset) {
+    endOffset = startOffset;
+    hasGap = startOffset > 0;
+  }
+
   long endOffset() {
     return endOffset;
   }

@@ -41,6 +41,9 @@ final class MetadataLog {
   private final List<MetadataEvent> events = new ArrayList<>();
   private boolean isAway;
 
+  /// The index of the state that the last recovery made, or 0.
+  private int firstIndex;
+
   MetadataLog(
       World<ClusterFault> world,
       ClusterHistory history,
@@ -58,6 +61,17 @@ final class MetadataLog {
 
   int newestIndex() {
     return states.size() - 1;
+  }
+
+  int firstIndex() {
+    return firstIndex;
+  }
+
+  /// Replaces the log by one that starts from a recovered state.
+  void restartFrom(MetadataState recovered) {
+    states.add(recovered);
+    events.add(new MetadataEvent.ClusterFounded(recovered.clusterId()));
+    firstIndex = newestIndex();
   }
 
   MetadataState at(int index) {

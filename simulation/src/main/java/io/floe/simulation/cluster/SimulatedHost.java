@@ -235,6 +235,10 @@ final class SimulatedHost implements ClusterStore.Listener {
     return life;
   }
 
+  int appliedIndex() {
+    return applied;
+  }
+
   MetadataState metadata() {
     return log.at(applied);
   }
@@ -327,6 +331,7 @@ final class SimulatedHost implements ClusterStore.Listener {
     isUp = true;
     world.tell(() -> this + ": starts on store " + store.incarnation());
     applied = Math.max(0, appliedAtCrash - (world.isCalm() ? 0 : world.below(8)));
+    applied = Math.max(applied, log.firstIndex());
     if (applied < appliedAtCrash) {
       world.count(ClusterFault.OLDER_METADATA_AT_START);
     }
@@ -948,12 +953,18 @@ final class SimulatedHost implements ClusterStore.Listener {
     if (segment.baseOffset() == 0) {
       return new ProducerState().encode();
     }
+    long startOffset = history.startOffset(segment.partition());
+    if (segment.baseOffset() < startOffset) {
+      return null; // A recovery may have lost what came before, so only a replica has the table.
+    }
     boolean isFirst = partition.chain().get(0).id().equals(segment.id());
     StoredProducers atStart = partition.producersAtStart();
     if (atStart != null && isFirst) {
       return atStart.bytes();
     }
-    if (isFirst && partition.afterGaps(0) == segment.baseOffset()) {
+    if (isFirst
+        && (partition.afterGaps(0) == segment.baseOffset()
+            || startOffset == segment.baseOffset())) {
       return passedOver(new ProducerState(), segment.baseOffset()); // All before it was given up.
     }
     for (SegmentRecord before : partition.chain()) {

@@ -1,5 +1,7 @@
 package io.floe.simulation.cluster;
 
+import io.floe.consensus.metadata.quorum.ClusterId;
+import java.util.UUID;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -23,7 +25,7 @@ import java.util.function.Supplier;
 /// The simulator's shell of a [NodeStartup], for one incarnation of a node. No fault that the
 /// simulation injects may keep a node from starting, so a refused start breaks an invariant.
 final class StartupShell implements NodeStartup.Effects {
-  private static final String CLUSTER_ID = "simulation";
+  private static final String CLUSTER_ID = ClusterId.of(new UUID(1, Long.MIN_VALUE));
   private static final long OPEN_NANOS_MAX = 2 * World.MILLISECOND;
 
   private final SimulatedHost node;
@@ -66,7 +68,8 @@ final class StartupShell implements NodeStartup.Effects {
   }
 
   private void catchUp() {
-    node.readMetadata(() -> core.recovered(node.metadata(), CLUSTER_ID, store()), this::catchUp);
+    String clusterId = log.firstIndex() == 0 ? CLUSTER_ID : log.newest().clusterId();
+    node.readMetadata(() -> core.recovered(node.metadata(), clusterId, store()), this::catchUp);
   }
 
   private NodeStartup.Store store() {
