@@ -61,7 +61,9 @@ final class WriterChecks {
   void diskRefused(WriterCore core) {
     ClusterHistory.check(
         node.world.nowNanos() - diskFullSinceNanos < WriterShell.LIMITS.diskFullTimeoutNanos()
-            || !couldRoll(core),
+            || !couldRoll(core)
+            // After a recovery, the other nodes may be too few for an ack quorum.
+            || node.livenessView().now().metadata().takerCount() < 3,
         "liveness",
         "a writer stays on a full disk: %s",
         core);
