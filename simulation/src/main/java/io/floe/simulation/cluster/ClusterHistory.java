@@ -1,7 +1,5 @@
 package io.floe.simulation.cluster;
 
-import java.util.Collections;
-import java.util.SortedMap;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataEvent.SealedAndOpened;
@@ -24,10 +22,12 @@ import io.floe.model.metadata.WriterId;
 import io.floe.simulation.World;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 

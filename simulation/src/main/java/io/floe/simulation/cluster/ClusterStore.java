@@ -473,6 +473,7 @@ final class ClusterStore {
   }
 
   private static void landJournal(ReplicaFile file) {
+    file.isTableSynced |= file.isTableInGroup; // The descriptor is durable before any batch is.
     file.isNamed = true;
     file.journalGroupBase = file.syncedEnd();
     file.cut(file.group);

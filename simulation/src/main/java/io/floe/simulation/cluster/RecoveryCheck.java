@@ -1,29 +1,29 @@
 package io.floe.simulation.cluster;
 
+import static io.floe.simulation.cluster.ClusterHistory.check;
+
+import io.floe.consensus.recovery.RecoveryPlan;
+import io.floe.model.PartitionId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.RecoveryReport;
+import io.floe.model.metadata.RecoveryReport.Cause;
+import io.floe.model.metadata.RecoveryReport.Risk;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.simulation.cluster.RecoverySimulation.Case;
+import io.floe.simulation.cluster.SimulatedHost.ReadAnswer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import io.floe.model.metadata.MetadataState;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.floe.model.PartitionId;
-import io.floe.model.metadata.PartitionRecord;
-import io.floe.consensus.recovery.RecoveryPlan;
-import io.floe.model.metadata.RecoveryReport;
-import io.floe.model.metadata.ReplicaId;
-import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.SegmentState;
 import java.util.Set;
-import io.floe.model.metadata.TopicRecord;
 import java.util.TreeMap;
-import static io.floe.simulation.cluster.ClusterHistory.check;
-
-import io.floe.model.metadata.RecoveryReport.Cause;
-import io.floe.model.metadata.RecoveryReport.Risk;
-import io.floe.simulation.cluster.RecoverySimulation.Case;
-import io.floe.simulation.cluster.SimulatedHost.ReadAnswer;
+import org.jspecify.annotations.Nullable;
 
 /// Judges a recovery by what the clients were promised and what the surviving disks held.
 ///
@@ -126,7 +126,8 @@ final class RecoveryCheck {
   }
 
   private void noteCases() {
-    MetadataState known = cluster.log.at(Math.min((int) plan.report().sourceIndex(), cluster.log.newestIndex()));
+    MetadataState known =
+        cluster.log.at(Math.min((int) plan.report().sourceIndex(), cluster.log.newestIndex()));
     for (RecoveryReport.Partition partition : reported.values()) {
       PartitionRecord recovered =
           Objects.requireNonNull(plan.metadata().state().partition(partition.id()));
@@ -136,7 +137,9 @@ final class RecoveryCheck {
           Case.UNLISTED_SEGMENT_ADOPTED,
           kept > 0 && recovered.chain().get(kept - 1).id().value() >= known.nextSegmentId());
       for (RecoveryReport.Range range : partition.ranges()) {
-        note(Case.HOLE_IN_A_CHAIN, range.risk() == Risk.MISSING && range.from() > recovered.logStartOffset());
+        note(
+            Case.HOLE_IN_A_CHAIN,
+            range.risk() == Risk.MISSING && range.from() > recovered.logStartOffset());
         note(Case.DAMAGE_REPORTED, range.risk() == Risk.DAMAGED);
       }
     }
@@ -189,7 +192,8 @@ final class RecoveryCheck {
   private void checkSurvived(Stored stored, @Nullable StoredBatch read) {
     StoredBatch batch = stored.batch;
     RecoveryReport.Partition partition = reported.get(stored.partition);
-    if (batch.equals(read) || (partition != null && batch.endOffset() <= partition.deletedBelow())) {
+    if (batch.equals(read)
+        || (partition != null && batch.endOffset() <= partition.deletedBelow())) {
       return;
     }
     check(quarantine.contains(stored), "nothing destroyed", "%s is gone", stored);
@@ -206,7 +210,8 @@ final class RecoveryCheck {
         partition);
   }
 
-  /// Whether the lost chain had this batch under its epoch, and not a retry of it under a later one.
+  /// Whether the lost chain had this batch under its epoch, and not a retry of it under a later
+  /// one.
   private boolean isCommitted(Stored stored) {
     long offset = stored.batch.baseOffset();
     return Objects.requireNonNull(lost.partition(stored.partition)).chain().reversed().stream()
@@ -236,7 +241,9 @@ final class RecoveryCheck {
     return partition == null
         || offset < partition.deletedBelow()
         || partition.ranges().stream()
-            .filter(range -> bug != RecoveryBug.UNCONFIRMED_NOT_REPORTED || range.risk() != Risk.UNCONFIRMED)
+            .filter(
+                range ->
+                    bug != RecoveryBug.UNCONFIRMED_NOT_REPORTED || range.risk() != Risk.UNCONFIRMED)
             .anyMatch(range -> range.from() <= offset && offset < range.to());
   }
 

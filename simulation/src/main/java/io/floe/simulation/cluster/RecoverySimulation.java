@@ -1,55 +1,60 @@
 package io.floe.simulation.cluster;
 
-import java.util.ArrayList;
 import io.floe.consensus.BrokenInvariant;
-import java.util.function.Consumer;
 import io.floe.consensus.metadata.core.Decision;
-import java.util.EnumSet;
-import io.floe.consensus.recovery.HeldReplica;
-import io.floe.consensus.recovery.Inventory;
-import java.util.List;
-import java.util.Map;
-import io.floe.consensus.recovery.Margins;
-import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.model.metadata.MetadataLimits;
 import io.floe.consensus.metadata.core.MetadataMachine;
-import io.floe.model.metadata.MetadataState;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.floe.consensus.replication.message.OffsetRange;
-import io.floe.model.PartitionId;
-import io.floe.model.metadata.PartitionRecord;
-import io.floe.consensus.replication.core.ProducerState;
+import io.floe.consensus.raft.core.MemberId;
+import io.floe.consensus.raft.core.Membership;
+import io.floe.consensus.recovery.HeldReplica;
+import io.floe.consensus.recovery.HeldReplica.End;
+import io.floe.consensus.recovery.Inventory;
+import io.floe.consensus.recovery.Margins;
+import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.consensus.recovery.RecoveryCodec;
 import io.floe.consensus.recovery.RecoveryInput;
 import io.floe.consensus.recovery.RecoveryPlan;
 import io.floe.consensus.recovery.RecoveryPlanner;
 import io.floe.consensus.recovery.RecoveryRefused;
-import io.floe.model.metadata.RecoveryReport;
+import io.floe.consensus.replication.core.ProducerState;
+import io.floe.consensus.replication.message.OffsetRange;
 import io.floe.consensus.replication.message.SegmentDescription;
+import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataLimits;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.RecoveryReport;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
+import io.floe.simulation.World;
+import io.floe.simulation.cluster.ClusterSimulation.Special;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import io.floe.model.TopicId;
 import java.util.TreeMap;
 import java.util.UUID;
-import io.floe.simulation.World;
-import io.floe.consensus.raft.core.Membership;
-import io.floe.consensus.recovery.HeldReplica.End;
-import io.floe.simulation.cluster.ClusterSimulation.Special;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// One loss of the metadata majority. A [ClusterSimulation] runs under faults and loses most of its
 /// disks. The real [RecoveryPlanner] recovers it from survivors that may be stale and from a backup
-/// that may be old. Then empty nodes join, the same clients go on under faults, and
-/// [RecoveryCheck] judges the result.
+/// that may be old. Then empty nodes join, the same clients go on under faults, and [RecoveryCheck]
+/// judges the result.
 ///
 /// Errors: [io.floe.consensus.BrokenInvariant] when a checker finds a promise broken.
 public final class RecoverySimulation {
   private static final int PHASE_STEPS = 1_500;
   private static final long FOREVER_NANOS = 1_000_000 * World.MILLISECOND;
+
+  private static final long ALONE_NANOS = 40 * World.MILLISECOND;
+
+  /// Time without crashes, in which a seal and some appends complete.
+  private static final long PROGRESS_NANOS = 250 * World.MILLISECOND;
 
   /// Outlasts every message and metadata command that is under way.
   private static final long OUTAGE_NANOS = 1_000 * World.MILLISECOND;
@@ -84,7 +89,8 @@ public final class RecoverySimulation {
   private RecoverySimulation(
       long seed, @Nullable RecoveryBug bug, @Nullable Consumer<String> story) {
     Special variant = VARIANTS.get(Math.floorMod(seed, VARIANTS.size()));
-    cluster = new ClusterSimulation(new ClusterSimulation.Plan(seed, 0, null, variant), story, null);
+    cluster =
+        new ClusterSimulation(new ClusterSimulation.Plan(seed, 0, null, variant), story, null);
     world = cluster.world;
     log = cluster.log;
     this.bug = bug;
@@ -102,17 +108,13 @@ public final class RecoverySimulation {
     cluster.found();
     cluster.runWithFaults(PHASE_STEPS);
     MetadataCopy backup = new MetadataCopy(log.newestIndex(), 1, Membership.NONE, log.newest());
+    grow();
     // The voters are all nodes, so four nodes lose their majority with two disks.
-    List<SimulatedHost> survivors = new ArrayList<>(cluster.nodes);
     int count = world.below(8) == 0 ? 0 : 1 + world.below(cluster.nodes.size() / 2);
-    while (survivors.size() > count) {
-      survivors.remove(world.below(survivors.size()));
-    }
-    growAndFallBehind(survivors);
+    List<SimulatedHost> survivors = choose(count);
+    fallBehind(survivors);
     cluster.nodes.forEach(node -> node.keepDown(FOREVER_NANOS));
-    for (long end = world.nowNanos() + OUTAGE_NANOS; world.nowNanos() < end; ) {
-      world.step();
-    }
+    pass(OUTAGE_NANOS);
     cluster.nodes.stream().filter(node -> !survivors.contains(node)).forEach(SimulatedHost::wipe);
 
     boolean hasLogs = count > 0 && world.below(4) > 0;
@@ -141,25 +143,61 @@ public final class RecoverySimulation {
     return cases;
   }
 
+  private void pass(long nanos) {
+    long endNanos = world.nowNanos() + nanos;
+    while (world.nowNanos() < endNanos) {
+      world.step();
+    }
+  }
+
   private static void release(SimulatedHost node) {
     node.keepDown(0);
     node.start();
   }
 
-  /// The cluster gains a topic and a partition, and goes on without some of the later survivors.
-  private void growAndFallBehind(List<SimulatedHost> survivors) {
+  /// The cluster gains a topic and a partition that the backup lacks.
+  private void grow() {
     TopicId late = new TopicId(new UUID(2, 2));
     cluster.must(
-        new MetadataCommand.CreateTopic(late, "late", 1, cluster.replicationFactor, new TreeMap<>()));
+        new MetadataCommand.CreateTopic(
+            late, "late", 1, cluster.replicationFactor, new TreeMap<>()));
     cluster.addClients(new PartitionId(late, 0));
     cluster.must(new MetadataCommand.CreatePartitions(ClusterSimulation.TOPIC, 2, 3));
     cluster.addClients(new PartitionId(ClusterSimulation.TOPIC, 2));
     cluster.runWithFaults(PHASE_STEPS);
+    pass(PROGRESS_NANOS);
+  }
+
+  /// Prefers a writer, which alone can hold records that no other disk has.
+  private List<SimulatedHost> choose(int count) {
+    PartitionRecord partition =
+        Objects.requireNonNull(log.newest().partition(new PartitionId(ClusterSimulation.TOPIC, 0)));
+    List<SimulatedHost> survivors = new ArrayList<>(cluster.nodes);
+    while (survivors.size() > count) {
+      int index = world.below(survivors.size());
+      if (!survivors.get(index).nodeId().equals(partition.last().writer().node())
+          || world.below(4) == 0) {
+        survivors.remove(index);
+      }
+    }
+    return survivors;
+  }
+
+  /// The cluster goes on without some of the later survivors.
+  private void fallBehind(List<SimulatedHost> survivors) {
     for (SimulatedHost survivor : survivors) {
       if (world.below(3) > 0) {
         cases.add(Case.STALE_SURVIVOR);
+        if (world.below(2) == 0) {
+          // Whatever it writes now reaches no other disk, and a seal without it drops that.
+          cluster.nodes.stream()
+              .filter(node -> !survivors.contains(node))
+              .forEach(node -> node.keepDown(ALONE_NANOS));
+          pass(ALONE_NANOS / 2);
+        }
         survivor.keepDown(FOREVER_NANOS);
       }
+      pass(PROGRESS_NANOS);
       cluster.runWithFaults(PHASE_STEPS);
     }
     cluster.must(new MetadataCommand.AllocateProducerIds(cluster.nodes.getFirst().nodeId(), 1_000));
@@ -209,7 +247,11 @@ public final class RecoverySimulation {
       cases.add(Case.UNCOMMITTED_ENTRIES);
       // The topic takes a segment id and an epoch that the real log gave to something else.
       TopicId id = new TopicId(new UUID(3, 3));
-      state = after(state, new MetadataCommand.CreateTopic(id, "never", 1, cluster.replicationFactor, new TreeMap<>()));
+      state =
+          after(
+              state,
+              new MetadataCommand.CreateTopic(
+                  id, "never", 1, cluster.replicationFactor, new TreeMap<>()));
       state = withSealAtAnyBatch(state, node);
       index += 2;
     }
@@ -261,14 +303,17 @@ public final class RecoverySimulation {
     Margins all = Margins.STANDARD;
     Margins margins =
         new Margins(
-            bug == RecoveryBug.OFFSETS_SKIP_ONE_SEGMENT ? MetadataLimits.FORCED_JUMP_MIN : all.offsets(),
+            bug == RecoveryBug.OFFSETS_SKIP_ONE_SEGMENT
+                ? MetadataLimits.FORCED_JUMP_MIN
+                : all.offsets(),
             bug == RecoveryBug.SEGMENT_IDS_NOT_SKIPPED ? 0 : all.segmentIds(),
             bug == RecoveryBug.EPOCHS_NOT_SKIPPED ? 0 : all.epochs(),
             bug == RecoveryBug.PRODUCER_IDS_NOT_SKIPPED ? 0 : all.producerIds());
     try {
       RecoveryPlan plan =
           RecoveryPlanner.plan(
-              bug == RecoveryBug.UNLISTED_SEGMENTS_IGNORED ? withoutUnlisted(input) : input, margins);
+              bug == RecoveryBug.UNLISTED_SEGMENTS_IGNORED ? withoutUnlisted(input) : input,
+              margins);
       return margins.equals(all) ? RecoveryCodec.decodePlan(RecoveryCodec.encode(plan)) : plan;
     } catch (RecoveryRefused refused) {
       throw new BrokenInvariant("liveness", "the recovery is refused: " + refused.getMessage());
@@ -307,7 +352,8 @@ public final class RecoverySimulation {
     MetadataState state = plan.metadata().state();
     Map<PartitionId, byte[]> tables = new TreeMap<>();
     for (RecoveryReport.Partition partition : plan.report().partitions()) {
-      tables.put(partition.id(), tableAtEnd(Objects.requireNonNull(state.partition(partition.id()))));
+      tables.put(
+          partition.id(), tableAtEnd(Objects.requireNonNull(state.partition(partition.id()))));
     }
     cluster.recovered(state, tables);
   }

@@ -1,10 +1,9 @@
 package io.floe.simulation.cluster;
 
-import io.floe.consensus.metadata.quorum.ClusterId;
-import java.util.UUID;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.quorum.ClusterId;
 import io.floe.consensus.node.NodeStartup;
 import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
@@ -20,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Supplier;
 
 /// The simulator's shell of a [NodeStartup], for one incarnation of a node. No fault that the

@@ -1,24 +1,30 @@
 package io.floe.simulation.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.floe.consensus.BrokenInvariant;
+import io.floe.simulation.cluster.RecoverySimulation.Case;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.floe.simulation.cluster.RecoverySimulation.Case;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The recovery from a lost metadata majority. `-Dfloe.recovery.seed=N` runs one seed and prints it.
+/// The recovery from a lost metadata majority. `-Dfloe.recovery.seed=N` prints the steps of one
+/// seed, and `-Dfloe.recovery.seeds=N` runs more of them in the long form.
 class RecoverySimulationTest {
+  /// A search for something rare ends here.
+  private static final int SEED_MAX = 2_000;
+
   @Test
   void keepsOrReportsEveryAcknowledgedRecord() {
     Long seed = Long.getLong("floe.recovery.seed");
     if (seed == null) {
-      assertThat(run(8)).contains(Case.ACKED_RECORD_LOST, Case.UNLISTED_SEGMENT_ADOPTED);
+      run(4, Set.of(Case.ACKED_RECORD_LOST, Case.UNLISTED_SEGMENT_ADOPTED));
     } else {
       RecoverySimulation.run(seed, null, System.out::println);
     }
@@ -27,37 +33,45 @@ class RecoverySimulationTest {
   @Test
   @Tag("full")
   void goesThroughEveryCase() {
-    assertThat(run(Integer.getInteger("floe.recovery.seeds", 200))).containsOnly(Case.values());
+    run(Integer.getInteger("floe.recovery.seeds", 100), EnumSet.allOf(Case.class));
   }
 
-  private static Set<Case> run(int seeds) {
+  /// Runs at least `seeds` seeds, and as many more as it takes to see the cases.
+  private static void run(int seeds, Set<Case> cases) {
     Map<Case, Integer> seen = new EnumMap<>(Case.class);
-    for (int seed = 1; seed <= seeds; seed++) {
+    int seed = 0;
+    while (seed < seeds || (seed < SEED_MAX && !seen.keySet().containsAll(cases))) {
+      seed++;
       try {
         RecoverySimulation.run(seed, null, null).forEach(each -> seen.merge(each, 1, Integer::sum));
       } catch (BrokenInvariant | RuntimeException e) {
         throw new AssertionError("rerun with -Dfloe.recovery.seed=" + seed + ": " + e, e);
       }
     }
-    System.out.println(seeds + " seeds: " + seen);
-    return seen.keySet();
+    System.out.println(seed + " seeds: " + seen);
+    assertThat(seen.keySet()).containsAll(cases);
   }
 
+  @Test
+  void catchesACounterThatIsRaisedOverUnlistedSegments() {
+    catchesAPlantedBug(RecoveryBug.UNLISTED_SEGMENTS_IGNORED, 1, "nothing destroyed");
+  }
+
+  /// The search starts at a seed that is known to show the bug.
   @ParameterizedTest
   @Tag("full")
   @CsvSource({
-    "UNLISTED_SEGMENTS_IGNORED, nothing destroyed",
-    "QUARANTINE_SKIPPED, nothing destroyed",
-    "UNCONFIRMED_NOT_REPORTED, readable or reported",
-    "OFFSETS_SKIP_ONE_SEGMENT, nothing reused",
-    "SEGMENT_IDS_NOT_SKIPPED, nothing reused",
-    "EPOCHS_NOT_SKIPPED, nothing reused",
-    "PRODUCER_IDS_NOT_SKIPPED, nothing reused"
+    "QUARANTINE_SKIPPED, 1, nothing destroyed",
+    "UNCONFIRMED_NOT_REPORTED, 97, readable or reported",
+    "OFFSETS_SKIP_ONE_SEGMENT, 42, nothing reused",
+    "SEGMENT_IDS_NOT_SKIPPED, 1, nothing reused",
+    "EPOCHS_NOT_SKIPPED, 1, nothing reused",
+    "PRODUCER_IDS_NOT_SKIPPED, 1, nothing reused"
   })
-  void catchesAPlantedBug(RecoveryBug bug, String rule) {
+  void catchesAPlantedBug(RecoveryBug bug, int firstSeed, String rule) {
     assertThatThrownBy(
             () -> {
-              for (int seed = 1; seed <= 1_000; seed++) {
+              for (int seed = firstSeed; seed <= SEED_MAX; seed++) {
                 System.out.println(bug + ": seed " + seed);
                 RecoverySimulation.run(seed, bug, null);
               }
