@@ -58,10 +58,10 @@ public final class ClusterAdmin {
     QuorumInfo quorum = RemoteFailures.await(action, admin.describeMetadataQuorum().quorumInfo());
     TreeMap<Integer, ClusterDescription.ClusterNode> nodes = new TreeMap<>();
     for (QuorumInfo.ReplicaState voter : quorum.voters()) {
-      nodes.put(voter.replicaId(), clusterNode(voter, true, addresses));
+      nodes.put(voter.replicaId(), clusterNode(voter, true, addresses, quorum));
     }
     for (QuorumInfo.ReplicaState observer : quorum.observers()) {
-      nodes.put(observer.replicaId(), clusterNode(observer, false, addresses));
+      nodes.put(observer.replicaId(), clusterNode(observer, false, addresses, quorum));
     }
     return new ClusterDescription(
         clusterId,
@@ -72,12 +72,20 @@ public final class ClusterAdmin {
   }
 
   private static ClusterDescription.ClusterNode clusterNode(
-      QuorumInfo.ReplicaState state, boolean isVoter, Map<Integer, String> addresses) {
+      QuorumInfo.ReplicaState state,
+      boolean isVoter,
+      Map<Integer, String> addresses,
+      QuorumInfo quorum) {
+    QuorumInfo.Node node = quorum.nodes().get(state.replicaId());
+    List<RaftVoterEndpoint> endpoints = node == null ? List.of() : node.endpoints();
     return new ClusterDescription.ClusterNode(
         state.replicaId(),
         isVoter,
         addresses.getOrDefault(state.replicaId(), ""),
-        Math.max(-1, state.logEndOffset() - 1));
+        Math.max(-1, state.logEndOffset() - 1),
+        endpoints.stream()
+            .map(each -> each.listener() + "://" + new HostPort(each.host(), each.port()))
+            .toList());
   }
 
   /// Makes an observer of the metadata quorum a voter.

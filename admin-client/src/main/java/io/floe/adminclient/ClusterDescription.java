@@ -14,7 +14,15 @@ public record ClusterDescription(
 
   /// One node.
   ///
-  /// @param kafka `host:port`, or empty when no client can reach it now
+  /// @param kafka `host:port` of the listener that this client uses, or empty when it cannot be
+  ///   reached
   /// @param lastIndex of its metadata log, or -1 when nobody knows
-  public record ClusterNode(int id, boolean isVoter, String kafka, long lastIndex) {}
+  /// @param listeners all its advertised Kafka listeners as `NAME://host:port`; none while it is
+  ///   down
+  public record ClusterNode(
+      int id, boolean isVoter, String kafka, long lastIndex, List<String> listeners) {
+    public ClusterNode {
+      listeners = List.copyOf(listeners);
+    }
+  }
 }

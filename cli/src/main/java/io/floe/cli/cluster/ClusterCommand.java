@@ -104,6 +104,16 @@ public final class ClusterCommand implements Runnable {
                 : Long.toString(Math.max(0, cluster.commitIndex() - node.lastIndex())));
       }
       table.lines().forEach(out::line);
+      if (cluster.nodes().stream().anyMatch(node -> node.listeners().size() > 1)) {
+        TextTable listeners = new TextTable("node", "listeners");
+        for (ClusterNode node : cluster.nodes()) {
+          listeners.row(
+              Integer.toString(node.id()),
+              node.listeners().isEmpty() ? "-" : String.join(",", node.listeners()));
+        }
+        out.line("");
+        listeners.lines().forEach(out::line);
+      }
     }
 
     static void writeJson(StandardOutput out, ClusterDescription cluster) {
@@ -121,6 +131,11 @@ public final class ClusterCommand implements Runnable {
               json.writeBooleanField("voter", node.isVoter());
               json.writeStringField("kafka", node.kafka());
               json.writeNumberField("lastIndex", node.lastIndex());
+              json.writeArrayFieldStart("listeners");
+              for (String listener : node.listeners()) {
+                json.writeString(listener);
+              }
+              json.writeEndArray();
               json.writeEndObject();
             }
             json.writeEndArray();
