@@ -1,6 +1,7 @@
 package io.floe.multijvm.cluster;
 
 import io.floe.actors.node.FreePorts;
+import io.floe.actors.node.HostPort;
 import io.floe.cli.process.Launcher;
 import io.floe.cli.process.NodeProcess;
 import io.floe.multijvm.net.Network;
@@ -48,6 +49,7 @@ public final class TestCluster implements AutoCloseable {
   private final TreeMap<Integer, NodeProcess> nodes = new TreeMap<>();
   private final Set<Integer> paused = new HashSet<>();
   private final List<String> seeds = new ArrayList<>();
+  private volatile @Nullable HostsFile names;
 
   /// @param directory for data and logs; it is there
   public TestCluster(Network network, Path directory, ClusterOptions options) throws IOException {
@@ -116,6 +118,31 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
+  /// From now on nodes bind wildcard addresses and know each other by name, as in Kubernetes. Needs
+  /// a namespace for each node. The caller publishes their addresses in the returned file.
+  public HostsFile useNames() throws IOException {
+    HostsFile hosts = new HostsFile(directory.resolve("hosts"));
+    names = hosts;
+    return hosts;
+  }
+
+  /// Kafka clients are told the IP address, because the test's own JVM has no hosts file.
+  private List<String> namedArguments(int id) {
+    HostPort kafka = HostPort.parse(kafka(id));
+    String namedSeeds =
+        IntStream.rangeClosed(1, options.seedCount())
+            .mapToObj(seed -> HostsFile.name(seed) + ":25520")
+            .collect(Collectors.joining(","));
+    return List.of(
+        "--cluster=0.0.0.0:25520",
+        "--data=0.0.0.0:25521",
+        "--native=0.0.0.0:9093",
+        "--kafka=0.0.0.0:" + kafka.port(),
+        "--seeds=" + namedSeeds,
+        "--set=floe.cluster.advertised-host=" + HostsFile.name(id),
+        "--set=floe.gateway.advertised-host=" + kafka.host());
+  }
+
   /// Starts a node and does not wait.
   ///
   /// @param more arguments for this start
@@ -123,16 +150,24 @@ public final class TestCluster implements AutoCloseable {
     List<String> arguments = new ArrayList<>();
     arguments.addAll(List.of("--data-dir", dataDir(id).toString()));
     arguments.addAll(List.of("--node-id", Integer.toString(id)));
-    arguments.addAll(List.of("--kafka", kafka(id)));
-    arguments.addAll(List.of("--native", nativeClients(id)));
-    arguments.addAll(List.of("--cluster", clusterAddress(id)));
-    arguments.addAll(List.of("--seeds", String.join(",", seeds)));
+    HostsFile hosts = names;
+    if (hosts == null) {
+      arguments.addAll(List.of("--kafka", kafka(id)));
+      arguments.addAll(List.of("--native", nativeClients(id)));
+      arguments.addAll(List.of("--cluster", clusterAddress(id)));
+      arguments.addAll(List.of("--seeds", String.join(",", seeds)));
+    } else {
+      arguments.addAll(namedArguments(id));
+    }
     options
         .settings()
         .forEach((key, value) -> arguments.addAll(List.of("--set", key + "=" + value)));
     arguments.addAll(List.of(more));
     Map<String, String> environment = new HashMap<>();
     List<String> javaOptions = new ArrayList<>(options.javaOptions());
+    if (hosts != null) {
+      javaOptions.add(hosts.javaOption());
+    }
     diskFaults(id)
         .ifPresent(
             file ->

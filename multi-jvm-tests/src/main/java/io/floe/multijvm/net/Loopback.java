@@ -33,6 +33,16 @@ final class Loopback implements Network {
   }
 
   @Override
+  public void renumber(int node) {
+    throw new UnsupportedOperationException(describe());
+  }
+
+  @Override
+  public void mapPort(int node, int outsidePort, int insidePort) {
+    throw new UnsupportedOperationException(describe());
+  }
+
+  @Override
   public void drop(int from, int to) {
     throw new UnsupportedOperationException(describe());
   }

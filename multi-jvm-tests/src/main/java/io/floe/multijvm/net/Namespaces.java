@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,11 @@ final class Namespaces implements Network {
 
   /// What is being lost, by receiver and source address, with the counts of removed rules.
   private final Map<Integer, Map<Integer, Long>> dropping = new TreeMap<>();
+
+  /// The last part of the address of each node whose address has changed.
+  private final Map<Integer, Integer> renumbered = new TreeMap<>();
+
+  private int nextFreeNumber = 101;
 
   private Namespaces(String prefix, String subnet, String hostLink) {
     this.prefix = prefix;
@@ -121,7 +127,37 @@ final class Namespaces implements Network {
       Programs.run("ip", "-n", name, "addr", "add", subnet + node + "/24", "dev", "eth0");
       Programs.run("ip", "-n", name, "link", "set", "eth0", "up");
     }
-    return subnet + node;
+    return subnet + renumbered.getOrDefault(node, node);
+  }
+
+  @Override
+  public void renumber(int node) throws IOException {
+    String old = address(node);
+    String name = Objects.requireNonNull(names.get(node));
+    renumbered.put(node, nextFreeNumber++);
+    Programs.run("ip", "-n", name, "addr", "del", old + "/24", "dev", "eth0");
+    Programs.run("ip", "-n", name, "addr", "add", address(node) + "/24", "dev", "eth0");
+  }
+
+  @Override
+  public void mapPort(int node, int outsidePort, int insidePort) throws IOException {
+    address(node);
+    nft(
+        node,
+        """
+        table ip mapping {
+          chain translate {
+            type nat hook prerouting priority -100;
+            ip saddr %1$s tcp dport %2$d redirect to :%3$d
+          }
+          chain admit {
+            type filter hook input priority 0;
+            ip saddr %1$s ct status dnat accept
+            ip saddr %1$s drop
+          }
+        }
+        """
+            .formatted(address(CLIENTS), outsidePort, insidePort));
   }
 
   @Override

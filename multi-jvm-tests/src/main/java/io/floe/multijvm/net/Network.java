@@ -24,6 +24,13 @@ public interface Network extends AutoCloseable {
   /// command, so that the process keeps its id.
   List<String> enter(int node) throws IOException;
 
+  /// Gives a node another IP address. The old one vanishes, so its connections get no reset.
+  void renumber(int node) throws IOException;
+
+  /// Makes a node reachable for [#CLIENTS] only through one mapped TCP port, as a container is.
+  /// Other nodes cannot use the mapped port.
+  void mapPort(int node, int outsidePort, int insidePort) throws IOException;
+
   /// From now on loses all that `from` sends to `to`. Idempotent.
   void drop(int from, int to) throws IOException;
 
