@@ -18,6 +18,7 @@ import io.floe.cli.output.Terminal;
 import io.floe.cli.process.NodeProcessException;
 import io.floe.cli.records.ConsumeCommand;
 import io.floe.cli.records.ProduceCommand;
+import io.floe.cli.recovery.MetadataCommands;
 import io.floe.cli.segment.SegmentCommand;
 import io.floe.cli.start.StartCommand;
 import io.floe.cli.topic.TopicCommand;
@@ -50,6 +51,7 @@ import picocli.CommandLine.Spec;
       ConfigCommand.class,
       TopicCommand.class,
       ClusterCommand.class,
+      MetadataCommands.class,
       DoctorCommand.class,
       SegmentCommand.class,
       GroupCommand.class,
