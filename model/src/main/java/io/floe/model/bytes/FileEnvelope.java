@@ -49,14 +49,7 @@ public record FileEnvelope(String name, String magic, int version) {
     }
     int found = file[MAGIC_BYTES] & 0xFF;
     if (found != version) {
-      throw new MalformedBytes(
-          "the "
-              + name
-              + " has format version "
-              + found
-              + ", but this release reads version "
-              + version
-              + "; use the release that wrote it");
+      throw new MalformedBytes(new FormatVersion("the " + name, version).unsupported(found));
     }
     return new ByteReader(Arrays.copyOfRange(file, HEAD_BYTES, end));
   }
