@@ -1,13 +1,17 @@
 # Three nodes on one machine, to try out. Build the image first: docker/build
 #
 #   docker compose -f docker/compose.yaml up
-#   floe topic create t --bootstrap 127.0.0.1:19092
 #
-# Clients outside of the containers reach node N at 127.0.0.1:1909(1+N), which is what it tells them.
+# Kafka clients in this network use floe1:9092, and clients on the host 127.0.0.1:19092. Each
+# listener tells its clients the addresses that they can reach.
 x-node: &node
   image: floe:latest
-  # io_uring is not in Docker's default profile; without this line a node falls back to plain file I/O and says so.
-  security_opt: ["seccomp=seccomp.json"]
+  read_only: true
+  # The JVM and the compression libraries write here, and the latter are loaded from here.
+  tmpfs: ["/tmp:exec,mode=1777"]
+  cap_drop: [ALL]
+  # Without this profile io_uring is blocked, and a node falls back to file channels.
+  security_opt: ["no-new-privileges:true", "seccomp=seccomp.json"]
   # For the shared memory of the replication between nodes.
   shm_size: 256m
   ulimits:
@@ -15,28 +19,43 @@ x-node: &node
   stop_grace_period: 15s
   restart: unless-stopped
 
+x-settings: &settings
+  FLOE_SET_CLUSTER_SEEDS: floe1:25520,floe2:25520,floe3:25520
+  # The default listener, --kafka, serves the host. The listener INTERNAL serves other containers.
+  FLOE_SET_GATEWAY_ADVERTISED_HOST: 127.0.0.1
+  FLOE_SET_GATEWAY_LISTENERS_INTERNAL_LISTEN__PORT: "9092"
+
 services:
   floe1:
     <<: *node
     hostname: floe1
-    command: [start, --node-id, "1", --kafka, "0.0.0.0:19092", --cluster, "floe1:25520", --seeds, "floe1:25520,floe2:25520,floe3:25520", --set, floe.gateway.advertised-host=127.0.0.1]
+    command: [start, --node-id, "1", --kafka, "0.0.0.0:19092", --native, "0.0.0.0:9093",
+              --cluster, "floe1:25520", --data, "floe1:25521"]
+    environment:
+      <<: *settings
+      FLOE_SET_GATEWAY_LISTENERS_INTERNAL_ADVERTISED__HOST: floe1
     ports: ["127.0.0.1:19092:19092"]
     volumes: [floe1:/var/lib/floe]
-    healthcheck: { test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/19092"] }
   floe2:
     <<: *node
     hostname: floe2
-    command: [start, --node-id, "2", --kafka, "0.0.0.0:19093", --cluster, "floe2:25520", --seeds, "floe1:25520,floe2:25520,floe3:25520", --set, floe.gateway.advertised-host=127.0.0.1]
+    command: [start, --node-id, "2", --kafka, "0.0.0.0:19093", --native, "0.0.0.0:9093",
+              --cluster, "floe2:25520", --data, "floe2:25521"]
+    environment:
+      <<: *settings
+      FLOE_SET_GATEWAY_LISTENERS_INTERNAL_ADVERTISED__HOST: floe2
     ports: ["127.0.0.1:19093:19093"]
     volumes: [floe2:/var/lib/floe]
-    healthcheck: { test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/19093"] }
   floe3:
     <<: *node
     hostname: floe3
-    command: [start, --node-id, "3", --kafka, "0.0.0.0:19094", --cluster, "floe3:25520", --seeds, "floe1:25520,floe2:25520,floe3:25520", --set, floe.gateway.advertised-host=127.0.0.1]
+    command: [start, --node-id, "3", --kafka, "0.0.0.0:19094", --native, "0.0.0.0:9093",
+              --cluster, "floe3:25520", --data, "floe3:25521"]
+    environment:
+      <<: *settings
+      FLOE_SET_GATEWAY_LISTENERS_INTERNAL_ADVERTISED__HOST: floe3
     ports: ["127.0.0.1:19094:19094"]
     volumes: [floe3:/var/lib/floe]
-    healthcheck: { test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/19094"] }
 
 volumes:
   floe1:
