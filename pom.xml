@@ -265,7 +265,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>@${floe.jvm.options} -Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=${floe.test.jit}</argLine>
+          <argLine>"@${floe.jvm.options}" -Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=${floe.test.jit}</argLine>
           <excludes>
             <exclude>**/*MultiJvmTest.java</exclude>
             <exclude>**/*IT.java</exclude>

@@ -52,7 +52,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>@${floe.jvm.options} -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+          <argLine>"@${floe.jvm.options}" -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
           <!-- Three clusters at once starve their nodes on two cores. -->
           <forkCount>2</forkCount>
           <!-- The longest class of the default suite, CombinedFaults, then starts first. -->
