@@ -59,7 +59,8 @@ final class AdminRulesTest {
     assertRefused(Reason.INVALID_NAME, admin.createTopic(CLIENT, offsets, false));
     assertThat(get(admin.createTopic(Caller.NODE, offsets, false))).isEqualTo(AdminResult.DONE);
 
-    assertRefused(Reason.INVALID_REQUEST, admin.addPartitions(CLIENT, offsets.id(), 2, false));
+    assertRefused(
+        Reason.INVALID_REQUEST, admin.addPartitions(CLIENT, offsets.id(), 2, List.of(), false));
     assertRefused(Reason.INVALID_REQUEST, admin.deleteTopic(CLIENT, offsets.id()));
     PartitionId first = new PartitionId(offsets.id(), 0);
     Map<PartitionId, Long> all = Map.of(first, Admin.HIGH_WATERMARK);
@@ -80,7 +81,7 @@ final class AdminRulesTest {
     assertThat(
             List.of(
                 admin.createTopic(CLIENT, TopicSpec.of("u", 1, 1, Map.of()), true),
-                admin.addPartitions(CLIENT, topic.id(), 2, true),
+                admin.addPartitions(CLIENT, topic.id(), 2, List.of(), true),
                 admin.alterTopic(
                     CLIENT, new TopicChange(topic.id(), TopicChange.ANY_VERSION, updates, 2), true),
                 admin.alterGroupConfigs(CLIENT, "g", updates, true),
@@ -90,7 +91,8 @@ final class AdminRulesTest {
     assertRefused(
         Reason.TOPIC_EXISTS, admin.createTopic(CLIENT, TopicSpec.of("t", 1, 1, Map.of()), true));
     assertRefused(
-        Reason.UNKNOWN_TOPIC, admin.addPartitions(CLIENT, new TopicId(UUID.randomUUID()), 2, true));
+        Reason.UNKNOWN_TOPIC,
+        admin.addPartitions(CLIENT, new TopicId(UUID.randomUUID()), 2, List.of(), true));
 
     assertThat(log.metadata()).isSameAs(before);
     assertThat(log.admin.replication.told).isEmpty();

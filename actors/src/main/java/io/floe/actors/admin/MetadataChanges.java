@@ -25,8 +25,11 @@ import io.floe.model.metadata.TopicConfigNames;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /// Turns admin operations into metadata commands, and validates or proposes them.
 ///
@@ -54,7 +57,8 @@ final class MetadataChanges {
             topic.name(),
             topic.partitions(),
             topic.replicationFactor(),
-            new TreeMap<>(topic.configs()));
+            new TreeMap<>(topic.configs()),
+            MetadataCommand.Placing.SPREAD.preferring(topic.assignment()));
     Refusal refusal =
         topic.isFactorExplicit() ? MinInsyncPolicy.refusal(node.metadata().get(), create) : null;
     return refusal == null ? run(create, validateOnly) : completedStage(result(refusal));
@@ -67,7 +71,8 @@ final class MetadataChanges {
         : run(new MetadataCommand.DeleteTopic(id), false);
   }
 
-  CompletionStage<AdminResult> addPartitions(TopicId id, int total, boolean validateOnly) {
+  CompletionStage<AdminResult> addPartitions(
+      TopicId id, int total, List<List<NodeId>> assignment, boolean validateOnly) {
     TopicRecord topic = node.metadata().get().topic(id);
     if (topic == null) {
       return refused(Reason.UNKNOWN_TOPIC, "there is no such topic");
@@ -80,7 +85,10 @@ final class MetadataChanges {
         ? refused(
             Reason.INVALID_PARTITIONS,
             "the topic has " + now + " partitions; " + total + " are not more")
-        : run(new MetadataCommand.CreatePartitions(id, now, total), validateOnly);
+        : run(
+            new MetadataCommand.CreatePartitions(
+                id, now, total, MetadataCommand.Placing.SPREAD.preferring(assignment)),
+            validateOnly);
   }
 
   CompletionStage<AdminResult> alterTopic(TopicChange change, boolean validateOnly) {
@@ -92,6 +100,27 @@ final class MetadataChanges {
             change.replicationFactor());
     Refusal refusal = MinInsyncPolicy.refusal(node.metadata().get(), alter);
     return refusal == null ? run(alter, validateOnly) : completedStage(result(refusal));
+  }
+
+  CompletionStage<AdminResult> assignReplicas(
+      TopicId id,
+      Map<Integer, List<NodeId>> replicas,
+      @Nullable Integer factor,
+      boolean validateOnly) {
+    var resize =
+        new MetadataCommand.AlterTopicConfigs(id, TopicChange.ANY_VERSION, List.of(), factor);
+    Refusal refusal = MinInsyncPolicy.refusal(node.metadata().get(), resize);
+    return refusal == null
+        ? run(new MetadataCommand.AssignReplicas(id, new TreeMap<>(replicas), factor), validateOnly)
+        : completedStage(result(refusal));
+  }
+
+  CompletionStage<AdminResult> cancelReassignments(TopicId id, Set<Integer> partitions) {
+    return run(new MetadataCommand.CancelReassignments(id, List.copyOf(partitions)), false);
+  }
+
+  CompletionStage<AdminResult> electPreferredLeaders(TopicId id, Set<Integer> partitions) {
+    return run(new MetadataCommand.ElectPreferredLeaders(id, List.copyOf(partitions)), false);
   }
 
   CompletionStage<AdminResult> alterGroupConfigs(
@@ -148,7 +177,10 @@ final class MetadataChanges {
     return switch (command) {
       case MetadataCommand.CreateTopic create -> submitEverywhere(placed(create));
       case MetadataCommand.CreatePartitions create -> submitEverywhere(placed(create));
-      case MetadataCommand.DeleteTopic _ -> submitEverywhere(command);
+      case MetadataCommand.DeleteTopic _,
+          MetadataCommand.AssignReplicas _,
+          MetadataCommand.CancelReassignments _ ->
+          submitEverywhere(command);
       default -> quorum.submit(command);
     };
   }
@@ -177,7 +209,7 @@ final class MetadataChanges {
             create.partitions(),
             create.replicationFactor(),
             create.configs(),
-            MetadataCommand.Placing.avoiding(avoided));
+            MetadataCommand.Placing.avoiding(avoided).preferring(create.placing().assigned()));
   }
 
   private MetadataCommand placed(MetadataCommand.CreatePartitions create) {
@@ -188,7 +220,7 @@ final class MetadataChanges {
             create.id(),
             create.expectedPartitions(),
             create.partitions(),
-            MetadataCommand.Placing.avoiding(avoided));
+            MetadataCommand.Placing.avoiding(avoided).preferring(create.placing().assigned()));
   }
 
   /// The nodes that new partitions avoid if there are enough others. While some nodes are down, the
@@ -220,7 +252,7 @@ final class MetadataChanges {
           case UNKNOWN_NODE -> Reason.UNKNOWN_NODE;
           case CONFLICT -> Reason.CONFLICT;
           case LIMIT_REACHED -> Reason.LIMIT_REACHED;
-          case INVALID_ASSIGNMENT -> Reason.INVALID_REQUEST;
+          case INVALID_ASSIGNMENT -> Reason.INVALID_ASSIGNMENT;
           case NOT_STORED -> Reason.NOT_STORED;
         };
     return new AdminResult.Refused(reason, TopicConfigNames.withSuggestion(refusal.message()));

@@ -123,8 +123,12 @@ public final class NodeAdmin implements Admin {
 
   @Override
   public CompletionStage<AdminResult> addPartitions(
-      Caller caller, TopicId topic, int total, boolean validateOnly) {
-    return changes.addPartitions(topic, total, validateOnly);
+      Caller caller,
+      TopicId topic,
+      int total,
+      List<List<NodeId>> assignment,
+      boolean validateOnly) {
+    return changes.addPartitions(topic, total, assignment, validateOnly);
   }
 
   @Override
@@ -212,6 +216,28 @@ public final class NodeAdmin implements Admin {
   @Override
   public boolean isLagging(Caller caller, SegmentRecord open, NodeId replica) {
     return node.status().get().isLate(open, replica);
+  }
+
+  @Override
+  public CompletionStage<AdminResult> assignReplicas(
+      Caller caller,
+      TopicId topic,
+      Map<Integer, List<NodeId>> replicas,
+      @Nullable Integer replicationFactor,
+      boolean validateOnly) {
+    return changes.assignReplicas(topic, replicas, replicationFactor, validateOnly);
+  }
+
+  @Override
+  public CompletionStage<AdminResult> cancelReassignments(
+      Caller caller, TopicId topic, Set<Integer> partitions) {
+    return changes.cancelReassignments(topic, partitions);
+  }
+
+  @Override
+  public CompletionStage<AdminResult> electPreferredLeaders(
+      Caller caller, TopicId topic, Set<Integer> partitions) {
+    return changes.electPreferredLeaders(topic, partitions);
   }
 
   @Override

@@ -161,7 +161,8 @@ final class Reports {
     return view.isLive(replica.node()) ? Replica.Status.LIVE : Replica.Status.DOWN;
   }
 
-  /// The replicas that repair is about to make, and those that the next rolls will add.
+  /// The replicas that repair is about to make, those that the next rolls will add, and all that an
+  /// unfinished reassignment has to move, even if it cannot proceed now.
   static List<Reassignment> reassignments(LivenessView view) {
     Map<PartitionId, Set<NodeId>> adding = new LinkedHashMap<>();
     Map<PartitionId, Set<NodeId>> removing = new HashMap<>();
@@ -185,6 +186,18 @@ final class Reports {
         }
       }
     }
+    for (TopicRecord topic : view.metadata().topics()) {
+      for (PartitionRecord partition : topic.partitions()) {
+        if (partition.assignment().isReassigning()) {
+          PartitionId id = new PartitionId(topic.id(), partition.index());
+          addMoves(
+              partition,
+              topic.copies(view.metadata().takerCount()),
+              adding.computeIfAbsent(id, _ -> new TreeSet<>()),
+              removing.computeIfAbsent(id, _ -> new TreeSet<>()));
+        }
+      }
+    }
     List<Reassignment> all = new ArrayList<>();
     adding.forEach(
         (id, nodes) ->
@@ -192,5 +205,18 @@ final class Reports {
                 new Reassignment(
                     id, List.copyOf(nodes), List.copyOf(removing.getOrDefault(id, Set.of())))));
     return all;
+  }
+
+  private static void addMoves(
+      PartitionRecord partition, int replicationFactor, Set<NodeId> adding, Set<NodeId> removing) {
+    List<NodeId> preferred = partition.assignment().preferred();
+    for (SegmentRecord segment : partition.chain()) {
+      List<NodeId> holders = segment.holders().stream().map(ReplicaId::node).toList();
+      preferred.stream().filter(node -> !holders.contains(node)).forEach(adding::add);
+      // A shorter assignment leaves room for other nodes.
+      if (preferred.size() >= replicationFactor) {
+        holders.stream().filter(node -> !preferred.contains(node)).forEach(removing::add);
+      }
+    }
   }
 }

@@ -35,8 +35,10 @@ public interface Admin {
   CompletionStage<AdminResult> deleteTopic(Caller caller, TopicId topic);
 
   /// Raises the number of a topic's partitions to `total`. Internal topics cannot grow.
+  ///
+  /// @param assignment the preferred replicas of each new partition; empty for automatic placement
   CompletionStage<AdminResult> addPartitions(
-      Caller caller, TopicId topic, int total, boolean validateOnly);
+      Caller caller, TopicId topic, int total, List<List<NodeId>> assignment, boolean validateOnly);
 
   /// Changes a topic's configs or replication factor, all or nothing.
   CompletionStage<AdminResult> alterTopic(Caller caller, TopicChange change, boolean validateOnly);
@@ -92,8 +94,29 @@ public interface Admin {
   /// replica.
   boolean isLagging(Caller caller, SegmentRecord open, NodeId node);
 
-  /// Lists the partitions whose replicas are being added or moved by repair, draining or a changed
-  /// replication factor.
+  /// Sets the preferred replicas of partitions, all or none. Segments then move in the background.
+  ///
+  /// @param replicas by partition index, the leader first; an empty list restores automatic
+  ///   placement
+  /// @param replicationFactor the topic's from now on; null keeps the present one
+  CompletionStage<AdminResult> assignReplicas(
+      Caller caller,
+      TopicId topic,
+      Map<Integer, List<NodeId>> replicas,
+      @Nullable Integer replicationFactor,
+      boolean validateOnly);
+
+  /// Restores the assignments that partitions had before their unfinished reassignments.
+  CompletionStage<AdminResult> cancelReassignments(
+      Caller caller, TopicId topic, Set<Integer> partitions);
+
+  /// Asks the preferred leaders of partitions to take over now. Completes when the request is
+  /// stored; the metadata shows whether it succeeds.
+  CompletionStage<AdminResult> electPreferredLeaders(
+      Caller caller, TopicId topic, Set<Integer> partitions);
+
+  /// Lists the partitions whose replicas are being added or moved by a reassignment, repair,
+  /// draining or a changed replication factor.
   CompletionStage<List<Reassignment>> reassignments(Caller caller);
 
   /// Plans the moves that would spread leaders and open replicas as evenly as possible.

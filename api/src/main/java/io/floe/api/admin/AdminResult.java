@@ -20,6 +20,7 @@ public sealed interface AdminResult {
     INVALID_PARTITIONS,
     INVALID_REPLICATION_FACTOR,
     INVALID_CONFIG,
+    INVALID_ASSIGNMENT,
     /// The operation is not allowed on its target, or not in the present state of the cluster.
     INVALID_REQUEST,
     TOPIC_EXISTS,

@@ -1,6 +1,8 @@
 package io.floe.api.admin;
 
+import io.floe.model.NodeId;
 import io.floe.model.TopicId;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
@@ -12,15 +14,30 @@ import java.util.UUID;
 ///   if the factor would be lowered below `min.insync.replicas`. A default factor never is, so that
 ///   applications that set only `min.insync.replicas` run on one node
 /// @param configs by Kafka's names
+/// @param assignment the preferred replicas of each partition, the leader first; empty for
+///   automatic placement
 public record TopicSpec(
     TopicId id,
     String name,
     int partitions,
     int replicationFactor,
     boolean isFactorExplicit,
-    Map<String, String> configs) {
+    Map<String, String> configs,
+    List<List<NodeId>> assignment) {
   public TopicSpec {
     configs = Map.copyOf(configs);
+    assignment = assignment.stream().map(List::copyOf).toList();
+  }
+
+  /// A topic that the cluster places.
+  public TopicSpec(
+      TopicId id,
+      String name,
+      int partitions,
+      int replicationFactor,
+      boolean isFactorExplicit,
+      Map<String, String> configs) {
+    this(id, name, partitions, replicationFactor, isFactorExplicit, configs, List.of());
   }
 
   /// A topic with a new id, whose replication factor is a default.
@@ -33,6 +50,12 @@ public record TopicSpec(
 
   /// The same topic with a replication factor that the user chose.
   public TopicSpec withExplicitFactor(int factor) {
-    return new TopicSpec(id, name, partitions, factor, true, configs);
+    return new TopicSpec(id, name, partitions, factor, true, configs, assignment);
+  }
+
+  /// The same topic with preferred replicas.
+  public TopicSpec withAssignment(List<List<NodeId>> replicas) {
+    return new TopicSpec(
+        id, name, partitions, replicationFactor, isFactorExplicit, configs, replicas);
   }
 }

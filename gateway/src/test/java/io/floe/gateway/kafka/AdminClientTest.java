@@ -109,7 +109,7 @@ final class AdminClientTest {
     assertFails(InvalidPartitionsException.class, create(topic("u", 0, 1)));
     assertFails(InvalidReplicationFactorException.class, create(topic("u", 1, 0)));
     assertFails(
-        InvalidReplicaAssignmentException.class, create(new NewTopic("u", Map.of(0, List.of(7)))));
+        InvalidReplicaAssignmentException.class, create(new NewTopic("u", Map.of(0, List.of(9)))));
     assertFails(
         InvalidConfigurationException.class,
         create(topic("u", 1, 1).configs(Map.of("no.such.config", "1"))));
@@ -169,7 +169,7 @@ final class AdminClientTest {
     assertFails(
         InvalidReplicaAssignmentException.class,
         admin
-            .createPartitions(Map.of("t", NewPartitions.increaseTo(6, List.of(List.of(7)))))
+            .createPartitions(Map.of("t", NewPartitions.increaseTo(6, List.of(List.of(9)))))
             .all());
   }
 

@@ -8,7 +8,6 @@ import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.NodeId;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,14 +15,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterPartitionReassignmentsOptions;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
-import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.clients.admin.ReplicaInfo;
@@ -40,10 +37,7 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
 import org.apache.kafka.common.errors.EligibleLeadersNotAvailableException;
-import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
-import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
@@ -168,58 +162,6 @@ final class ClusterAdminTest {
     }
     assertThat(admin.listPartitionReassignments(Set.of(rolled)).reassignments().get())
         .containsOnlyKeys(rolled);
-  }
-
-  /// The same lists for each partition of topic `a`, by their indexes.
-  private KafkaFuture<Void> reassign(List<List<Integer>> replicas) {
-    Map<TopicPartition, Optional<NewPartitionReassignment>> wanted = new HashMap<>();
-    for (int i = 0; i < replicas.size(); i++) {
-      wanted.put(
-          new TopicPartition("a", i), Optional.of(new NewPartitionReassignment(replicas.get(i))));
-    }
-    return admin.alterPartitionReassignments(wanted).all();
-  }
-
-  @Test
-  void reassignmentsChangeTheNumberOfCopies() throws Exception {
-    fixture.log.register(new NodeId(8), "127.0.0.1", 1);
-    fixture.log.create("a", 2, Map.of());
-    reassign(List.of(List.of(7, 8), List.of(8, 7))).get();
-    assertThat(fixture.log.topic("a").replicationFactor()).isEqualTo(2);
-    reassign(List.of(List.of(7, 8), List.of(8, 7))).get();
-    reassign(List.of(List.of(8), List.of(8))).get();
-    assertThat(fixture.log.topic("a").replicationFactor()).isEqualTo(1);
-  }
-
-  @Test
-  void reassignmentsThatCannotBeAreRefused() {
-    fixture.log.create("a", 2, Map.of());
-    fixture.log.register(new NodeId(8), "127.0.0.1", 1);
-    for (List<List<Integer>> replicas :
-        List.of(
-            List.of(List.of(7, 8)), // Not all partitions.
-            List.of(List.of(7, 8), List.of(7)),
-            List.of(List.of(7, 9), List.of(7, 9)),
-            List.of(List.of(7, 7), List.of(7, 7)),
-            // Both are on node 7: places alone are not taken.
-            List.of(List.of(7), List.of(8)))) {
-      assertFails(InvalidReplicaAssignmentException.class, reassign(replicas));
-    }
-    assertFails(
-        NoReassignmentInProgressException.class,
-        admin
-            .alterPartitionReassignments(Map.of(new TopicPartition("a", 0), Optional.empty()))
-            .all());
-    Optional<NewPartitionReassignment> two =
-        Optional.of(new NewPartitionReassignment(List.of(7, 8)));
-    assertFails(
-        InvalidReplicationFactorException.class,
-        admin
-            .alterPartitionReassignments(
-                Map.of(new TopicPartition("a", 0), two, new TopicPartition("a", 1), two),
-                new AlterPartitionReassignmentsOptions().allowReplicationFactorChange(false))
-            .all());
-    assertThat(fixture.log.topic("a").replicationFactor()).isEqualTo(1);
   }
 
   @Test

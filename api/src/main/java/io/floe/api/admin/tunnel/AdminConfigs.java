@@ -26,12 +26,16 @@ public final class AdminConfigs {
   /// topic goes to any node, which during an upgrade may be one that lacks it.
   public static final String UPGRADE_STATUS_OF = "+";
 
+  /// Followed by the name of a topic.
+  public static final String ASSIGNMENT_OF = "floe:assignment:";
+
   // Configs of one broker.
   public static final String VERIFY = "floe.verify";
   public static final String VERIFY_REPORT = "floe.verify.report";
   public static final String MOVES = "floe.moves";
   public static final String FORCE_SEAL = "floe.force.seal";
   public static final String GIVE_UP = "floe.give.up";
+  public static final String UNASSIGN = "floe.unassign";
   public static final String FINALIZE_UPGRADE = "floe.finalize.upgrade";
 
   /// The replication factor of a topic, before it is lowered to the number of nodes. It can be set,

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///                  TOPIC:INDEX:SEGMENT:WRITER:FROM:TO  moves the replica on FROM to TO
 /// floe.force.seal  TOPIC:INDEX:REASON
 /// floe.give.up     TOPIC:INDEX:NODE,…:REASON
+/// floe.unassign    TOPIC:INDEX,… or TOPIC:*
 /// floe.finalize.upgrade  LEVEL
 /// ```
 public sealed interface NodeOperation {
@@ -27,6 +28,7 @@ public sealed interface NodeOperation {
           AdminConfigs.MOVES,
           AdminConfigs.FORCE_SEAL,
           AdminConfigs.GIVE_UP,
+          AdminConfigs.UNASSIGN,
           AdminConfigs.FINALIZE_UPGRADE);
 
   /// The name of the config that carries this operation.
@@ -173,6 +175,35 @@ public sealed interface NodeOperation {
     }
   }
 
+  /// Returns partitions to automatic placement.
+  ///
+  /// @param partitions empty for all of the topic
+  record Unassign(String topic, List<Integer> partitions) implements NodeOperation {
+    private static final String ALL = "*";
+    private static final Pattern FORM = Pattern.compile("([^:]+):(\\*|\\d{1,9}(?:,\\d{1,9})*+)");
+
+    public Unassign {
+      partitions = List.copyOf(partitions);
+    }
+
+    @Override
+    public String config() {
+      return AdminConfigs.UNASSIGN;
+    }
+
+    @Override
+    public String encode() {
+      return topic + ":" + (partitions.isEmpty() ? ALL : ReportCodec.list(partitions));
+    }
+
+    private static Unassign decode(String value) {
+      Matcher form = match(FORM, value, AdminConfigs.UNASSIGN, "TOPIC:INDEX,… or TOPIC:*");
+      String list = form.group(2);
+      return new Unassign(
+          form.group(1), list.equals(ALL) ? List.of() : ReportCodec.items(list, Integer::valueOf));
+    }
+  }
+
   /// Decodes the value of one of the [#CONFIGS].
   ///
   /// Errors: `IllegalArgumentException`, whose message names the expected form.
@@ -183,6 +214,7 @@ public sealed interface NodeOperation {
       case AdminConfigs.FORCE_SEAL -> ForceSeal.decode(value);
       case AdminConfigs.GIVE_UP -> GiveUp.decode(value);
       case AdminConfigs.FINALIZE_UPGRADE -> FinalizeUpgrade.decode(value);
+      case AdminConfigs.UNASSIGN -> Unassign.decode(value);
       default -> throw new IllegalArgumentException(config + " is not an admin operation");
     };
   }

@@ -5,6 +5,7 @@ import io.floe.api.admin.ClusterHealth.Finding;
 import io.floe.api.admin.MetadataBackup;
 import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.PlannedMove;
+import io.floe.api.admin.PreferredReplicas;
 import io.floe.api.admin.ReplicaCheck;
 import io.floe.api.admin.TopicSegments;
 import io.floe.api.admin.TopicSegments.Gap;
@@ -17,6 +18,7 @@ import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
@@ -49,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 ///                      | gap TAB index TAB segment TAB from TAB to TAB reason LF }
 /// broker +NODE         level TAB level TAB target level LF
 ///                      { change TAB text LF | node TAB id TAB lowest TAB highest TAB obstacle LF }
+/// floe:assignment:TOPIC  { index TAB preferred node,… TAB reassigning|assigned LF }
 /// floe.verify.report   { run TAB token TAB done|running TAB total TAB checked TAB bytes TAB
 ///                        open segments TAB unhealthy LF
 ///                      | copy TAB token TAB topic TAB index TAB segment TAB base TAB end TAB
@@ -357,6 +360,34 @@ public final class ReportCodec {
             Integer.parseInt(run[6]),
             found,
             Integer.parseInt(run[7]));
+  }
+
+  /// Lists the partitions that have preferred replicas.
+  public static String encodeAssignments(TopicRecord topic) {
+    StringBuilder text = new StringBuilder();
+    for (PartitionRecord partition : topic.partitions()) {
+      ReplicaAssignment assignment = partition.assignment();
+      if (!assignment.isAutomatic()) {
+        String state = assignment.isReassigning() ? "reassigning" : "assigned";
+        text.append(line(partition.index(), list(assignment.preferred()), state));
+      }
+    }
+    return text.toString();
+  }
+
+  /// By partition index.
+  public static Map<Integer, PreferredReplicas> decodeAssignments(String text) {
+    Map<Integer, PreferredReplicas> assignments = new TreeMap<>();
+    for (String[] field : lines(text)) {
+      if (field.length != 3) {
+        throw unknown(field);
+      }
+      assignments.put(
+          Integer.valueOf(field[0]),
+          new PreferredReplicas(
+              items(field[1], ReportCodec::node), field[2].equals("reassigning")));
+    }
+    return assignments;
   }
 
   /// The value of [AdminConfigs#DAMAGED_SEGMENTS]: a list of descriptions, separated by `; `.

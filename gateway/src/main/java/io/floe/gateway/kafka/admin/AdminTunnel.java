@@ -69,6 +69,11 @@ final class AdminTunnel {
           .segments(caller, name.substring(AdminConfigs.SEGMENTS_OF.length()))
           .thenApply(segments -> segments.map(ReportCodec::encodeSegments));
     }
+    if (name.startsWith(AdminConfigs.ASSIGNMENT_OF)) {
+      TopicRecord topic = log.metadata().topic(name.substring(AdminConfigs.ASSIGNMENT_OF.length()));
+      return CompletableFuture.completedStage(
+          Optional.ofNullable(topic).map(ReportCodec::encodeAssignments));
+    }
     return switch (name) {
       case AdminConfigs.DOCTOR ->
           admin.health(caller).thenApply(ReportCodec::encodeHealth).thenApply(Optional::of);
@@ -131,6 +136,8 @@ final class AdminTunnel {
                   from == null || to == null
                       ? admin.moveLeader(caller, id, segment, writer, validateOnly)
                       : admin.moveReplica(caller, id, segment, from, to, validateOnly));
+      case NodeOperation.Unassign(var topic, var partitions) ->
+          onTopic(topic, id -> unassign(caller, id, partitions, validateOnly));
       case NodeOperation.ForceSeal(var partition, var reason) ->
           onPartition(partition, id -> validateOnly ? valid : admin.forceSeal(caller, id, reason));
       case NodeOperation.FinalizeUpgrade(int level) ->
@@ -140,6 +147,18 @@ final class AdminTunnel {
               partition,
               id -> validateOnly ? valid : admin.giveUp(caller, id, Set.copyOf(lost), reason));
     };
+  }
+
+  /// @param partitions empty for all
+  private CompletionStage<AdminResult> unassign(
+      Caller caller, TopicId id, List<Integer> partitions, boolean validateOnly) {
+    TopicRecord topic = log.metadata().topic(id);
+    Map<Integer, List<NodeId>> automatic = new LinkedHashMap<>();
+    partitions.forEach(index -> automatic.put(index, List.of()));
+    if (partitions.isEmpty() && topic != null) {
+      topic.partitions().forEach(partition -> automatic.put(partition.index(), List.of()));
+    }
+    return admin.assignReplicas(caller, id, automatic, null, validateOnly);
   }
 
   private CompletionStage<AdminResult> verify(

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 /// | DescribeQuorum | who leads, votes and observes |
 /// | AddRaftVoter | an observer becomes a voter; the directory id does not count |
 /// | UnregisterBroker | a node leaves for good |
-/// | AlterPartitionReassignments of `__cluster_metadata`-0 | the first replica becomes the leader; of topics: [ReplicationFactorRequests] |
+/// | AlterPartitionReassignments of `__cluster_metadata`-0 | the first replica becomes the leader; of topics: [ReassignmentRequests] |
 ///
 /// Thread-safety: any thread.
 public final class ClusterRequests {
@@ -60,11 +60,13 @@ public final class ClusterRequests {
   private final MetadataView log;
   private final Admin admin;
   private final ReplicationFactorRequests factors;
+  private final ReassignmentRequests reassignments;
 
   public ClusterRequests(MetadataView log, Admin admin) {
     this.log = log;
     this.admin = admin;
     factors = new ReplicationFactorRequests(log, admin);
+    reassignments = new ReassignmentRequests(log, admin);
   }
 
   public void describe(Call<DescribeQuorumRequest> call) {
@@ -181,7 +183,11 @@ public final class ClusterRequests {
       }
     }
     if (metadata == null) {
-      factors.alter(call);
+      if (ManualAssignments.levelProblem(log.metadata()) == null) {
+        reassignments.alter(call);
+      } else {
+        factors.alter(call);
+      }
       return;
     }
     NodeId target = node(metadata.replicas().getFirst());

@@ -3,11 +3,16 @@ package io.floe.gateway.kafka.admin;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.Reassignment;
 import io.floe.api.log.MetadataView;
+import io.floe.gateway.kafka.protocol.AdminTimeouts;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
 import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitionsCollection;
@@ -38,18 +44,25 @@ import org.jspecify.annotations.Nullable;
 
 /// ElectLeaders and ListPartitionReassignments, as far as they mean something here.
 ///
-/// The preferred leader of a partition is its first replica, which here is always the node that
-/// writes it: while it does, no election is needed, and while it does not, the cluster is already
-/// about to find another writer. An unclean election is never made on request: what could be lost
-/// by it needs an operator's word about one segment (`floe cluster force-seal`).
+/// The preferred leader of a partition is its first replica: the first node of its assignment or,
+/// with automatic placement, always its writer. A partition without a writer is not elected for,
+/// because the cluster is already about to find one. An unclean election is never made on request:
+/// what could be lost by it needs an operator's word about one segment (`floe cluster force-seal`).
 ///
-/// Reassignments are the replicas that repairs, drains and rack moves are making or about to make,
-/// and those that partitions get as their open segments are rolled for more.
+/// Reassignments are those that users started, the replicas that repairs, drains and rack moves are
+/// making or about to make, and those that partitions get as their open segments are rolled for
+/// more.
 ///
 /// Thread-safety: stateless.
 public final class PartitionAdminRequests {
   /// First version that says which kind of election is wanted, and has an error for all.
   private static final short ELECTION_TYPE_SINCE = 1;
+
+  /// Below the 30 s after which most clients give up on a request.
+  private static final int ELECTION_MILLIS_MAX = 20_000;
+
+  private static final Executor LATER =
+      CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
 
   private final MetadataView log;
   private final Admin admin;
@@ -79,9 +92,35 @@ public final class PartitionAdminRequests {
       return;
     }
     TopicPartitionsCollection wanted = call.request().data().topicPartitions();
-    List<ReplicaElectionResult> results =
-        wanted == null ? electAll(type) : elect(type, asked(wanted));
-    call.answer(new ElectLeadersResponse(0, Errors.NONE.code(), results, call.version()));
+    MetadataState state = log.metadata();
+    List<CompletableFuture<ReplicaElectionResult>> results = new ArrayList<>();
+    (wanted == null ? all(state) : asked(wanted))
+        .forEach((name, indexes) -> results.add(elect(call, type, state, name, indexes)));
+    call.answerWhenAll(
+        results,
+        all ->
+            new ElectLeadersResponse(
+                0, Errors.NONE.code(), wanted == null ? needed(all) : all, call.version()));
+  }
+
+  private static Map<String, Set<Integer>> all(MetadataState state) {
+    Map<String, Set<Integer>> all = new LinkedHashMap<>();
+    for (TopicRecord topic : state.topics()) {
+      Set<Integer> indexes = new TreeSet<>();
+      topic.partitions().forEach(partition -> indexes.add(partition.index()));
+      all.put(topic.name(), indexes);
+    }
+    return all;
+  }
+
+  /// As in Kafka, a request for all partitions does not list those that needed no election.
+  private static List<ReplicaElectionResult> needed(List<ReplicaElectionResult> results) {
+    for (ReplicaElectionResult topic : results) {
+      topic
+          .partitionResult()
+          .removeIf(each -> each.errorCode() == Errors.ELECTION_NOT_NEEDED.code());
+    }
+    return results.stream().filter(topic -> !topic.partitionResult().isEmpty()).toList();
   }
 
   /// Each partition once, in the order of the request.
@@ -93,39 +132,62 @@ public final class PartitionAdminRequests {
     return asked;
   }
 
-  private List<ReplicaElectionResult> elect(ElectionType type, Map<String, Set<Integer>> asked) {
-    MetadataState state = log.metadata();
-    List<ReplicaElectionResult> results = new ArrayList<>();
-    asked.forEach(
-        (name, indexes) -> {
-          ReplicaElectionResult result = new ReplicaElectionResult().setTopic(name);
-          TopicRecord topic = state.topic(name);
-          for (int index : indexes) {
-            PartitionRecord partition = topic == null ? null : topic.partition(index);
-            result.partitionResult().add(result(index, elect(state, type, partition)));
-          }
-          results.add(result);
-        });
-    return results;
-  }
-
-  /// As Kafka: of all partitions only those are told of that there is something to tell.
-  private List<ReplicaElectionResult> electAll(ElectionType type) {
-    MetadataState state = log.metadata();
-    List<ReplicaElectionResult> results = new ArrayList<>();
-    for (TopicRecord topic : state.topics()) {
-      ReplicaElectionResult result = new ReplicaElectionResult().setTopic(topic.name());
-      for (PartitionRecord partition : topic.partitions()) {
-        ApiError outcome = elect(state, type, partition);
-        if (outcome.error() != Errors.ELECTION_NOT_NEEDED) {
-          result.partitionResult().add(result(partition.index(), outcome));
-        }
-      }
-      if (!result.partitionResult().isEmpty()) {
-        results.add(result);
+  private CompletableFuture<ReplicaElectionResult> elect(
+      Call<ElectLeadersRequest> call,
+      ElectionType type,
+      MetadataState state,
+      String name,
+      Set<Integer> indexes) {
+    TopicRecord topic = state.topic(name);
+    ReplicaElectionResult result = new ReplicaElectionResult().setTopic(name);
+    Set<Integer> due = new TreeSet<>();
+    for (int index : indexes) {
+      ApiError problem = problem(state, type, topic == null ? null : topic.partition(index));
+      if (problem == null) {
+        due.add(index);
+      } else {
+        result.partitionResult().add(result(index, problem));
       }
     }
-    return results;
+    if (topic == null || due.isEmpty()) {
+      return CompletableFuture.completedFuture(result);
+    }
+    int waitMillis =
+        Math.min(AdminTimeouts.waitMillis(call.request().data().timeoutMs()), ELECTION_MILLIS_MAX);
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
+    return Outcomes.await(
+            waitMillis, () -> admin.electPreferredLeaders(call.caller(), topic.id(), due))
+        .thenCompose(
+            stored ->
+                stored.isFailure()
+                    ? CompletableFuture.completedFuture(stored)
+                    : awaitElected(topic.id(), due, deadlineNanos))
+        .thenApply(
+            failure -> {
+              for (int index : due) {
+                boolean isElected = isElected(new PartitionId(topic.id(), index));
+                result.partitionResult().add(result(index, isElected ? ApiError.NONE : failure));
+              }
+              return result;
+            });
+  }
+
+  /// Completes with the error for partitions whose preferred leader has not taken over by then.
+  private CompletableFuture<ApiError> awaitElected(
+      TopicId topic, Set<Integer> due, long deadlineNanos) {
+    if (System.nanoTime() - deadlineNanos >= 0
+        || due.stream().allMatch(index -> isElected(new PartitionId(topic, index)))) {
+      return Outcomes.refused(
+          Errors.PREFERRED_LEADER_NOT_AVAILABLE,
+          "the preferred leader has not caught up yet; it takes over as soon as it has");
+    }
+    return CompletableFuture.supplyAsync(() -> awaitElected(topic, due, deadlineNanos), LATER)
+        .thenCompose(next -> next);
+  }
+
+  private boolean isElected(PartitionId id) {
+    PartitionRecord partition = log.metadata().partition(id);
+    return partition != null && partition.assignment().rank(partition.last().writer().node()) == 0;
   }
 
   private static PartitionResult result(int index, ApiError outcome) {
@@ -135,14 +197,26 @@ public final class PartitionAdminRequests {
         .setErrorMessage(outcome.message());
   }
 
-  private ApiError elect(
+  /// Says why no election is held, or returns null.
+  private @Nullable ApiError problem(
       MetadataState state, ElectionType type, @Nullable PartitionRecord partition) {
     if (partition == null) {
       return new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such partition");
     }
-    if (Topology.leader(log, state, partition) != null) {
-      return new ApiError(
-          Errors.ELECTION_NOT_NEEDED, "the partition has a leader, and the preferred one");
+    NodeRecord leader = Topology.leader(log, state, partition);
+    if (leader != null) {
+      ReplicaAssignment assignment = partition.assignment();
+      if (type == ElectionType.UNCLEAN
+          || assignment.isAutomatic()
+          || assignment.rank(leader.id()) == 0) {
+        return new ApiError(Errors.ELECTION_NOT_NEEDED, "the partition needs no other leader");
+      }
+      NodeId first = assignment.preferred().getFirst();
+      NodeRecord node = state.node(first);
+      return node != null && !node.isDraining() && log.isLive(first)
+          ? null
+          : new ApiError(
+              Errors.PREFERRED_LEADER_NOT_AVAILABLE, "node " + first + " is down or draining");
     }
     return type == ElectionType.PREFERRED
         ? new ApiError(
@@ -177,7 +251,7 @@ public final class PartitionAdminRequests {
         byTopic
             .computeIfAbsent(topic.name(), name -> new OngoingTopicReassignment().setName(name))
             .partitions()
-            .add(reassignment(partition, each));
+            .add(reassignment(state, partition, each));
       }
     }
     call.answer(
@@ -192,10 +266,10 @@ public final class PartitionAdminRequests {
   }
 
   private static OngoingPartitionReassignment reassignment(
-      PartitionRecord partition, Reassignment moves) {
+      MetadataState state, PartitionRecord partition, Reassignment moves) {
     List<Integer> adding = moves.adding().stream().map(NodeId::value).toList();
     List<Integer> removing = moves.removing().stream().map(NodeId::value).toList();
-    List<Integer> replicas = new ArrayList<>(Topology.replicas(partition));
+    List<Integer> replicas = new ArrayList<>(Topology.assignedReplicas(state, partition));
     Set<Integer> listed = new HashSet<>(replicas);
     adding.stream().filter(listed::add).forEach(replicas::add);
     removing.stream().filter(listed::add).forEach(replicas::add);

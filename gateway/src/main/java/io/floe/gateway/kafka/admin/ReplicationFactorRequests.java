@@ -29,8 +29,8 @@ import org.apache.kafka.common.requests.AlterPartitionReassignmentsResponse;
 import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 
-/// AlterPartitionReassignments of topics: Kafka's way to change how many replicas their partitions
-/// have, as `kafka-reassign-partitions` does it.
+/// AlterPartitionReassignments of topics at feature level 1, which stores no assignments: Kafka's
+/// way to change how many replicas their partitions have, as `kafka-reassign-partitions` does it.
 ///
 /// The lists of replicas say a number and places. Here the number is a setting of the topic, so the
 /// lists of all its partitions must agree on it, and the places are the cluster's own choice. A
@@ -122,7 +122,8 @@ final class ReplicationFactorRequests {
               "the topic has "
                   + factor
                   + " replicas of each partition already, and the cluster places them itself: 'floe"
-                  + " cluster rebalance' and 'floe cluster drain' move them")
+                  + " cluster rebalance' and 'floe cluster drain' move them; "
+                  + ManualAssignments.levelProblem(state))
           : CompletableFuture.completedFuture(ApiError.NONE);
     }
     TopicChange change = new TopicChange(topic.id(), TopicChange.ANY_VERSION, List.of(), factor);

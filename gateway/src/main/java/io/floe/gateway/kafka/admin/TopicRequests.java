@@ -11,6 +11,7 @@ import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.gateway.settings.GatewaySettings;
+import io.floe.model.NodeId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicConfig;
@@ -200,11 +201,9 @@ public final class TopicRequests {
               + settings.topicNameLengthMax()
               + " are allowed");
     }
-    if (!topic.assignments().isEmpty()) {
-      return new ApiError(
-          Errors.INVALID_REPLICA_ASSIGNMENT,
-          "replicas cannot be assigned by hand: give a number of partitions and replicas, the"
-              + " cluster places them");
+    ApiError assignment = ManualAssignments.problem(log.metadata(), topic);
+    if (assignment != null) {
+      return assignment;
     }
     for (CreatableTopicConfig config : topic.configs()) {
       if (config.value() == null) {
@@ -222,7 +221,7 @@ public final class TopicRequests {
       return problem;
     }
     // Metadata shows the lowered factor of the topic that is copied.
-    int requested = topic.replicationFactor();
+    int requested = replicationFactor(topic);
     return requested == DEFAULT || requested == factor || requested == lowered(factor)
         ? null
         : new ApiError(
@@ -240,6 +239,13 @@ public final class TopicRequests {
     return values;
   }
 
+  /// The replication factor that a request gives, as a number or by its assignment.
+  private static int replicationFactor(CreatableTopic topic) {
+    return topic.assignments().isEmpty()
+        ? topic.replicationFactor()
+        : topic.assignments().iterator().next().brokerIds().size();
+  }
+
   private int lowered(int replicationFactor) {
     return Math.max(1, Math.min(replicationFactor, log.metadata().takerCount()));
   }
@@ -248,17 +254,19 @@ public final class TopicRequests {
     Map<String, String> configs = new HashMap<>();
     topic.configs().forEach(config -> configs.put(config.name(), config.value()));
     configs.keySet().removeIf(TopicStatusConfigs::contains);
-    int partitions =
-        topic.numPartitions() == DEFAULT ? settings.defaultPartitions() : topic.numPartitions();
+    List<List<NodeId>> assignment = ManualAssignments.of(topic);
+    int requested = assignment.isEmpty() ? topic.numPartitions() : assignment.size();
+    int partitions = requested == DEFAULT ? settings.defaultPartitions() : requested;
     TopicSpec spec =
-        TopicSpec.of(topic.name(), partitions, settings.defaultReplicationFactor(), configs);
+        TopicSpec.of(topic.name(), partitions, settings.defaultReplicationFactor(), configs)
+            .withAssignment(assignment);
     Integer factor = TopicStatusConfigs.replicationFactor(values(topic));
     if (factor != null) {
       return spec.withExplicitFactor(factor);
     }
-    return topic.replicationFactor() == DEFAULT
+    return replicationFactor(topic) == DEFAULT
         ? spec
-        : spec.withExplicitFactor(topic.replicationFactor());
+        : spec.withExplicitFactor(replicationFactor(topic));
   }
 
   private static CreatableTopicResult result(CreatableTopic topic, ApiError error) {
@@ -405,16 +413,20 @@ public final class TopicRequests {
     if (topic == null) {
       return refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such topic");
     }
-    if (wanted.assignments() != null && !wanted.assignments().isEmpty()) {
-      return refused(
-          Errors.INVALID_REPLICA_ASSIGNMENT,
-          "replicas cannot be assigned by hand: the cluster places them");
+    ApiError problem = ManualAssignments.problem(log.metadata(), wanted, topic.partitions().size());
+    if (problem != null) {
+      return CompletableFuture.completedFuture(problem);
     }
     var request = call.request().data();
     return Outcomes.await(
         request.timeoutMs(),
         () ->
-            admin.addPartitions(call.caller(), topic.id(), wanted.count(), request.validateOnly()));
+            admin.addPartitions(
+                call.caller(),
+                topic.id(),
+                wanted.count(),
+                ManualAssignments.of(wanted),
+                request.validateOnly()));
   }
 
   private static <T> Set<String> duplicates(Iterable<T> items, Function<T, String> name) {

@@ -50,6 +50,7 @@ public final class KafkaErrors {
       // Someone else changed it meanwhile; the same request may succeed now.
       case CONFLICT -> Errors.REQUEST_TIMED_OUT;
       case LIMIT_REACHED -> Errors.POLICY_VIOLATION;
+      case INVALID_ASSIGNMENT -> Errors.INVALID_REPLICA_ASSIGNMENT;
       case NOT_STORED -> Errors.KAFKA_STORAGE_ERROR;
     };
   }

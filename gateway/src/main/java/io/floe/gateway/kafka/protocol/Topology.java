@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The cluster as Kafka's clients understand it: a partition's leader is the writer of its open
 /// segment, its leader epoch is that segment's epoch, its replicas are the stores of that segment,
-/// writer first, and a node for each copy that is missing.
+/// writer first, and a node for each copy that is missing. Preferred replicas come before all
+/// others, in their order, as an assignment does in Kafka.
 ///
 /// Thread-safety: stateless.
 public final class Topology {
@@ -84,6 +85,25 @@ public final class Topology {
         .toList();
   }
 
+  /// The preferred nodes, then the other replicas of the open segment. A preferred node that has
+  /// drained is left out, or the partition would count as under-replicated until it is removed.
+  public static List<Integer> assignedReplicas(MetadataState state, PartitionRecord partition) {
+    List<Integer> holders = replicas(partition);
+    if (partition.assignment().isAutomatic()) {
+      return holders;
+    }
+    Stream<Integer> preferred =
+        partition.assignment().preferred().stream()
+            .filter(id -> holders.contains(id.value()) || isTaker(state, id))
+            .map(NodeId::value);
+    return Stream.concat(preferred, holders.stream()).distinct().toList();
+  }
+
+  private static boolean isTaker(MetadataState state, NodeId id) {
+    NodeRecord node = state.node(id);
+    return node != null && !node.isDraining();
+  }
+
   /// Replicas whose node seems to be down, is not registered, or is with another store.
   static List<Integer> offlineReplicas(
       MetadataView log, MetadataState state, PartitionRecord partition) {
@@ -116,13 +136,19 @@ public final class Topology {
         MetadataState state,
         TopicRecord topic,
         PartitionRecord partition) {
-      List<Integer> all = replicas(partition);
-      List<Integer> offline = offlineReplicas(log, state, partition);
+      List<Integer> holders = replicas(partition);
+      List<Integer> all = assignedReplicas(state, partition);
+      List<Integer> offline =
+          Stream.concat(
+                  offlineReplicas(log, state, partition).stream(),
+                  all.stream().filter(id -> !holders.contains(id) && !log.isLive(new NodeId(id))))
+              .toList();
       List<Integer> inSync =
           all.stream()
               .filter(
                   id ->
-                      !offline.contains(id)
+                      holders.contains(id)
+                          && !offline.contains(id)
                           && !isLate(caller, admin, partition.last(), new NodeId(id)))
               .toList();
       int missing = topic.copies(state.takerCount()) - all.size();
