@@ -62,6 +62,7 @@ public enum ClusterFault {
   READ_BELOW_THE_LOG_START,
   LAGGARD,
   NODE_DRAINED,
+  PARTITION_REASSIGNED,
   WRITER_FENCED,
   WRITER_RESIGNED,
   QUORUM_STALLED,
@@ -116,6 +117,9 @@ public enum ClusterFault {
         .filter(
             fault -> special == ClusterSimulation.Special.WRITTEN || fault != ACKED_LOST_BY_A_COPY)
         .filter(fault -> special == ClusterSimulation.Special.DRAINS || fault != NODE_DRAINED)
+        .filter(
+            fault ->
+                special == ClusterSimulation.Special.ASSIGNMENTS || fault != PARTITION_REASSIGNED)
         .toArray(ClusterFault[]::new);
   }
 

@@ -9,6 +9,7 @@ import io.floe.consensus.replication.core.WriterState;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
@@ -43,6 +44,7 @@ public final class ClusterSimulation {
   static final TopicId TOPIC = new TopicId(new UUID(1, 1));
 
   private final Plan plan;
+  private final Reassigner reassigner;
   final World<ClusterFault> world;
   final ClusterHistory history;
   final List<SimulatedHost> nodes = new ArrayList<>();
@@ -94,6 +96,9 @@ public final class ClusterSimulation {
 
     /// Nodes are emptied one after the other, and take copies again before they are, or after.
     DRAINS,
+    /// An operator assigns one to three replicas by hand, changes the assignments and drains nodes.
+    /// After the faults end, every segment and the writer must be where they were assigned.
+    ASSIGNMENTS,
     /// Producers send their next batches to a new writer while earlier ones wait at the old one.
     MOVING_PRODUCERS
   }
@@ -113,12 +118,18 @@ public final class ClusterSimulation {
   ClusterSimulation(
       Plan plan, @Nullable Consumer<String> story, @Nullable Consumer<String> traceLines) {
     this.plan = plan;
-    replicationFactor = plan.special() == Special.SINGLE_REPLICA ? 1 : 3;
+    replicationFactor =
+        switch (plan.special()) {
+          case SINGLE_REPLICA -> 1;
+          case ASSIGNMENTS -> 1 + Math.floorMod(plan.seed(), 3);
+          default -> 3;
+        };
     world = new World<>(plan.seed(), ClusterFault.class, story);
     history = new ClusterHistory(world, new SegmentTraceWriter(traceLines));
     int count = 3 + world.below(3);
     network = new ClusterNetwork(world, nodes, count);
     log = new MetadataLog(world, history, nodes, plan.bug());
+    reassigner = new Reassigner(world, log, TOPIC);
     boolean hasRacks = world.below(2) == 0;
     for (int id = 1; id <= count; id++) {
       String rack = hasRacks ? "rack-" + id % RACKS : null;
@@ -198,9 +209,21 @@ public final class ClusterSimulation {
     while (!nodes.stream().allMatch(SimulatedHost::isServing)) {
       step();
     }
+    List<List<NodeId>> assigned = new ArrayList<>();
+    if (plan.special() == Special.ASSIGNMENTS) {
+      must(MetadataCommand.RaiseFeatureLevel.supportedByAll(log.newest(), FeatureLevel.HIGHEST));
+      while (assigned.size() < PARTITIONS) {
+        assigned.add(reassigner.draw(replicationFactor));
+      }
+    }
     must(
         new MetadataCommand.CreateTopic(
-            TOPIC, "simulated", PARTITIONS, replicationFactor, new TreeMap<String, String>()));
+            TOPIC,
+            "simulated",
+            PARTITIONS,
+            replicationFactor,
+            new TreeMap<String, String>(),
+            MetadataCommand.Placing.SPREAD.preferring(assigned)));
     for (int index = 0; index < PARTITIONS; index++) {
       addClients(new PartitionId(TOPIC, index));
     }
@@ -296,6 +319,12 @@ public final class ClusterSimulation {
       moveUnheard();
     }
     if (plan.special() == Special.DRAINS && world.strikes(150)) {
+      drainAnother();
+    }
+    if (plan.special() == Special.ASSIGNMENTS && world.strikes(250)) {
+      reassigner.act();
+    }
+    if (plan.special() == Special.ASSIGNMENTS && world.strikes(1_000)) {
       drainAnother();
     }
     if (plan.special() == Special.TRIMS && world.strikes(30)) {
@@ -617,6 +646,6 @@ public final class ClusterSimulation {
         }
       }
     }
-    return "";
+    return Reassigner.misplacement(partition);
   }
 }

@@ -40,14 +40,14 @@ import org.jspecify.annotations.Nullable;
 /// `--bug NAME` (see [PlantedBug], [RaftBug], [ClusterBug]), `--trace FILE` (of `--raft --seed N`:
 /// what the members did, of `--cluster --seed N`: what was done with the first partition, for
 /// `./floe dev spec trace FILE`), `--trims`, `--forced-seals`, `--written`, `--single-replica`,
-/// `--uninformed-writers`, `--moving-producers`, `--drains` (of `--cluster`, see
+/// `--uninformed-writers`, `--moving-producers`, `--drains`, `--assignments` (of `--cluster`, see
 /// [ClusterSimulation.Special]), `--quiet`.
 public final class SimulationCommand {
   private static final String USAGE =
       "usage: [--raft | --cluster] --seed N | --seeds A..B [--steps N] [--crash-at N] [--bug NAME]"
           + " [--trace FILE] [--quiet]"
           + " [--trims | --forced-seals | --written | --uninformed-writers | --drains"
-          + " | --single-replica | --moving-producers]";
+          + " | --single-replica | --assignments | --moving-producers]";
 
   /// So many seeds must have gone through everything.
   private static final int SEEDS_OF_A_SET = 100;
@@ -128,6 +128,10 @@ public final class SimulationCommand {
         beSpecial(ClusterSimulation.Special.DRAINS);
         continue;
       }
+      if (option.equals("--assignments")) {
+        beSpecial(ClusterSimulation.Special.ASSIGNMENTS);
+        continue;
+      }
       if (option.equals("--moving-producers")) {
         beSpecial(ClusterSimulation.Special.MOVING_PRODUCERS);
         continue;
@@ -177,6 +181,7 @@ public final class SimulationCommand {
     boolean isSpecified =
         special != ClusterSimulation.Special.FORCED_SEALS
             && special != ClusterSimulation.Special.DRAINS
+            && special != ClusterSimulation.Special.ASSIGNMENTS
             && special != ClusterSimulation.Special.SINGLE_REPLICA
             && special != ClusterSimulation.Special.WRITTEN;
     if (!isSpecified && traceFile != null) {
@@ -262,6 +267,7 @@ public final class SimulationCommand {
       case WRITTEN -> "--cluster --written ";
       case UNINFORMED_WRITERS -> "--cluster --uninformed-writers ";
       case DRAINS -> "--cluster --drains ";
+      case ASSIGNMENTS -> "--cluster --assignments ";
       case MOVING_PRODUCERS -> "--cluster --moving-producers ";
     };
   }

@@ -116,6 +116,7 @@ class ClusterSimulationTest {
         "FORCED_SEALS",
         "UNINFORMED_WRITERS",
         "DRAINS",
+        "ASSIGNMENTS",
         "MOVING_PRODUCERS",
         "SINGLE_REPLICA"
       })
