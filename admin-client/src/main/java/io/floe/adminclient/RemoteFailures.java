@@ -9,6 +9,7 @@ import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidPartitionsException;
+import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.InvalidTopicException;
@@ -90,6 +91,7 @@ final class RemoteFailures {
       case InvalidTopicException e -> Kind.INVALID;
       case InvalidPartitionsException e -> Kind.INVALID;
       case InvalidReplicationFactorException e -> Kind.INVALID;
+      case InvalidReplicaAssignmentException e -> Kind.INVALID;
       case InvalidConfigurationException e -> Kind.INVALID;
       case InvalidRequestException e -> Kind.INVALID;
       case PolicyViolationException e -> Kind.INVALID;

@@ -1,8 +1,10 @@
 package io.floe.adminclient;
 
 import io.floe.adminclient.RemoteException.Kind;
+import io.floe.api.admin.PreferredReplicas;
 import io.floe.api.admin.TopicSegments;
 import io.floe.api.admin.tunnel.AdminConfigs;
+import io.floe.api.admin.tunnel.NodeOperation;
 import io.floe.api.admin.tunnel.ReportCodec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +28,7 @@ import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -66,7 +69,21 @@ public final class TopicAdmin {
             name,
             partitions == -1 ? Optional.empty() : Optional.of(partitions),
             replicas == -1 ? Optional.empty() : Optional.of((short) replicas));
-    topic.configs(configs);
+    return create(topic.configs(configs));
+  }
+
+  /// Creates a topic with preferred replicas; returns when it can be used.
+  ///
+  /// @param assignment the node ids of each partition, the leader first
+  public CreatedTopic create(
+      String name, List<List<Integer>> assignment, Map<String, String> configs) {
+    Map<Integer, List<Integer>> byIndex = new TreeMap<>();
+    assignment.forEach(nodes -> byIndex.put(byIndex.size(), nodes));
+    return create(new NewTopic(name, byIndex).configs(configs));
+  }
+
+  private CreatedTopic create(NewTopic topic) {
+    String name = topic.name();
     String action = "create topic " + name;
     CreateTopicsResult result = admin.createTopics(List.of(topic));
     return new CreatedTopic(
@@ -112,6 +129,7 @@ public final class TopicAdmin {
         knownOffsets(admin, action, written, OffsetSpec.earliest());
     Map<TopicPartition, ListOffsetsResultInfo> latest =
         knownOffsets(admin, action, earliest.keySet(), OffsetSpec.latest());
+    Map<Integer, PreferredReplicas> preferred = preferredReplicas(action, name);
     List<TopicDescription.PartitionDescription> partitions = new ArrayList<>();
     for (TopicPartitionInfo partition : topic.partitions()) {
       TopicPartition id = new TopicPartition(name, partition.partition());
@@ -126,7 +144,8 @@ public final class TopicAdmin {
               partition.replicas().stream().map(Node::id).toList(),
               partition.isr().stream().map(Node::id).toList(),
               begin == null ? -1 : begin.offset(),
-              end == null ? -1 : end.offset()));
+              end == null ? -1 : end.offset(),
+              preferred.get(partition.partition())));
     }
     Config configs = configs(name);
     return new TopicDescription(
@@ -138,6 +157,19 @@ public final class TopicAdmin {
         replicationFactor(configs),
         damagedSegments(configs),
         quorumShortfall(name, configs));
+  }
+
+  private Map<Integer, PreferredReplicas> preferredReplicas(String action, String topic) {
+    try {
+      return new TunnelClient(admin)
+          .report(action, AdminConfigs.ASSIGNMENT_OF + topic, ReportCodec::decodeAssignments);
+    } catch (RemoteException e) {
+      // Older nodes do not know the report, and Kafka's brokers refuse its name.
+      if (e.kind() == Kind.UNKNOWN_TOPIC || e.kind() == Kind.INVALID) {
+        return Map.of();
+      }
+      throw e;
+    }
   }
 
   private TopicDescription.@Nullable QuorumShortfall quorumShortfall(String topic, Config configs) {
@@ -275,6 +307,30 @@ public final class TopicAdmin {
     RemoteFailures.await(
         "add partitions to topic " + topic,
         admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partitions))).all());
+  }
+
+  /// Sets the preferred replicas of partitions; returns before their segments have moved.
+  ///
+  /// @param assignment the node ids by partition index, the leader first
+  public void reassign(String topic, Map<Integer, List<Integer>> assignment) {
+    Map<TopicPartition, Optional<NewPartitionReassignment>> targets = new HashMap<>();
+    assignment.forEach(
+        (index, nodes) ->
+            targets.put(
+                new TopicPartition(topic, index),
+                Optional.of(new NewPartitionReassignment(nodes))));
+    RemoteFailures.await(
+        "reassign topic " + topic, admin.alterPartitionReassignments(targets).all());
+  }
+
+  /// Returns partitions to automatic placement.
+  ///
+  /// @param partitions empty for all
+  public void unassign(String topic, List<Integer> partitions) {
+    String action = "place topic " + topic + " automatically";
+    Node node = RemoteFailures.await(action, admin.describeCluster().nodes()).iterator().next();
+    new TunnelClient(admin)
+        .operate(action, node.id(), new NodeOperation.Unassign(topic, partitions));
   }
 
   public void delete(String name) {

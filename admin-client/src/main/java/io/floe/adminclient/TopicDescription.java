@@ -1,5 +1,6 @@
 package io.floe.adminclient;
 
+import io.floe.api.admin.PreferredReplicas;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.UUID;
@@ -40,6 +41,7 @@ public record TopicDescription(
   /// @param earliest first offset that is kept, -1 when no writer tells it
   /// @param latest offset that the next record gets, as readers see it (the high watermark); -1
   ///   when no writer tells it
+  /// @param preferred null if the partition is placed automatically
   public record PartitionDescription(
       int index,
       int leader,
@@ -47,7 +49,8 @@ public record TopicDescription(
       List<Integer> replicas,
       List<Integer> isr,
       long earliest,
-      long latest) {
+      long latest,
+      @Nullable PreferredReplicas preferred) {
     public PartitionDescription {
       replicas = List.copyOf(replicas);
       isr = List.copyOf(isr);

@@ -6,6 +6,7 @@ import io.floe.adminclient.GroupDescription;
 import io.floe.adminclient.TopicDescription;
 import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.PlannedMove;
+import io.floe.api.admin.PreferredReplicas;
 import io.floe.api.admin.ReplicaCheck;
 import io.floe.api.admin.TopicSegments;
 import io.floe.api.admin.TopicSegments.Segment;
@@ -97,6 +98,29 @@ final class OperatorOutputTest {
   }
 
   @Test
+  void describeShowsPreferredReplicas() {
+    var moving = new PreferredReplicas(List.of(new NodeId(4), new NodeId(3)), true);
+    List<Integer> nodes = List.of(4, 3);
+    TopicDescription topic =
+        new TopicDescription(
+            new UUID(1, 2),
+            "t",
+            List.of(
+                new TopicDescription.PartitionDescription(0, 3, 1, nodes, nodes, 0, 5, moving),
+                new TopicDescription.PartitionDescription(1, 4, 1, nodes, nodes, 0, 5, null)),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            2,
+            List.of(),
+            null);
+    assertThat(written(out -> TopicCommand.Describe.writeText(out, topic)))
+        .containsPattern("records +preferred\n.* 5 +4,3 \\(reassigning\\)\n.* 5 +auto\n");
+    assertThat(written(out -> TopicCommand.Describe.writeJson(out, topic)))
+        .contains("\"preferredReplicas\":[4,3],\"reassigning\":true")
+        .contains("\"preferredReplicas\":[],\"reassigning\":false");
+  }
+
+  @Test
   void describeShowsThatNobodyTellsTheOffsets() {
     TopicDescription topic =
         new TopicDescription(
@@ -104,7 +128,7 @@ final class OperatorOutputTest {
             "t",
             List.of(
                 new TopicDescription.PartitionDescription(
-                    0, -1, -1, List.of(3, 4), List.of(4), -1, -1)),
+                    0, -1, -1, List.of(3, 4), List.of(4), -1, -1, null)),
             new TreeMap<>(),
             new TreeMap<>(Map.of("retention.ms", "604800000")),
             1,
@@ -184,7 +208,7 @@ final class OperatorOutputTest {
         new TopicDescription(
             new UUID(1, 2),
             "t",
-            List.of(new TopicDescription.PartitionDescription(0, 1, 1, replicas, live, 0, 5)),
+            List.of(new TopicDescription.PartitionDescription(0, 1, 1, replicas, live, 0, 5, null)),
             new TreeMap<>(Map.of("cleanup.policy", "compact")),
             new TreeMap<>(),
             wished,

@@ -6,6 +6,7 @@ import io.floe.adminclient.RemoteException;
 import io.floe.adminclient.TopicDescription;
 import io.floe.adminclient.TopicDescription.PartitionDescription;
 import io.floe.adminclient.TopicDescription.QuorumShortfall;
+import io.floe.api.admin.PreferredReplicas;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
@@ -13,7 +14,9 @@ import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import io.floe.cli.output.TextTable;
+import io.floe.model.NodeId;
 import io.floe.model.metadata.TopicConfigNotes;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +64,7 @@ public final class TopicCommand implements Runnable {
         "",
         "Examples:",
         "  floe topic create orders --partitions 6",
+        "  floe topic create pinned --replica-assignment 1:2,2:3,3:1",
         "  floe topic create audit --config retention.ms=30d --if-not-exists",
         "",
         "All settings: docs/reference/kafka-compatibility.md, \"Topic configs\".",
@@ -76,9 +80,8 @@ public final class TopicCommand implements Runnable {
     @Option(
         names = {"-p", "--partitions"},
         paramLabel = "N",
-        defaultValue = "1",
-        description = "How many partitions (default: ${DEFAULT-VALUE}).")
-    int partitions;
+        description = "How many partitions (default: 1).")
+    @Nullable Integer partitions;
 
     @Option(
         names = {"-r", "--replicas", "--replication-factor"},
@@ -93,6 +96,13 @@ public final class TopicCommand implements Runnable {
     Map<String, String> configs = new LinkedHashMap<>();
 
     @Option(
+        names = AssignmentOption.NAME,
+        paramLabel = "NODES,...",
+        description =
+            "The preferred nodes of each partition, the leader first, as in 1:2,2:3. Replaces --partitions and --replicas.")
+    @Nullable String assignment;
+
+    @Option(
         names = "--if-not-exists",
         description = "Succeed, and change nothing, if the topic already exists.")
     boolean isExistingAllowed;
@@ -102,7 +112,13 @@ public final class TopicCommand implements Runnable {
 
     @Override
     public void run() {
-      if (partitions < 1) {
+      if (assignment != null && (partitions != null || replicas != null)) {
+        throw CommandFailure.usage(
+            AssignmentOption.NAME + " cannot be combined with --partitions or --replicas");
+      }
+      AssignmentOption assigned =
+          assignment == null ? null : AssignmentOption.parse(assignment, false);
+      if (partitions != null && partitions < 1) {
         throw CommandFailure.usage("--partitions " + partitions + ": must be at least 1");
       }
       if (replicas != null && replicas < 1) {
@@ -114,7 +130,14 @@ public final class TopicCommand implements Runnable {
         CreatedTopic created;
         try {
           created =
-              log.topics().create(name, partitions, replicas == null ? -1 : replicas, settings);
+              assigned != null
+                  ? log.topics().create(name, assigned.partitions(), settings)
+                  : log.topics()
+                      .create(
+                          name,
+                          partitions == null ? 1 : partitions,
+                          replicas == null ? -1 : replicas,
+                          settings);
         } catch (RemoteException e) {
           if (!isExistingAllowed || e.kind() != RemoteException.Kind.TOPIC_EXISTS) {
             throw e;
@@ -286,18 +309,27 @@ public final class TopicCommand implements Runnable {
       if (topic.configs().getOrDefault("cleanup.policy", "").contains("compact")) {
         out.line("  not compacted: cleanup.policy=compact is kept, cleaning is not done yet");
       }
-      TextTable table =
-          new TextTable(
-              "partition", "leader", "epoch", "replicas", "earliest", "latest", "records");
+      boolean isAssigned = topic.partitions().stream().anyMatch(each -> each.preferred() != null);
+      List<String> columns =
+          new ArrayList<>(
+              List.of("partition", "leader", "epoch", "replicas", "earliest", "latest", "records"));
+      if (isAssigned) {
+        columns.add("preferred");
+      }
+      TextTable table = new TextTable(columns.toArray(String[]::new));
       for (PartitionDescription partition : topic.partitions()) {
-        table.row(
-            Integer.toString(partition.index()),
-            numberOrDash(partition.leader()),
-            numberOrDash(partition.epoch()),
-            partition.replicas().stream().map(String::valueOf).collect(Collectors.joining(",")),
-            numberOrDash(partition.earliest()),
-            numberOrDash(partition.latest()),
-            numberOrDash(partition.latest() < 0 ? -1 : partition.latest() - partition.earliest()));
+        List<String> cells =
+            List.of(
+                Integer.toString(partition.index()),
+                numberOrDash(partition.leader()),
+                numberOrDash(partition.epoch()),
+                partition.replicas().stream().map(String::valueOf).collect(Collectors.joining(",")),
+                numberOrDash(partition.earliest()),
+                numberOrDash(partition.latest()),
+                numberOrDash(
+                    partition.latest() < 0 ? -1 : partition.latest() - partition.earliest()),
+                preference(partition.preferred()));
+        table.row(cells.subList(0, columns.size()).toArray(String[]::new));
       }
       table.lines().forEach(line -> out.line("  " + line));
     }
@@ -307,6 +339,13 @@ public final class TopicCommand implements Runnable {
       return topic.replicationFactor() < 0
           ? Map.of()
           : TopicConfigNotes.of(topic.configs(), topic.replicationFactor());
+    }
+
+    private static String preference(@Nullable PreferredReplicas preferred) {
+      return preferred == null
+          ? "auto"
+          : preferred.nodes().stream().map(String::valueOf).collect(Collectors.joining(","))
+              + (preferred.isReassigning() ? " (reassigning)" : "");
     }
 
     private static String numberOrDash(long number) {
@@ -344,6 +383,10 @@ public final class TopicCommand implements Runnable {
               Json.known(json, "epoch", partition.epoch());
               Json.numbers(json, "replicas", partition.replicas());
               Json.numbers(json, "isr", partition.isr());
+              PreferredReplicas preferred = partition.preferred();
+              List<NodeId> nodes = preferred == null ? List.of() : preferred.nodes();
+              Json.numbers(json, "preferredReplicas", nodes.stream().map(NodeId::value).toList());
+              json.writeBooleanField("reassigning", preferred != null && preferred.isReassigning());
               Json.known(json, "earliest", partition.earliest());
               Json.known(json, "latest", partition.latest());
               json.writeEndObject();
@@ -365,6 +408,7 @@ public final class TopicCommand implements Runnable {
         "  floe topic alter orders --delete-config segment.ms",
         "  floe topic alter orders --replicas 3",
         "  floe topic alter orders --partitions 12",
+        "  floe topic alter pinned --replica-assignment 2:3,3:1,auto",
         "",
         "After partitions are added, new records of a key may go to a different",
         "partition than its older records.",
@@ -399,6 +443,13 @@ public final class TopicCommand implements Runnable {
     Map<String, String> configs = new LinkedHashMap<>();
 
     @Option(
+        names = AssignmentOption.NAME,
+        paramLabel = "NODES,...",
+        description =
+            "The preferred nodes of each partition, as in 1:2,2:3, or auto for a partition or the whole topic. Cannot be combined with other changes.")
+    @Nullable String assignment;
+
+    @Option(
         names = "--delete-config",
         paramLabel = "KEY",
         description = "A setting to reset to its default; may be repeated.")
@@ -407,9 +458,17 @@ public final class TopicCommand implements Runnable {
     @Override
     public void run() {
       boolean isOtherChange = replicas != null || !configs.isEmpty() || !deleted.isEmpty();
+      if (assignment != null) {
+        if (isOtherChange || partitions != null) {
+          throw CommandFailure.usage(
+              AssignmentOption.NAME + ": make the other changes by a second call");
+        }
+        reassign(AssignmentOption.parse(assignment, true));
+        return;
+      }
       if (partitions == null && !isOtherChange) {
         throw CommandFailure.usage(
-            "say what to change: --config KEY=VALUE, --delete-config KEY, --replicas N or"
+            "say what to change: --config KEY=VALUE, --delete-config KEY, --replica-assignment NODES, --replicas N or"
                 + " --partitions N");
       }
       if (partitions != null && isOtherChange) {
@@ -442,6 +501,19 @@ public final class TopicCommand implements Runnable {
                     : "; replicas are added or removed in the background, 'floe topic describe "
                         + name
                         + "' shows how many there are"));
+      }
+    }
+
+    private void reassign(AssignmentOption assigned) {
+      try (ClusterConnection log = ClusterConnection.connect(node.address());
+          StandardOutput out = StandardOutput.open()) {
+        assigned.alter(log.topics(), name);
+        out.line(
+            "altered "
+                + name
+                + "; 'floe topic describe "
+                + name
+                + "' shows the partitions that are still moving");
       }
     }
   }

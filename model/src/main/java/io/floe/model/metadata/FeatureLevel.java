@@ -18,6 +18,7 @@ public enum FeatureLevel {
       "Nodes advertise their named Kafka listeners (floe.gateway.listeners).",
       "Topics accept the settings of Kafka 3 and 4, among them LogAppendTime, timestamp limits and"
           + " every compression.type.",
+      "Replicas can be assigned by hand, and a reassignment sets the preferred nodes of a partition.",
       "min.insync.replicas may exceed a topic's replication factor, and is capped at it.");
 
   /// The highest level that this release supports.

@@ -181,8 +181,7 @@ public final class PartitionAdminRequests {
           Errors.PREFERRED_LEADER_NOT_AVAILABLE,
           "the preferred leader has not caught up yet; it takes over as soon as it has");
     }
-    return CompletableFuture.supplyAsync(() -> awaitElected(topic, due, deadlineNanos), LATER)
-        .thenCompose(next -> next);
+    return Outcomes.done().thenComposeAsync(_ -> awaitElected(topic, due, deadlineNanos), LATER);
   }
 
   private boolean isElected(PartitionId id) {
