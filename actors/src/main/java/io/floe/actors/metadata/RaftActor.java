@@ -7,6 +7,7 @@ import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.Refusal;
+import io.floe.consensus.metadata.core.UnsupportedLevel;
 import io.floe.consensus.metadata.quorum.ClusterIdentity;
 import io.floe.consensus.metadata.quorum.MembershipChanges;
 import io.floe.consensus.metadata.quorum.QuorumHost;
@@ -164,7 +165,16 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
 
   @Override
   public Behavior<MetadataProtocol> onMessage(MetadataProtocol message) {
-    long now = System.nanoTime();
+    try {
+      handle(message, System.nanoTime());
+      return this;
+    } catch (UnsupportedLevel tooOld) {
+      node.tell(new Notice.Failed(String.valueOf(tooOld.getMessage())));
+      return Behaviors.ignore(); // The node stops this actor.
+    }
+  }
+
+  private void handle(MetadataProtocol message, long now) {
     switch (message) {
       case MetadataProtocol.Submit submit -> submit(submit, now);
       case MetadataProtocol.ChangeMembership change -> changeMembership(change, now);
@@ -196,7 +206,6 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
       case MetadataProtocol.Flush flush -> member.flush(now);
       case MetadataProtocol.Tick tick -> tick(now);
     }
-    return this;
   }
 
   @Override

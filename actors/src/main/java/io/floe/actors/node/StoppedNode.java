@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.metadata.OfflineLog;
 import io.floe.consensus.BrokenInvariant;
+import io.floe.consensus.metadata.core.UnsupportedLevel;
 import io.floe.consensus.recovery.Inventory;
 import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.consensus.recovery.RecoveryPlan;
@@ -127,7 +128,7 @@ final class StoppedNode implements AutoCloseable {
       if (Files.isDirectory(dataDir.resolve(JOURNAL))) {
         log = MetadataCopy.replay(OfflineLog.read(logConfig()));
       }
-    } catch (IOException | BrokenInvariant unreadable) {
+    } catch (IOException | BrokenInvariant | UnsupportedLevel unreadable) {
       logProblem = String.valueOf(unreadable.getMessage());
     }
     try (StoppedStore store = new StoppedStore(dataDir.resolve("store"))) {

@@ -12,7 +12,6 @@ public enum UpgradeBug {
   ADMITS_WHILE_A_RAISE_IS_PENDING,
   TAKES_SILENCE_FOR_SUPPORT,
   IGNORES_THE_PROCESS_INCARNATION,
-  ACTS_ON_AN_OLD_SURVEY,
   APPENDS_BEHIND_A_REGISTRATION;
 
   static QuorumRules rules(@Nullable UpgradeBug bug) {
@@ -44,11 +43,6 @@ public enum UpgradeBug {
                 ? new NodeSupport(node.node(), node.levels(), true)
                 : node,
             level);
-      }
-
-      @Override
-      protected boolean isFresh(long ageNanos) {
-        return bug == ACTS_ON_AN_OLD_SURVEY || super.isFresh(ageNanos);
       }
 
       @Override

@@ -269,9 +269,13 @@ public final class MetadataCodec {
 
   static void checkVersion(ByteReader in) {
     int version = in.readVersion();
-    if (version < VERSION_1 || version > VERSION_7) {
+    if (version < VERSION_1) {
+      throw new MalformedBytes("metadata of format version " + version);
+    }
+    if (version > VERSION_7) {
       throw new MalformedBytes(
-          "metadata of format version " + version + "; this program reads versions 1 to 7");
+          "metadata of format version " + version + "; this program reads versions 1 to 7",
+          UnsupportedLevel.ofFormat(version));
     }
   }
 
@@ -311,7 +315,11 @@ public final class MetadataCodec {
   }
 
   static FeatureLevel readLevel(ByteReader in) {
-    return FeatureLevel.of(in.u16());
+    int number = in.u16();
+    if (number > FeatureLevel.HIGHEST.number()) {
+      throw UnsupportedLevel.ofLevel(number);
+    }
+    return FeatureLevel.of(number);
   }
 
   private static void writeTrimmed(ByteWriter out, PartitionsTrimmed event) {

@@ -98,7 +98,7 @@ final class LevelRaiser {
     if (core == null) {
       return refuse(attempt, "the leader of the metadata quorum changed: try again");
     }
-    if (!rules.isFresh(nowNanos - attempt.sinceNanos)) {
+    if (nowNanos - attempt.sinceNanos > FRESH_NANOS) {
       return refuse(attempt, "the leader of the metadata quorum is busy: try again");
     }
     Map<NodeId, SupportTold> answers = attempt.answers;

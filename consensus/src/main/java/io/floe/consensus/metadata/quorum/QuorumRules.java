@@ -52,11 +52,6 @@ public class QuorumRules {
     return !node.obstacle(level).isEmpty();
   }
 
-  /// The older a survey is, the more likely it is that a node has been rolled back since.
-  protected boolean isFresh(long ageNanos) {
-    return ageNanos <= LevelRaiser.FRESH_NANOS;
-  }
-
   /// A registration that is applied before the raise makes the state machine refuse it.
   protected boolean mayAppendRaise(boolean isRegistrationPending) {
     return !isRegistrationPending;

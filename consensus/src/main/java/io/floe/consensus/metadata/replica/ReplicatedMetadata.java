@@ -7,6 +7,7 @@ import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.MetadataSnapshot;
+import io.floe.consensus.metadata.core.UnsupportedLevel;
 import io.floe.consensus.raft.core.Entry;
 import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.core.Snapshot;
@@ -37,8 +38,9 @@ import org.jspecify.annotations.Nullable;
 /// (v): as in RaftCodec
 /// ```
 ///
-/// Thread-safety: none. Errors: a command of the log that cannot be read is a [BrokenInvariant]: a
-/// newer program wrote it, and a member that skips it is no copy of the others any more.
+/// Thread-safety: none. Errors: [UnsupportedLevel] for an entry or a snapshot of a higher feature
+/// level, and [BrokenInvariant] for any other that cannot be read. The member must stop: if it
+/// skipped an entry, its state would differ from the others'.
 public final class ReplicatedMetadata {
   /// Sessions kept: one for each process incarnation of a node, and the tools'.
   static final int SESSIONS_MAX = 1_000;
@@ -92,9 +94,16 @@ public final class ReplicatedMetadata {
       SessionResult result = sessions.apply(entry.index(), command, execution::run);
       return new Applied(entry.index(), command, result, execution.events);
     } catch (RuntimeException unreadable) {
+      rethrowUnsupportedLevel(unreadable);
       throw new BrokenInvariant(
           "replicated metadata",
           "entry " + entry + " cannot be applied by this version: " + unreadable);
+    }
+  }
+
+  private static void rethrowUnsupportedLevel(RuntimeException unreadable) {
+    if (unreadable.getCause() instanceof UnsupportedLevel unsupported) {
+      throw unsupported;
     }
   }
 
@@ -163,6 +172,7 @@ public final class ReplicatedMetadata {
     try {
       read(new ByteReader(snapshot.data().bytes()));
     } catch (MalformedBytes malformed) {
+      rethrowUnsupportedLevel(malformed);
       throw new BrokenInvariant(
           "replicated metadata", "a snapshot cannot be read: " + malformed.getMessage());
     }

@@ -11,6 +11,7 @@ import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.bytes.MalformedBytes;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -478,6 +479,19 @@ class MetadataCodecTest {
                 + "00000001"
                 + "00000001"
                 + "00000001");
+  }
+
+  @Test
+  void keepsTheBytesOfFeatureLevels() {
+    FeatureLevel level = FeatureLevel.TOPIC_SETTINGS;
+    assertGolden(new MetadataEvent.FeatureLevelRaised(level), "0714" + "0002");
+    assertGolden(new MetadataCommand.FoundCluster("ab", level), "0701" + "00026162" + "0002");
+    var supporter =
+        new MetadataCommand.RaiseFeatureLevel.Supporter(
+            new ReplicaId(new NodeId(1), new StoreIncarnation(2)), new ProcessIncarnation(3));
+    assertGolden(
+        new MetadataCommand.RaiseFeatureLevel(level, List.of(supporter)),
+        "0716" + "0002" + "00000001" + "00000001" + "0000000000000002" + "0000000000000003");
   }
 
   @Test

@@ -165,6 +165,55 @@ class QuorumMemberTest {
   }
 
   @Test
+  void doesNotRaiseTheLevelOnASurveyThatASlowDiskHasOutdated() {
+    start(SELF);
+    register(SELF);
+    List<LevelChanges.Result> results = new ArrayList<>();
+    member.levels().raise(2, results::add, 0);
+    member.flush(0);
+    RaftEffect.Persist session = writes.removeFirst();
+    session.events().forEach(disk::apply);
+    member.logWritten(session.batchId());
+    member.flush(LevelRaiser.FRESH_NANOS + 1);
+    assertThat(results).singleElement().isInstanceOf(LevelChanges.Result.Refused.class);
+    assertThat(writes).isEmpty();
+  }
+
+  @Test
+  void namesARegisteredNodeThatIsNoLongerAMemberAsAnObstacle() {
+    start(SELF);
+    register(OTHER);
+    List<LevelChanges.Result> results = new ArrayList<>();
+    member.levels().raise(2, results::add, 0);
+    member.tick(LevelSurveys.TIMEOUT_NANOS + 1);
+    member.flush(LevelSurveys.TIMEOUT_NANOS + 1);
+    assertThat(results)
+        .containsExactly(
+            new LevelChanges.Result.Refused(
+                "node 1 is still starting: try again when it serves; node 2 does not answer: start"
+                    + " it, or remove it from the cluster"));
+  }
+
+  @Test
+  void stopsOnlyForAMissingLevelThatThisReleaseLacks() {
+    start(SELF, OTHER);
+    for (int level = 2; level <= 3; level++) {
+      var answer =
+          new Bootstrap.Answer(
+              "other:1",
+              OTHER,
+              CLUSTER,
+              false,
+              "lacks " + level,
+              true,
+              new LevelRange(1, 3),
+              level);
+      member.receive(new QuorumMessage.ProbeAnswered(answer), 0);
+    }
+    assertThat(events).containsExactly("lacks 3");
+  }
+
+  @Test
   void encodesOneSnapshotAtATimeAndDiscardsOneThatIsAheadOfTheStateMachine() {
     Snapshotter snapshotter = new Snapshotter(10);
     assertThat(snapshotter.tryStart(9)).isFalse();
