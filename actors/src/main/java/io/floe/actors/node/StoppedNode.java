@@ -128,7 +128,9 @@ final class StoppedNode implements AutoCloseable {
       if (Files.isDirectory(dataDir.resolve(JOURNAL))) {
         log = MetadataCopy.replay(OfflineLog.read(logConfig()));
       }
-    } catch (IOException | BrokenInvariant | UnsupportedLevel unreadable) {
+    } catch (UnsupportedLevel tooOld) {
+      throw new RecoveryException("node " + id() + ": " + tooOld.getMessage(), tooOld);
+    } catch (IOException | BrokenInvariant unreadable) {
       logProblem = String.valueOf(unreadable.getMessage());
     }
     try (StoppedStore store = new StoppedStore(dataDir.resolve("store"))) {

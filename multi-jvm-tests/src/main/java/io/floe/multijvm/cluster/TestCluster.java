@@ -47,6 +47,7 @@ public final class TestCluster implements AutoCloseable {
   private final Map<Integer, Integer> nativePorts = new HashMap<>();
   private final Map<Integer, Integer> clusterPorts = new HashMap<>();
   private final TreeMap<Integer, NodeProcess> nodes = new TreeMap<>();
+  private final Map<Integer, Path> launchers = new HashMap<>();
   private final Set<Integer> paused = new HashSet<>();
   private final List<String> seeds = new ArrayList<>();
   private volatile @Nullable HostsFile names;
@@ -143,6 +144,15 @@ public final class TestCluster implements AutoCloseable {
         "--set=floe.gateway.advertised-host=" + kafka.host());
   }
 
+  /// Makes a node's next starts use this `floe` script, such as that of another release.
+  public synchronized void install(int id, Path launcher) {
+    launchers.put(id, launcher);
+  }
+
+  private synchronized Path launcher(int id) {
+    return launchers.getOrDefault(id, Launcher.find());
+  }
+
   /// Starts a node and does not wait.
   ///
   /// @param more arguments for this start
@@ -205,13 +215,12 @@ public final class TestCluster implements AutoCloseable {
   private Path entrance(int id) throws IOException {
     List<String> enter = network.enter(id);
     if (enter.isEmpty()) {
-      return Launcher.find();
+      return launcher(id);
     }
     Path script = directory.resolve("logs").resolve("enter-" + id);
-    if (!Files.exists(script)) {
-      Files.writeString(
-          script,
-          "#!/bin/sh\nexec " + String.join(" ", enter) + " '" + Launcher.find() + "' \"$@\"\n");
+    String text = "#!/bin/sh\nexec " + String.join(" ", enter) + " '" + launcher(id) + "' \"$@\"\n";
+    if (!Files.exists(script) || !Files.readString(script).equals(text)) {
+      Files.writeString(script, text);
       Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
     return script;

@@ -15,7 +15,7 @@ public final class UnsupportedLevel extends IllegalArgumentException {
             + FeatureLevel.INITIAL.number()
             + " to "
             + FeatureLevel.HIGHEST.number()
-            + ": start this node with a newer release");
+            + ": use a newer release");
   }
 
   static UnsupportedLevel ofLevel(int number) {

@@ -137,7 +137,7 @@ final class ReplicatedMetadataTest {
                     entry(4, new SessionCommand.Execute(SESSION, 2, 0, Payload.of(raise)))))
         .isInstanceOf(UnsupportedLevel.class)
         .hasMessageStartingWith("the cluster is at feature level 99, but this release of Floe")
-        .hasMessageEndingWith("start this node with a newer release");
+        .hasMessageEndingWith("use a newer release");
 
     Deflater deflater = new Deflater();
     deflater.setInput(new byte[] {99});

@@ -1,0 +1,220 @@
+package io.floe.multijvm;
+
+import static io.floe.multijvm.cluster.TestCluster.READY_LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.adminclient.RemoteException;
+import io.floe.api.admin.ClusterHealth;
+import io.floe.cli.process.Launcher;
+import io.floe.model.NodeId;
+import io.floe.multijvm.check.LogCheck;
+import io.floe.multijvm.check.Operation;
+import io.floe.multijvm.cluster.ClusterOptions;
+import io.floe.multijvm.cluster.TestCluster;
+import io.floe.multijvm.cluster.Tool;
+import io.floe.multijvm.history.Event;
+import io.floe.multijvm.history.History;
+import io.floe.multijvm.workload.BothWorkload;
+import io.floe.multijvm.workload.LogWorkload;
+import io.floe.multijvm.workload.TopicWorkload;
+import io.floe.multijvm.workload.Workload;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Real nodes of release f4bb073f and of today's code in one cluster.
+@Tag("full")
+final class RollingUpgradeMultiJvmTest {
+  private static final String LEVEL_2_SETTING = "message.timestamp.type=LogAppendTime";
+  private static final String TOO_OLD =
+      "the cluster is at feature level 2, but this release of Floe supports only level 1";
+  private static final int PROGRESS = 60;
+
+  /// Frequent snapshots, so that a node that is rolled back reads one of today's code.
+  private static final ClusterOptions OPTIONS =
+      ClusterOptions.of(3).with("floe.metadata.snapshot-entries", "50");
+
+  @RegisterExtension final ClusterFixture fixture = new ClusterFixture();
+
+  /// Outside the tests, whose time limit is not meant for a build.
+  @BeforeAll
+  static void buildRelease() throws Exception {
+    FirstRelease.launcher();
+  }
+
+  @Test
+  void upgradesRollsBackAndFinalizesUnderLoadWithoutLosingARecord() throws Exception {
+    Path old = FirstRelease.launcher();
+    Path today = Launcher.find();
+    TestCluster cluster = fixture.onLoopback(OPTIONS);
+    Stream.of(1, 2, 3).forEach(node -> cluster.install(node, old));
+    cluster.form(3);
+    assertThat(floe(cluster, "cluster", "upgrade", "status").err())
+        .contains("every live node runs a release that supports only feature level 1");
+
+    Workload workload = new BothWorkload(new TopicWorkload(200), new LogWorkload(100));
+    try (History history = History.to(fixture.directory().resolve("history.ndjson"))) {
+      Workload.Running load = workload.start(cluster, history, 1);
+      load.awaitAcknowledged(PROGRESS, READY_LIMIT);
+      long beganNanos = history.events().getLast().nanos();
+
+      replace(cluster, load, 2, today);
+      // Node 1, which the command connects to, is still old.
+      assertThat(floe(cluster, "cluster", "upgrade", "finalize", "--yes").err())
+          .contains("node 1 supports only feature level 1", "node 3 supports only feature level 1")
+          .doesNotContain("node 2");
+      replace(cluster, load, 3, today);
+      replace(cluster, load, 1, today);
+      assertThat(createLevel2Topic(cluster).err()).contains("floe cluster upgrade finalize");
+      assertThat(floe(cluster, "cluster", "upgrade", "finalize").err()).contains("add --yes");
+
+      replace(cluster, load, 2, old);
+      assertThat(floe(cluster, "cluster", "upgrade", "status").ok().out())
+          .contains("feature level 1\n", "node 2 supports only feature level 1");
+      assertThat(refusalOfTheNodes(cluster)).contains("node 2 supports only feature level 1");
+      replace(cluster, load, 2, today);
+
+      assertThat(floe(cluster, "doctor").out()).contains("every node supports level 2");
+      Commands.Result finalized = floe(cluster, "cluster", "upgrade", "finalize", "--yes").ok();
+      assertThat(finalized.err()).contains("LogAppendTime", "cannot be undone");
+      assertThat(finalized.out()).contains("now at feature level 2");
+      createLevel2Topic(cluster).ok();
+      assertThat(floe(cluster, "cluster", "upgrade", "finalize", "--json").ok().out())
+          .contains("\"previousLevel\":2,\"level\":2");
+      floe(cluster, "topic", "delete", "stamped").ok();
+      load.awaitAcknowledged(PROGRESS, READY_LIMIT);
+
+      awaitSafeToStop(cluster, 3);
+      assertThat(cluster.stop(3, READY_LIMIT)).isZero();
+      assertThat(refusedStart(cluster, 3, old)).containsAnyOf(TOO_OLD, "format version 7");
+      assertThat(refusedStart(cluster, 4, old)).contains(TOO_OLD);
+      cluster.install(3, today);
+      cluster.launch(3).awaitReady(READY_LIMIT);
+      load.awaitAcknowledged(PROGRESS, READY_LIMIT);
+      assertThat(Tool.retry(cluster, 1, READY_LIMIT, log -> log.cluster().describe()).nodes())
+          .hasSize(3);
+
+      assertThat(load.finish()).isEmpty();
+      assertThat(cluster.deaths()).isNull();
+      assertThat(workload.check(history.events())).isEmpty();
+      printLongestPause(history.events(), beganNanos);
+    }
+    for (int node : cluster.ids()) {
+      cluster.node(node).requestStop();
+    }
+    for (int node : cluster.ids()) {
+      assertThat(cluster.stop(node, READY_LIMIT)).isZero();
+      assertThat(Files.readString(cluster.log(node))).doesNotContain("unknown manifest");
+    }
+    assertThat(workload.examine(Stream.of(1, 2, 3).map(cluster::dataDir).toList())).isEmpty();
+  }
+
+  @Test
+  void foundsAClusterAtALevelThatAnOldSeedCanRead() throws Exception {
+    TestCluster cluster = fixture.onLoopback(ClusterOptions.of(2));
+    cluster.install(2, FirstRelease.launcher());
+    cluster.form(2);
+    floe(cluster, "topic", "create", "plain").ok();
+    assertThat(floe(cluster, "cluster", "upgrade", "status", "--json").ok().out())
+        .contains("\"level\":1,\"targetLevel\":2,\"canFinalize\":false");
+    assertThat(cluster.deaths()).isNull();
+  }
+
+  /// Replaces a node's release as `docs/operating/upgrade.md` says.
+  private static void replace(TestCluster cluster, Workload.Running load, int node, Path launcher)
+      throws IOException, InterruptedException {
+    awaitSafeToStop(cluster, node);
+    assertThat(cluster.stop(node, READY_LIMIT)).isZero();
+    cluster.install(node, launcher);
+    cluster.launch(node).awaitReady(READY_LIMIT);
+    load.awaitAcknowledged(PROGRESS, READY_LIMIT);
+    System.out.println("node " + node + " runs " + launcher);
+  }
+
+  private static void awaitSafeToStop(TestCluster cluster, int node)
+      throws IOException, InterruptedException {
+    long end = System.nanoTime() + READY_LIMIT.toNanos();
+    while (true) {
+      ClusterHealth health = Tool.retry(cluster, node, READY_LIMIT, log -> log.cluster().health());
+      if (health.safeToStop().contains(new NodeId(node))) {
+        return;
+      }
+      assertThat(System.nanoTime() - end).as("%s", health).isNegative();
+      Thread.sleep(200);
+    }
+  }
+
+  /// Asks without the command's own look at the status, as if a node was rolled back after it.
+  private static String refusalOfTheNodes(TestCluster cluster)
+      throws IOException, InterruptedException {
+    return Tool.retry(
+        cluster,
+        1,
+        READY_LIMIT,
+        log -> {
+          try {
+            log.cluster().finalizeUpgrade(2);
+            return "finalized";
+          } catch (RemoteException refused) {
+            return String.valueOf(refused.getMessage());
+          }
+        });
+  }
+
+  /// Returns what the node printed before it exited with an error.
+  private static String refusedStart(TestCluster cluster, int node, Path launcher)
+      throws IOException, InterruptedException {
+    Path log = cluster.log(node);
+    int before = Files.exists(log) ? Files.readString(log).length() : 0;
+    cluster.install(node, launcher);
+    assertThat(cluster.launch(node).awaitExit(READY_LIMIT)).isNotZero();
+    cluster.forget(node);
+    String printed = Files.readString(log).substring(before);
+    System.out.println("old node " + node + " ends with: " + printed.lines().toList().getLast());
+    return printed;
+  }
+
+  private static Commands.Result createLevel2Topic(TestCluster cluster)
+      throws InterruptedException {
+    return floe(cluster, "topic", "create", "stamped", "--config", LEVEL_2_SETTING);
+  }
+
+  private static Commands.Result floe(TestCluster cluster, String... arguments)
+      throws InterruptedException {
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.addAll(List.of("--bootstrap", cluster.kafka(1)));
+    return Commands.floe("", all.toArray(String[]::new));
+  }
+
+  /// A measurement and not an assertion, because it depends on the machine's load.
+  private static void printLongestPause(List<Event> history, long sinceNanos) {
+    List<Operation> acknowledged =
+        Operation.of(history).stream()
+            .filter(send -> send.function().equals(LogCheck.SEND) && send.outcome() == Event.Type.OK)
+            .filter(send -> send.returnedNanos() >= sinceNanos)
+            .sorted(Comparator.comparingLong(Operation::returnedNanos))
+            .toList();
+    Map<String, Long> lastByPartition = new HashMap<>();
+    long longestNanos = 0;
+    for (Operation send : acknowledged) {
+      Long last = lastByPartition.put(send.key(), send.returnedNanos());
+      longestNanos = Math.max(longestNanos, last == null ? 0 : send.returnedNanos() - last);
+    }
+    System.out.println(
+        "RESULT rolling upgrade: "
+            + acknowledged.size()
+            + " records acknowledged; longest pause of a partition "
+            + longestNanos / 1_000_000
+            + " ms (target: 5000 ms)");
+  }
+}
