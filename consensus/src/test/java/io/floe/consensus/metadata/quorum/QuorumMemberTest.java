@@ -208,7 +208,7 @@ class QuorumMemberTest {
               true,
               new LevelRange(1, 3),
               level);
-      member.receive(new QuorumMessage.ProbeAnswered(answer), 0);
+      member.receive(new QuorumMessage.ProbeAnswered(answer, SELF), 0);
     }
     assertThat(events).containsExactly("lacks 3");
   }
