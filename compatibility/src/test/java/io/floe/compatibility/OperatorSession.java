@@ -120,6 +120,8 @@ final class OperatorSession {
     configs.noteLine(
         "floe:segments:orders", configs.read("floe:segments:orders"), "segment\t0", 2, 3);
     floe.run("cluster status --json");
+    floe.run("cluster upgrade status --json");
+    floe.run("cluster upgrade finalize --json");
     floe.run("doctor --json");
     floe.run("segment verify orders --json");
     configs.noteLine("floe:doctor", configs.read("floe:doctor"), "safe");

@@ -2,6 +2,8 @@ package io.floe.actors.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.consensus.raft.sessions.SessionCommand;
+import io.floe.consensus.raft.core.Payload;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.actors.node.HostPort;
@@ -219,6 +221,25 @@ class RaftActorTest {
     try (MetadataRig life = life()) {
       Notice.Failed failed = life.node.expectMessageClass(Notice.Failed.class, MetadataRig.TIMEOUT);
       assertThat(failed.message()).contains("wiped");
+    }
+  }
+
+  @Test
+  void refusesToRunOnALogOfAFutureFeatureLevel() {
+    long session = 3; // After the founding entry and the first entry of the term.
+    Payload raise = Payload.of(new byte[] {7, 22, 0, 99, 0, 0, 0, 0});
+    for (int start = 0; start < 2; start++) {
+      try (MetadataRig life = life()) {
+        if (start == 0) {
+          life.recovered();
+          for (SessionCommand command :
+              List.of(new SessionCommand.Open(), new SessionCommand.Execute(session, 0, 0, raise))) {
+            life.metadata.tell(new MetadataProtocol.Remote(new QuorumMessage.Forwarded(command.encode())));
+          }
+        }
+        assertThat(life.node.expectMessageClass(Notice.Failed.class, MetadataRig.TIMEOUT).message())
+            .startsWith("the cluster is at feature level 99, but this release of Floe supports");
+      }
     }
   }
 

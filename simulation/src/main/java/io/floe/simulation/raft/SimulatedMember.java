@@ -1,5 +1,6 @@
 package io.floe.simulation.raft;
 
+import io.floe.simulation.MemoryIdentity;
 import io.floe.consensus.metadata.quorum.Bootstrap;
 import io.floe.consensus.metadata.quorum.ClusterIdentity;
 import io.floe.consensus.metadata.quorum.MembershipChanges;
@@ -71,7 +72,7 @@ final class SimulatedMember implements QuorumHost {
   private final KeyValueMachine machine;
   final SimulatedJournal journal;
   private MemberId id;
-  private Identity identity = new Identity();
+  private MemoryIdentity identity = new MemoryIdentity();
 
   /// Whether the trace shows this store in term 1, as its header does for the founders.
   private boolean isInTrace;
@@ -92,42 +93,6 @@ final class SimulatedMember implements QuorumHost {
   private long appliedIndex;
   private long membershipIndex;
   private long previousResult;
-
-  private static final class Identity implements ClusterIdentity {
-    private @Nullable String clusterId;
-    private boolean isJoined;
-    private long memberAt;
-
-    @Override
-    public @Nullable String clusterId() {
-      return clusterId;
-    }
-
-    @Override
-    public boolean isJoined() {
-      return isJoined;
-    }
-
-    @Override
-    public void joining(String id) {
-      clusterId = id;
-    }
-
-    @Override
-    public void joined() {
-      isJoined = true;
-    }
-
-    @Override
-    public long memberAt() {
-      return memberAt;
-    }
-
-    @Override
-    public void memberAt(long commitIndex) {
-      memberAt = commitIndex;
-    }
-  }
 
   SimulatedMember(
       World<RaftFault> world,
@@ -246,7 +211,7 @@ final class SimulatedMember implements QuorumHost {
     world.count(RaftFault.STORE_WIPED);
     invariants.wiped(id, journal.synced().copy());
     journal.wipe();
-    identity = new Identity();
+    identity = new MemoryIdentity();
     isInTrace = false;
     if (bug != RaftBug.WIPED_NODE_KEEPS_ITS_INCARNATION) {
       id = new MemberId(id.node(), new StoreIncarnation(id.incarnation().value() + 1));

@@ -3,6 +3,7 @@ package io.floe.api.admin.tunnel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.floe.api.admin.UpgradeStatus;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.PlannedMove;
@@ -32,6 +33,22 @@ final class TunnelFormatsTest {
         new ClusterHealth.Finding(
             ClusterHealth.Severity.WARN, "NEW_KIND", List.of(TWO), 250, partitions, what, "wait");
     return new ClusterHealth(List.of(finding), List.of(ONE, TWO));
+  }
+
+  @Test
+  void keepsTheFormatOfTheUpgradeReport() {
+    var status =
+        new UpgradeStatus(1, 2, List.of("More."),
+            List.of(
+                new UpgradeStatus.Node(new NodeId(1), 1, 2, ""),
+                new UpgradeStatus.Node(new NodeId(2), 0, 0, "silent")));
+    String text = "level\t1\t2\nchange\tMore.\nnode\t1\t1\t2\t\nnode\t2\t0\t0\tsilent\n";
+    assertThat(ReportCodec.encodeUpgrade(status)).isEqualTo(text);
+    assertThat(ReportCodec.decodeUpgrade(text)).isEqualTo(status);
+    assertThat(status.canFinalize()).isFalse();
+    assertThatIllegalArgumentException().isThrownBy(() -> ReportCodec.decodeUpgrade(""));
+    assertThat(NodeOperation.decode("floe.finalize.upgrade", "2"))
+        .isEqualTo(new NodeOperation.FinalizeUpgrade(2));
   }
 
   @Test
