@@ -200,7 +200,8 @@ final class RollingUpgradeMultiJvmTest {
   private static void printLongestPause(List<Event> history, long sinceNanos) {
     List<Operation> acknowledged =
         Operation.of(history).stream()
-            .filter(send -> send.function().equals(LogCheck.SEND) && send.outcome() == Event.Type.OK)
+            .filter(
+                send -> send.function().equals(LogCheck.SEND) && send.outcome() == Event.Type.OK)
             .filter(send -> send.returnedNanos() >= sinceNanos)
             .sorted(Comparator.comparingLong(Operation::returnedNanos))
             .toList();

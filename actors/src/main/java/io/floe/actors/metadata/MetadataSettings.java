@@ -1,5 +1,6 @@
 package io.floe.actors.metadata;
 
+import com.typesafe.config.Config;
 import io.floe.consensus.metadata.quorum.Bootstrap;
 import io.floe.consensus.metadata.quorum.LevelRange;
 import io.floe.consensus.metadata.quorum.QuorumSettings;
@@ -41,6 +42,27 @@ public record MetadataSettings(
       throw new IllegalArgumentException(
           votersMax + " voters, " + snapshotEntries + " entries between snapshots");
     }
+  }
+
+  /// Reads the founding level from the section `floe.metadata`.
+  ///
+  /// Errors: `IllegalArgumentException`.
+  public static FeatureLevel foundingLevel(Config metadata) {
+    String value = metadata.getString("initial-feature-level");
+    for (FeatureLevel level : FeatureLevel.values()) {
+      if (value.equals(Integer.toString(level.number()))) {
+        return level;
+      }
+    }
+    if (value.equals("highest")) {
+      return FeatureLevel.HIGHEST;
+    }
+    throw new IllegalArgumentException(
+        "floe.metadata.initial-feature-level is "
+            + value
+            + ", must be 1 to "
+            + FeatureLevel.HIGHEST.number()
+            + " or highest");
   }
 
   QuorumSettings quorum() {

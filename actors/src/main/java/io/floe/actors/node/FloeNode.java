@@ -304,7 +304,7 @@ public final class FloeNode implements AutoCloseable {
   private static Function<HostPort, MetadataSettings> metadataSettings(
       NodeSettings settings, Config metadata, IdentityFile identity, SegmentStore store) {
     MemberId self = new MemberId(identity.nodeId(), store.incarnation());
-    FeatureLevel foundingLevel = foundingLevel(metadata);
+    FeatureLevel foundingLevel = MetadataSettings.foundingLevel(metadata);
     String dataHost = settings.advertisedData().host();
     return address ->
         new MetadataSettings(
@@ -319,13 +319,6 @@ public final class FloeNode implements AutoCloseable {
             metadata.getInt("snapshot-entries"),
             metadata.getDuration("replace-wiped-after"),
             RaftSettings.DEFAULT.withTailEntriesMax(metadata.getInt("tail-entries")));
-  }
-
-  private static FeatureLevel foundingLevel(Config metadata) {
-    String key = "initial-feature-level";
-    return metadata.getString(key).equals("highest")
-        ? FeatureLevel.HIGHEST
-        : FeatureLevel.of(metadata.getInt(key));
   }
 
   private static WriterSettings writerSettings(Config partition) {

@@ -3,6 +3,7 @@ package io.floe.actors.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValueFactory;
+import io.floe.actors.metadata.MetadataSettings;
 import io.floe.model.InvalidSettingsException;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
@@ -62,6 +63,7 @@ public final class NodeSettingsCheck {
 
   private void metadata() {
     number("floe.metadata.voters", 1);
+    run(() -> MetadataSettings.foundingLevel(config.getConfig("floe.metadata")));
     duration("floe.metadata.tick", MILLISECOND, TIMER_MAX);
     number("floe.metadata.snapshot-entries", 1);
     number("floe.metadata.tail-entries", 0);

@@ -2,8 +2,6 @@ package io.floe.actors.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.consensus.raft.sessions.SessionCommand;
-import io.floe.consensus.raft.core.Payload;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.actors.node.HostPort;
@@ -16,6 +14,8 @@ import io.floe.consensus.metadata.quorum.QuorumMessage;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.MemberId;
+import io.floe.consensus.raft.core.Payload;
+import io.floe.consensus.raft.sessions.SessionCommand;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.metadata.MetadataState;
@@ -233,8 +233,10 @@ class RaftActorTest {
         if (start == 0) {
           life.recovered();
           for (SessionCommand command :
-              List.of(new SessionCommand.Open(), new SessionCommand.Execute(session, 0, 0, raise))) {
-            life.metadata.tell(new MetadataProtocol.Remote(new QuorumMessage.Forwarded(command.encode())));
+              List.of(
+                  new SessionCommand.Open(), new SessionCommand.Execute(session, 0, 0, raise))) {
+            life.metadata.tell(
+                new MetadataProtocol.Remote(new QuorumMessage.Forwarded(command.encode())));
           }
         }
         assertThat(life.node.expectMessageClass(Notice.Failed.class, MetadataRig.TIMEOUT).message())

@@ -1,8 +1,6 @@
 package io.floe.simulation.raft;
 
-import io.floe.simulation.MemoryIdentity;
 import io.floe.consensus.metadata.quorum.Bootstrap;
-import io.floe.consensus.metadata.quorum.ClusterIdentity;
 import io.floe.consensus.metadata.quorum.MembershipChanges;
 import io.floe.consensus.metadata.quorum.ProposalClient;
 import io.floe.consensus.metadata.quorum.QuorumHost;
@@ -32,6 +30,7 @@ import io.floe.consensus.raft.sessions.SessionResult;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.metadata.MetadataState;
+import io.floe.simulation.MemoryIdentity;
 import io.floe.simulation.World;
 import io.floe.testsupport.trace.RaftTraceWriter;
 import java.util.ArrayList;

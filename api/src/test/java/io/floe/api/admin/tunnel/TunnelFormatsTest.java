@@ -3,7 +3,6 @@ package io.floe.api.admin.tunnel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.floe.api.admin.UpgradeStatus;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.PlannedMove;
@@ -13,6 +12,7 @@ import io.floe.api.admin.TopicSegments.Gap;
 import io.floe.api.admin.TopicSegments.Replica;
 import io.floe.api.admin.TopicSegments.Segment;
 import io.floe.api.admin.TopicSegments.State;
+import io.floe.api.admin.UpgradeStatus;
 import io.floe.api.admin.VerificationReport;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
@@ -38,7 +38,10 @@ final class TunnelFormatsTest {
   @Test
   void keepsTheFormatOfTheUpgradeReport() {
     var status =
-        new UpgradeStatus(1, 2, List.of("More."),
+        new UpgradeStatus(
+            1,
+            2,
+            List.of("More."),
             List.of(
                 new UpgradeStatus.Node(new NodeId(1), 1, 2, ""),
                 new UpgradeStatus.Node(new NodeId(2), 0, 0, "silent")));

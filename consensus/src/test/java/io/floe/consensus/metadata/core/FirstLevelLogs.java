@@ -27,9 +27,32 @@ final class FirstLevelLogs {
 
   private static final List<String> VALUES =
       Arrays.asList(
-          null, "", "-2", "-1", "0", "1", " 3 ", "4", "1024", "0.5", "2147483648",
-          "9223372036854775807", "TRUE", "false", "delete", "compact", "compact,delete", "producer",
-          "uncompressed", "zstd", "CreateTime", "LogAppendTime", "written", "*", "0:1", "x");
+          null,
+          "",
+          "-2",
+          "-1",
+          "0",
+          "1",
+          " 3 ",
+          "4",
+          "1024",
+          "0.5",
+          "2147483648",
+          "9223372036854775807",
+          "TRUE",
+          "false",
+          "delete",
+          "compact",
+          "compact,delete",
+          "producer",
+          "uncompressed",
+          "zstd",
+          "CreateTime",
+          "LogAppendTime",
+          "written",
+          "*",
+          "0:1",
+          "x");
 
   private final StringJoiner log = new StringJoiner(" ");
   private MetadataState state = MetadataState.EMPTY;
@@ -52,7 +75,9 @@ final class FirstLevelLogs {
     List<String> names = new ArrayList<>(List.of("retention.mss", "confluent.tier.enable", ""));
     TopicConfigRules.highest().all().stream().map(TopicConfig::name).forEach(names::add);
     add(new CreateTopic(topicId(1), "__consumer_offsets", 1, 3, new TreeMap<>()));
-    add(new AlterTopicConfigs(topicId(1), -1, List.of(new ConfigChange("floe.durability", "written"))));
+    add(
+        new AlterTopicConfigs(
+            topicId(1), -1, List.of(new ConfigChange("floe.durability", "written"))));
     add(new CreateTopic(topicId(2), "altered", 1, 3, new TreeMap<>()));
     for (String name : names) {
       for (String value : VALUES) {
