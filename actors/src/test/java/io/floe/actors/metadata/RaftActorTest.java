@@ -18,6 +18,7 @@ import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.sessions.SessionCommand;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import org.apache.pekko.actor.DeadLetter;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Test;
@@ -135,8 +137,7 @@ class RaftActorTest {
         configs.put("c" + i, "x".repeat(60_000));
       }
       life.submit(
-          new MetadataCommand.CreateTopic(
-              new io.floe.model.TopicId(java.util.UUID.randomUUID()), "t", 1, 1, configs));
+          new MetadataCommand.CreateTopic(new TopicId(UUID.randomUUID()), "t", 1, 1, configs));
       Outcome outcome = life.proposer.expectMessageClass(Outcome.class, MetadataRig.TIMEOUT);
       assertThat(outcome.reply())
           .isInstanceOfSatisfying(
@@ -221,6 +222,19 @@ class RaftActorTest {
     try (MetadataRig life = life()) {
       Notice.Failed failed = life.node.expectMessageClass(Notice.Failed.class, MetadataRig.TIMEOUT);
       assertThat(failed.message()).contains("wiped");
+    }
+  }
+
+  /// The reply to an entry of the log would go through the node.
+  @Test
+  void keepsACommandOfAHigherFeatureLevelOutOfTheLog() {
+    try (MetadataRig life = life()) {
+      life.recovered();
+      life.applied(new MetadataCommand.FoundCluster("c"));
+      life.submit(new MetadataCommand.CancelReassignments(new TopicId(new UUID(1, 1)), List.of()));
+      assertThat(life.proposer.receiveMessage(MetadataRig.TIMEOUT).reply().toString())
+          .contains("floe cluster upgrade finalize");
+      life.node.expectNoMessage(Duration.ZERO);
     }
   }
 
