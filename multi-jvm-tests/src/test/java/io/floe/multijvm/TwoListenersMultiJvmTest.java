@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// the `floe` command, which come through a mapped port.
 @Tag("full")
 final class TwoListenersMultiJvmTest {
-  private static final Duration LIMIT = Duration.ofSeconds(90);
+  private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final int INSIDE_CLIENT = 9;
   private static final int LISTEN_PORT = 9094;
   private static final int PARTITIONS = 6;

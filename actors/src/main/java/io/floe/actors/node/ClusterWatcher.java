@@ -49,6 +49,7 @@ final class ClusterWatcher {
     this.context = context;
     this.self = self;
     cluster = Cluster.get(context.getSystem());
+    MovedPeers.watch(context.getSystem());
     members = new ClusterMembers(cluster.selfMember().uniqueAddress());
     cluster
         .subscriptions()
