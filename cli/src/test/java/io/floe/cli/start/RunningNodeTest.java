@@ -7,6 +7,8 @@ import com.typesafe.config.Config;
 import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
 import io.floe.cli.Floe;
+import io.floe.cli.process.ReadyLine;
+import io.floe.server.ServerSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -59,6 +61,38 @@ final class RunningNodeTest {
       }
       // However large a write of the journal may be.
       assertThat(sizeBytes(dir.resolve("metadata"))).isLessThan(2 << 20);
+    }
+  }
+
+  @Test
+  void keepsItsBoundAndAdvertisedAddressesWhenItRejoins() throws Exception {
+    ServerSettings settings =
+        parse(
+                "start",
+                "--data-dir=" + dir,
+                "--cluster=127.0.0.1:0",
+                "--kafka=127.0.0.1:0",
+                "--set=floe.cluster.advertised-host=localhost",
+                "--set=floe.gateway.listeners.outside.listen-port=0",
+                "--set=floe.gateway.listeners.outside.advertised-host=example.com",
+                "--set=floe.gateway.listeners.outside.advertised-port=443")
+            .settings();
+    ReadyLine ready;
+    try (RunningNode first = RunningNode.start(settings)) {
+      ready = first.ready();
+      settings = first.restartSettings();
+    }
+
+    ReadyLine.Advertised advertised = Objects.requireNonNull(ready.advertised());
+    assertThat(Stream.of(ready.cluster(), ready.data(), ready.nativeClients()))
+        .allMatch(address -> address.startsWith("127.0.0.1:"))
+        .map(address -> address.replace("127.0.0.1:", "localhost:"))
+        .containsExactly(advertised.cluster(), advertised.data(), advertised.nativeClients());
+    assertThat(advertised.advertisedListeners())
+        .isEqualTo("PLAINTEXT://" + ready.kafka() + ",OUTSIDE://example.com:443");
+    assertThat(ReadyLine.parse(ready.format())).isEqualTo(ready);
+    try (RunningNode again = RunningNode.start(settings)) {
+      assertThat(again.ready()).isEqualTo(ready);
     }
   }
 

@@ -1,0 +1,29 @@
+package io.floe.gateway;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ListenerSettingsTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          advertised-host = "0.0.0.0"                    | advertised-host '0.0.0.0' is a wildcard
+          listeners = 1                                  | must have a block for each listener
+          listeners.a = 1                                | listeners.a must be a block
+          listeners.a { listen-host = h }                | listeners.a.listen-port is missing
+          listeners.a { listen-prot = 1 }                | did you mean listen-port?
+          listeners.a { listen-port = 70000 }            | listeners.a.listen-port is 70000
+          listeners.1a { listen-port = 1 }               | is no listener name
+          listeners.plaintext { listen-port = 1 }        | has the name PLAINTEXT
+          listeners {a.listen-port=1, A.listen-port=2}   | listeners.a has the name A
+          listeners {a.listen-port=1, b.listen-port=1}   | listeners.b.listen-port is 1, as is
+          listeners.a {listen-port=1, advertised-host="::"} | listeners.a.advertised-host '::' is a wildcard
+          """)
+  void namesTheKeyOfAMistake(String settings, String message) {
+    assertThatThrownBy(() -> GatewayFixture.settings(settings)).hasMessageContaining(message);
+  }
+}
