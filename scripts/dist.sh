@@ -49,13 +49,15 @@ stage_files() {
 stage_runtime() {
   local modules output
   modules=$(IFS=, && printf '%s' "${RUNTIME_MODULES[*]}")
-  # Debug information stays, for line numbers in stack traces. The class data archive shortens
-  # every start; its variant for heaps above 32 GB is not worth its size.
+  # Debug information stays, for line numbers in stack traces.
   output=$("$FOUND_JDK/bin/jlink" --output "$1" --add-modules "$modules" --no-header-files \
-    --no-man-pages --generate-cds-archive 2>&1) ||
+    --no-man-pages 2>&1) ||
     fail "jlink could not make a runtime from $FOUND_JDK:" "$output" \
       "some distributions need a package such as java-$JDK_MAJOR-openjdk-jmods"
-  rm -f -- "$1"/lib/server/classes_*.jsa
+  # The class data archive shortens every start. It is reproducible only with a fixed heap and
+  # locale, so jlink does not write it.
+  output=$(env -i "$1/bin/java" -Xshare:dump -Xms128m -Xmx128m -XX:+UseG1GC 2>&1) ||
+    fail "the new runtime could not write its class data archive:" "$output"
   [[ ! -f $FOUND_JDK/NOTICE ]] || cp -- "$FOUND_JDK/NOTICE" "$1/"
 }
 
