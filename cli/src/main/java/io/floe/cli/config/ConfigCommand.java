@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
     name = "config",
     description = "Check the configuration of a node.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = ConfigCommand.Check.class)
+    subcommands = ConfigCommand.Check.class,
+ footer = {"", "Examples:", "  floe config check --config floe.conf"})
 public final class ConfigCommand {
   @Mixin HelpOption help = new HelpOption();
 
