@@ -44,6 +44,7 @@ final class HelmChartMultiJvmTest {
         annotations: {dns: "kafka-{ordinal}.example.test"}
         sourceRanges: [192.0.2.0/24]
       replication: {keySecret: floe-key}
+      javaOptions: -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
       """;
 
   @TempDir Path dir;

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
     description = "Check the configuration of a node.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = ConfigCommand.Check.class,
- footer = {"", "Examples:", "  floe config check --config floe.conf"})
+    footer = {"", "Examples:", "  floe config check --config floe.conf"})
 public final class ConfigCommand {
   @Mixin HelpOption help = new HelpOption();
 

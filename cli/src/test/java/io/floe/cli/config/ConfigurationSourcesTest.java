@@ -107,6 +107,18 @@ final class ConfigurationSourcesTest {
   }
 
   @Test
+  void variablesReachIntoNamedListeners() {
+    String prefix = "FLOE_SET_GATEWAY_LISTENERS_";
+    check.environment.put(prefix + "OUT__SIDE_LISTEN_PORT", "9094");
+    assertThat(check.config().getInt("floe.gateway.listeners.out-side.listen-port"))
+        .isEqualTo(9094);
+
+    check.environment.put(prefix + "OUT__SIDE_LISTEN_PORT", "70000");
+    assertThat(check.mistakes())
+        .anyMatch(mistake -> mistake.startsWith(prefix) && mistake.contains("70000"));
+  }
+
+  @Test
   void noTwoKeysShareAVariable() {
     assertThat(new KnownKeys().floe().keySet()).map(TextSources::variable).doesNotHaveDuplicates();
   }
