@@ -242,9 +242,11 @@ final class ConfigurationLoader {
   }
 
   private static String labelled(String mistake, List<Setting> causes) {
+    List<Setting> named = causes.stream().filter(cause -> names(mistake, cause.key())).toList();
     String label =
-        causes.stream()
-            .map(cause -> names(mistake, cause.key()) ? cause.origin() : cause.label())
+        (named.isEmpty()
+                ? causes.stream().map(Setting::label)
+                : named.stream().map(Setting::origin))
             .distinct()
             .collect(Collectors.joining(", "));
     String text = mistake;

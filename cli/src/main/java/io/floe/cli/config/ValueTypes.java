@@ -50,9 +50,9 @@ final class ValueTypes {
     } else if (SIZE.matcher(example).matches()) {
       require(reads(() -> one.getBytes("it")), value, "a size, such as " + example);
     } else if (WHOLE_NUMBER.matcher(example).matches()) {
-      // A size can have the default 0. The module that reads the key knows which it is.
-      boolean isSize =
-          example.equals("0") && text.matches(".*[a-zA-Z]") && reads(() -> one.getBytes("it"));
+      // The default of a size can be a plain number. The module that reads the key knows which it
+      // is.
+      boolean isSize = text.matches(".*[a-zA-Z]") && reads(() -> one.getBytes("it"));
       require(isSize || WHOLE_NUMBER.matcher(text).matches(), value, "a whole number");
     }
     return value;

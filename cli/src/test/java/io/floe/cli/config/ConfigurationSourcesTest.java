@@ -158,6 +158,16 @@ final class ConfigurationSourcesTest {
   }
 
   @Test
+  void refusesASizeWhereANumberIsWantedAndOneThatOverflows() {
+    assertThat(
+            check.mistakes(
+                "--set=floe.metadata.voters=3KiB", "--set=floe.native.frame-bytes-max=8GiB"))
+        .satisfiesExactly(
+            first -> assertThat(first).startsWith("--set floe.metadata.voters: "),
+            second -> assertThat(second).endsWith("8589934592 bytes, must be less than 2 GiB"));
+  }
+
+  @Test
   void aRefusedValueCausesNoSecondMistake() {
     assertThat(
             check.mistakes(
@@ -262,6 +272,7 @@ final class ConfigurationSourcesTest {
             "--set=floe.gateway.auto-create-topics=False",
             "--set=floe.node.rack=No",
             "--set=floe.gateway.send-buffer=1 MiB",
+            "--set=floe.replication.mtu=8 KiB",
             "--set=floe.native.listen=[::1]:9093",
             "--set=floe.walrus.listen=off",
             "--set=floe.store.io=file_channel",

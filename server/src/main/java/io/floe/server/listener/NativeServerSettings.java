@@ -88,17 +88,26 @@ public record NativeServerSettings(
           config.getInt("connections-max"),
           config.getInt("requests-max"),
           config.getInt("awaits-max"),
-          Math.toIntExact(config.getBytes("frame-bytes-max")),
-          Math.toIntExact(config.getBytes("batch-bytes-max")),
-          Math.toIntExact(config.getBytes("fetch-bytes-max")),
+          intBytes(config, "frame-bytes-max"),
+          intBytes(config, "batch-bytes-max"),
+          intBytes(config, "fetch-bytes-max"),
           config.getBytes("connection-bytes-max"),
           config.getBytes("request-memory"),
           config.getDuration("receive-timeout"),
           config.getDuration("send-timeout"),
           config.getDuration("idle-timeout"),
           config.getDuration("shutdown-timeout"));
-    } catch (ConfigException | ArithmeticException e) {
+    } catch (ConfigException e) {
       throw new IllegalArgumentException(CONFIG_PATH + ": " + e.getMessage(), e);
     }
+  }
+
+  private static int intBytes(Config config, String key) {
+    long bytes = config.getBytes(key);
+    if (bytes > Integer.MAX_VALUE) {
+      throw new InvalidSettingsException(
+          CONFIG_PATH, List.of(key + " is " + bytes + " bytes, must be less than 2 GiB"));
+    }
+    return (int) bytes;
   }
 }
