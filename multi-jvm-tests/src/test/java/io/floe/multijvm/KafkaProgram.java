@@ -1,0 +1,113 @@
+package io.floe.multijvm;
+
+import io.floe.actors.node.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
+
+/// A long-running program of Apache Kafka in a JVM of its own, with its log in a directory of the
+/// test. The system property `floe.test.kafka.classpath` selects the jars of another Kafka version.
+final class KafkaProgram implements AutoCloseable {
+  private static final int STOP_SECONDS = 60;
+
+  private final Process process;
+  private final Path log;
+
+  private KafkaProgram(Path directory, String name, String... mainAndArguments) throws IOException {
+    Path logging = directory.resolve(name + "-logback.xml");
+    Files.writeString(
+        logging,
+        """
+        <configuration>
+          <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+            <encoder><pattern>%d %level %logger{0} %msg%n</pattern></encoder>
+          </appender>
+          <logger name="org.apache.kafka.connect.mirror" level="INFO"/>
+          <root level="WARN"><appender-ref ref="out"/></root>
+        </configuration>
+        """);
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    command.add("--enable-native-access=ALL-UNNAMED");
+    command.add("-Dlogback.configurationFile=" + logging);
+    command.addAll(
+        List.of("-cp", System.getProperty("floe.test.kafka.classpath", Commands.jars())));
+    command.addAll(List.of(mainAndArguments));
+    log = directory.resolve(name + ".log");
+    process =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    // A test that times out is abandoned before it closes its resources.
+    Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+  }
+
+  /// Formats and starts a broker that is its own controller. Does not wait until it is ready.
+  static KafkaProgram broker(Path directory, String address)
+      throws IOException, InterruptedException {
+    Path config = directory.resolve("server.properties");
+    Files.writeString(
+        config,
+        """
+        process.roles=broker,controller
+        node.id=1
+        controller.quorum.voters=1@127.0.0.1:%2$d
+        listeners=PLAINTEXT://%1$s,CONTROLLER://127.0.0.1:%2$d
+        controller.listener.names=CONTROLLER
+        log.dirs=%3$s
+        offsets.topic.num.partitions=1
+        offsets.topic.replication.factor=1
+        transaction.state.log.num.partitions=1
+        transaction.state.log.replication.factor=1
+        transaction.state.log.min.isr=1
+        group.initial.rebalance.delay.ms=0
+        log.cleaner.dedupe.buffer.size=2097152
+        """
+            .formatted(address, FreePorts.next(), directory.resolve("kafka-data")));
+    String id = "--cluster-id=" + Uuid.randomUuid();
+    try (KafkaProgram format =
+        new KafkaProgram(
+            directory,
+            "format",
+            "kafka.tools.StorageTool",
+            "format",
+            id,
+            "-c",
+            config.toString())) {
+      if (format.process.waitFor() != 0) {
+        throw new AssertionError("Kafka did not format its directory: " + format.log());
+      }
+    }
+    return new KafkaProgram(directory, "kafka", "kafka.Kafka", config.toString());
+  }
+
+  /// Starts what `connect-mirror-maker.sh` starts.
+  static KafkaProgram mirrorMaker(Path directory, String properties) throws IOException {
+    Path config = Files.writeString(directory.resolve("mm2.properties"), properties);
+    return new KafkaProgram(
+        directory,
+        "mirror-maker",
+        "org.apache.kafka.connect.mirror.MirrorMaker",
+        config.toString());
+  }
+
+  String log() throws IOException {
+    return Files.readString(log);
+  }
+
+  /// Sends SIGTERM and waits for the end.
+  void stop() throws InterruptedException {
+    process.destroy();
+    if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
+      throw new AssertionError("still running " + STOP_SECONDS + " s after SIGTERM; see " + log);
+    }
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
+}
