@@ -66,7 +66,7 @@ public final class ClusterRecovery implements AutoCloseable {
 
   /// What an inventory file lists.
   ///
-  /// @param logIndex the last entry of the metadata log, or -1 if the log is empty or unreadable
+  /// @param logIndex the last entry of the metadata log, or -1 if the log is empty or missing
   public record InventorySummary(NodeId node, long logIndex, int replicas) {}
 
   private final List<StoppedNode> nodes;
@@ -116,7 +116,7 @@ public final class ClusterRecovery implements AutoCloseable {
         Integer nodeId = request.nodeId();
         if (nodeId != null && request.isDryRun() && !StoppedNode.isDataDirectory(dataDir)) {
           ReplicaId store = new ReplicaId(new NodeId(nodeId), new StoreIncarnation(0));
-          survivors.add(new Inventory(store, null, null, "", true, List.of(), List.of()));
+          survivors.add(new Inventory(store, null, null, true, List.of(), List.of()));
         } else {
           nodes.add(StoppedNode.open(dataDir, nodeId));
         }

@@ -123,7 +123,6 @@ final class StoppedNode implements AutoCloseable {
   Inventory inventory(boolean isVerified, Consumer<String> progress) throws RecoveryException {
     progress.accept("reading the metadata log of node " + id());
     MetadataCopy log = null;
-    String logProblem = "";
     try {
       if (Files.isDirectory(dataDir.resolve(JOURNAL))) {
         log = MetadataCopy.replay(OfflineLog.read(logConfig()));
@@ -131,7 +130,11 @@ final class StoppedNode implements AutoCloseable {
     } catch (UnsupportedLevel tooOld) {
       throw new RecoveryException("node " + id() + ": " + tooOld.getMessage(), tooOld);
     } catch (IOException | BrokenInvariant unreadable) {
-      logProblem = String.valueOf(unreadable.getMessage());
+      throw new RecoveryException(
+          ("the metadata log of node %s cannot be read: %s. To recover without it, move '%s' and"
+                  + " '%s' out of %s")
+              .formatted(id(), unreadable.getMessage(), JOURNAL, SNAPSHOTS, dataDir),
+          unreadable);
     }
     try (StoppedStore store = new StoppedStore(dataDir.resolve("store"))) {
       StoppedStore.Contents contents =
@@ -140,7 +143,6 @@ final class StoppedNode implements AutoCloseable {
           new ReplicaId(id(), store.incarnation()),
           identity.clusterId().isEmpty() ? null : identity.clusterId(),
           log,
-          logProblem,
           isVerified,
           contents.replicas(),
           contents.unreadable());

@@ -189,7 +189,7 @@ public final class RecoverCommand implements Runnable {
                   file,
                   saved.replicas(),
                   saved.logIndex() < 0
-                      ? "no usable metadata log"
+                      ? "no metadata log"
                       : "metadata log up to entry " + saved.logIndex()));
     }
   }

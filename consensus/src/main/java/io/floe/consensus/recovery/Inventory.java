@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// What the data directory of a stopped node holds.
 ///
 /// @param clusterId null for a directory that never belonged to a cluster
-/// @param log null if the metadata log is empty or cannot be read
-/// @param logProblem why the log cannot be read, or empty
+/// @param log null if the metadata log is empty or missing
 /// @param isVerified whether the sealed replicas were read and checked
 /// @param replicas in id order
 /// @param unreadable replicas without a readable footer or descriptor, or without a readable record
@@ -24,7 +23,6 @@ public record Inventory(
     ReplicaId store,
     @Nullable String clusterId,
     @Nullable MetadataCopy log,
-    String logProblem,
     boolean isVerified,
     List<HeldReplica> replicas,
     List<SegmentId> unreadable) {

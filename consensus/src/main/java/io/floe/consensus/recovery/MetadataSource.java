@@ -36,12 +36,8 @@ record MetadataSource(MetadataCopy copy, String name, Inventory voter) {
           backup, "the backup", newest == null ? input.survivors().getFirst() : newest.voter);
     }
     if (newest == null) {
-      StringBuilder message = new StringBuilder("no surviving directory has any metadata");
-      input.survivors().stream()
-          .filter(each -> !each.logProblem().isEmpty())
-          .forEach(
-              each -> message.append(" (node " + each.node() + ": " + each.logProblem() + ")"));
-      throw new RecoveryRefused(message + ": add another survivor, or a backup with --backup");
+      throw new RecoveryRefused(
+          "no surviving directory has any metadata: add another survivor, or a backup with --backup");
     }
     checkMajorityIsLost(input.survivors(), newest.copy.membership());
     return newest;

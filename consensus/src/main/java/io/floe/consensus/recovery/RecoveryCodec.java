@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// The files that carry a recovery between machines. Each is a [FileEnvelope].
 ///
 /// ```
-/// inventory  i32 node, i64 store, optional text cluster id, optional copy, text log problem,
+/// inventory  i32 node, i64 store, optional text cluster id, optional copy,
 ///            u8 isVerified, list of replicas, list of i64 unreadable segment
 /// replica    i64 segment, uuid topic, i32 partition, i32 epoch, i64 base offset, end, u8 isSealed,
 ///            list of damaged {i64 from, i64 to}, list of ends
@@ -101,7 +101,7 @@ public final class RecoveryCodec {
       out.text(inventory.clusterId());
     }
     writeCopy(out, inventory.log());
-    out.text(inventory.logProblem()).flag(inventory.isVerified());
+    out.flag(inventory.isVerified());
     writeList(out, inventory.replicas(), RecoveryCodec::writeReplica);
     writeList(out, inventory.unreadable(), (to, id) -> to.i64(id.value()));
   }
@@ -111,7 +111,6 @@ public final class RecoveryCodec {
         new ReplicaId(new NodeId(in.i32()), new StoreIncarnation(in.i64())),
         in.flag() ? in.text() : null,
         readCopy(in),
-        in.text(),
         in.flag(),
         readList(in, RecoveryCodec::readReplica),
         readList(in, from -> new SegmentId(from.i64())));

@@ -107,7 +107,8 @@ public final class RecoveryPlanner {
   private RecoveryPlan plan(MetadataSource source) throws RecoveryRefused {
     input.survivors().forEach(this::collect);
     skipUsedNumbers();
-    for (TopicRecord topic : shrunk.topics()) {
+    // Not the shrunk topics: a lost node usually returns, and stays a preferred replica until then.
+    for (TopicRecord topic : surviving.topics()) {
       recover(topic);
     }
     draft.clusterId = ClusterId.successor(surviving.clusterId(), input.nonce());
@@ -240,11 +241,6 @@ public final class RecoveryPlanner {
               + ", whatever min.insync.replicas says.");
     }
     for (Inventory survivor : input.survivors()) {
-      if (!survivor.logProblem().isEmpty()) {
-        warnings.add(
-            "The metadata log of node %s was not used: %s"
-                .formatted(survivor.node(), survivor.logProblem()));
-      }
       if (!survivor.isVerified()) {
         warnings.add(
             "The sealed replicas of node %s were not verified, so damage in them is not reported."

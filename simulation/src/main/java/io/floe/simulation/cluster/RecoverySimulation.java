@@ -210,7 +210,7 @@ public final class RecoverySimulation {
       replicas.add(replica(node.store(), file));
     }
     return new Inventory(
-        node.replica(), log.newest().clusterId(), copy, "", true, replicas, List.of());
+        node.replica(), log.newest().clusterId(), copy, true, replicas, List.of());
   }
 
   private static HeldReplica replica(ClusterStore store, ReplicaFile file) {
@@ -329,7 +329,7 @@ public final class RecoverySimulation {
               .filter(replica -> replica.id().value() < known.state().nextSegmentId())
               .toList();
       survivors.add(
-          new Inventory(each.store(), each.clusterId(), each.log(), "", true, listed, List.of()));
+          new Inventory(each.store(), each.clusterId(), each.log(), true, listed, List.of()));
     }
     return new RecoveryInput(survivors, input.backup(), input.reason(), input.nonce());
   }
