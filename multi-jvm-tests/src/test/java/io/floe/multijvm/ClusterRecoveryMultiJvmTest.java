@@ -1,39 +1,39 @@
 package io.floe.multijvm;
 
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import java.util.ArrayList;
-import java.util.concurrent.Callable;
-import io.floe.adminclient.ClusterConnection;
-import io.floe.multijvm.cluster.ClusterOptions;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
-import io.floe.cli.process.Launcher;
-import java.util.List;
-import java.util.Map;
-import io.floe.cli.process.NodeProcess;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.floe.multijvm.RecoveryLoad.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.floe.adminclient.ClusterConnection;
+import io.floe.cli.process.Launcher;
+import io.floe.cli.process.NodeProcess;
+import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// `floe metadata backup` and `floe cluster recover`, on clusters that lose most of their disks
 /// under load.
 @Tag("full")
 final class ClusterRecoveryMultiJvmTest {
-  private static final Duration LIMIT = Duration.ofSeconds(180);
+  private static final Duration LIMIT = Duration.ofMinutes(3);
 
   /// What Pekko logs when a node asks the seeds for admission, or gets it.
   private static final String PEKKO_JOIN = "InitJoinAck|Welcome from|member of the Pekko cluster";
@@ -70,20 +70,25 @@ final class ClusterRecoveryMultiJvmTest {
           .contains("lost nodes  1, 2", TOPIC + "-0", "Dry run");
       assertThat(cluster.dataDir(3).resolve("identity")).hasContent(identity);
 
-      Object[] accept = {"cluster", "recover", "-d", survivor, "--accept-loss", "--reason", "fire", "--json"};
+      Object[] accept = {
+        "cluster", "recover", "-d", survivor, "--accept-loss", "--reason", "fire", "--json"
+      };
       killWhileApplying(cluster.dataDir(3), accept);
       assertRefused(cluster, 3, "was interrupted");
       JsonNode report = json(floe(accept));
       assertThat(json(floe(accept))).as("a second run").isEqualTo(report);
-      Path archive = cluster.dataDir(3).resolve("recovery").resolve(report.get("clusterId").asText());
-      assertThat(new ObjectMapper().readTree(archive.resolve("report.json").toFile())).isEqualTo(report);
+      Path archive =
+          cluster.dataDir(3).resolve("recovery").resolve(report.get("clusterId").asText());
+      assertThat(new ObjectMapper().readTree(archive.resolve("report.json").toFile()))
+          .isEqualTo(report);
 
       // The old voter is there first, and answers the probes of the recovered and the empty node.
       Map<Path, String> oldFiles = segmentFiles(oldVoter);
       Files.move(oldVoter, cluster.dataDir(2));
       NodeProcess returned = cluster.launch(2);
       cluster.launch(1);
-      eventually("the empty node's joining of the old cluster", () -> hasClusterId(cluster.dataDir(1)));
+      eventually(
+          "the empty node's joining of the old cluster", () -> hasClusterId(cluster.dataDir(1)));
       cluster.launch(3);
       assertThat(returned.awaitExit(LIMIT)).isEqualTo(1);
       assertThat(returned.logTail()).contains("was recovered as cluster");
@@ -113,7 +118,10 @@ final class ClusterRecoveryMultiJvmTest {
       load.awaitProgress(300);
       cluster.kill(3);
       load.awaitProgress(300);
-      assertThat(json(floe("metadata", "backup", backup, "--json", "-b", cluster.kafka(1))).get("topics").asInt())
+      assertThat(
+              json(floe("metadata", "backup", backup, "--json", "-b", cluster.kafka(1)))
+                  .get("topics")
+                  .asInt())
           .isEqualTo(2);
       createTopic(cluster, "late");
       load.send("late", "after the backup");
@@ -131,14 +139,33 @@ final class ClusterRecoveryMultiJvmTest {
       floe("cluster", "recover", "-d", cluster.dataDir(3), "--save-inventory", three).ok();
       floe("cluster", "recover", "-d", cluster.dataDir(4), "--save-inventory", four).ok();
       JsonNode report =
-          json(floe("cluster", "recover", "--inventory", three, "--inventory", four, "--backup", backup, "--save-plan", plan, "--reason", "flood", "--json"));
+          json(
+              floe(
+                  "cluster",
+                  "recover",
+                  "--inventory",
+                  three,
+                  "--inventory",
+                  four,
+                  "--backup",
+                  backup,
+                  "--save-plan",
+                  plan,
+                  "--reason",
+                  "flood",
+                  "--json"));
       assertThat(report.get("source").asText()).isEqualTo("the backup");
       for (int node : List.of(3, 4)) {
-        floe("cluster", "recover", "-d", cluster.dataDir(node), "--plan", plan, "--accept-loss").ok();
+        floe("cluster", "recover", "-d", cluster.dataDir(node), "--plan", plan, "--accept-loss")
+            .ok();
       }
 
       Path quarantine =
-          cluster.dataDir(4).resolve("recovery").resolve(report.get("clusterId").asText()).resolve("quarantine");
+          cluster
+              .dataDir(4)
+              .resolve("recovery")
+              .resolve(report.get("clusterId").asText())
+              .resolve("quarantine");
       List<String> quarantined = new ArrayList<>();
       for (JsonNode replica : report.get("quarantined")) {
         if (replica.get("cause").asText().equals("unknown-topic")) {
@@ -160,7 +187,9 @@ final class ClusterRecoveryMultiJvmTest {
   }
 
   private static List<String> command(Object... arguments) {
-    return Stream.concat(Stream.of(Launcher.find()), Stream.of(arguments)).map(Object::toString).toList();
+    return Stream.concat(Stream.of(Launcher.find()), Stream.of(arguments))
+        .map(Object::toString)
+        .toList();
   }
 
   private static JsonNode json(Commands.Result result) throws IOException {
@@ -173,10 +202,12 @@ final class ClusterRecoveryMultiJvmTest {
 
   private static void createTopic(TestCluster cluster, String name) throws Exception {
     NewTopic topic =
-        new NewTopic(name, RecoveryLoad.PARTITIONS, (short) 3).configs(Map.of("segment.bytes", "16384"));
+        new NewTopic(name, RecoveryLoad.PARTITIONS, (short) 3)
+            .configs(Map.of("segment.bytes", "16384"));
     int millis = (int) LIMIT.toMillis();
     try (Admin admin =
-        Admin.create(Map.of("bootstrap.servers", cluster.kafka(1), "default.api.timeout.ms", millis))) {
+        Admin.create(
+            Map.of("bootstrap.servers", cluster.kafka(1), "default.api.timeout.ms", millis))) {
       admin.createTopics(List.of(topic)).all().get();
     }
   }
@@ -217,7 +248,10 @@ final class ClusterRecoveryMultiJvmTest {
       eventually(
           "three voters and full replication",
           () ->
-              connection.cluster().describe().nodes().stream().filter(node -> node.isVoter()).count() == 3
+              connection.cluster().describe().nodes().stream()
+                          .filter(node -> node.isVoter())
+                          .count()
+                      == 3
                   && connection.cluster().health().isHealthy());
     }
     eventually("a clean doctor", () -> floe("doctor", "-b", cluster.kafka(3)).exitCode() == 0);

@@ -1,19 +1,20 @@
 package io.floe.multijvm;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
 import java.util.HashMap;
-import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import static org.assertj.core.api.Assertions.assertThat;
-import com.fasterxml.jackson.databind.JsonNode;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -135,7 +136,9 @@ final class RecoveryLoad implements AutoCloseable {
     for (Map.Entry<String, Place> record : acked.entrySet()) {
       Place place = record.getValue();
       // The retry of a batch that is no longer among the producer's last ten gets no offset.
-      if (place.offset < 0 ? !readAt.containsKey(record.getKey()) : !record.getKey().equals(log.get(place))) {
+      if (place.offset < 0
+          ? !readAt.containsKey(record.getKey())
+          : !record.getKey().equals(log.get(place))) {
         lost++;
         assertThat(isReported(report, place)).as("the loss at %s is in %s", place, report).isTrue();
       }

@@ -40,11 +40,11 @@ import picocli.CommandLine.Option;
       "  floe cluster recover --data-dir data --accept-loss --reason 'disks lost'",
       "  floe cluster recover --data-dir new --node-id 1 --backup metadata.backup",
       "",
-      "With survivors on several machines:",
-      "  floe cluster recover --data-dir data --save-inventory 4.inventory  # each",
+      "With survivors on several machines: on each, then once, then on each:",
+      "  floe cluster recover --data-dir data --save-inventory 4.inventory",
       "  floe cluster recover --inventory 4.inventory --inventory 5.inventory \\",
-      "      --save-plan recovery.plan --reason 'disks lost'               # once",
-      "  floe cluster recover --data-dir data --plan recovery.plan --accept-loss  # each",
+      "      --save-plan recovery.plan --reason 'disks lost'",
+      "  floe cluster recover --data-dir data --plan recovery.plan --accept-loss",
     })
 public final class RecoverCommand implements Runnable {
   private static final String DRY_RUN_REASON = "dry run";

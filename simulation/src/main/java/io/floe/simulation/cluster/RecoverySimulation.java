@@ -209,8 +209,7 @@ public final class RecoverySimulation {
     for (ReplicaFile file : node.store().files.values()) {
       replicas.add(replica(node.store(), file));
     }
-    return new Inventory(
-        node.replica(), log.newest().clusterId(), copy, true, replicas, List.of());
+    return new Inventory(node.replica(), log.newest().clusterId(), copy, true, replicas, List.of());
   }
 
   private static HeldReplica replica(ClusterStore store, ReplicaFile file) {

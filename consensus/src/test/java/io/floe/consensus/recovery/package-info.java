@@ -1,0 +1,4 @@
+@NullMarked
+package io.floe.consensus.recovery;
+
+import org.jspecify.annotations.NullMarked;
