@@ -8,6 +8,7 @@ import io.floe.storage.io.StorageIo;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -221,9 +222,11 @@ final class LogFiles {
   }
 
   static StoreException failure(String what, Path path, IOException cause) {
+    // For this cause the JDK's message is only the file's name.
+    boolean isDenied = cause instanceof AccessDeniedException denied && denied.getReason() == null;
     return new StoreException(
         FileNames.isShortage(cause) ? StoreException.Category.NO_SPACE : StoreException.Category.IO,
-        what + " " + path + ": " + cause.getMessage(),
+        what + " " + path + ": " + cause.getMessage() + (isDenied ? ": permission denied" : ""),
         cause);
   }
 }
