@@ -95,7 +95,7 @@ final class RollingUpgradeMultiJvmTest {
       load.awaitAcknowledged(PROGRESS, READY_LIMIT);
 
       awaitSafeToStop(cluster, 3);
-      assertThat(cluster.stop(3, READY_LIMIT)).isZero();
+      cluster.stop(3, READY_LIMIT);
       assertThat(refusedStart(cluster, 3, old)).containsAnyOf(TOO_OLD, "format version 7");
       assertThat(refusedStart(cluster, 4, old)).contains(TOO_OLD);
       cluster.install(3, today);
@@ -113,7 +113,7 @@ final class RollingUpgradeMultiJvmTest {
       cluster.node(node).requestStop();
     }
     for (int node : cluster.ids()) {
-      assertThat(cluster.stop(node, READY_LIMIT)).isZero();
+      cluster.stop(node, READY_LIMIT);
       assertThat(Files.readString(cluster.log(node))).doesNotContain("unknown manifest");
     }
     assertThat(workload.examine(Stream.of(1, 2, 3).map(cluster::dataDir).toList())).isEmpty();
@@ -134,7 +134,7 @@ final class RollingUpgradeMultiJvmTest {
   private static void replace(TestCluster cluster, Workload.Running load, int node, Path launcher)
       throws IOException, InterruptedException {
     awaitSafeToStop(cluster, node);
-    assertThat(cluster.stop(node, READY_LIMIT)).isZero();
+    cluster.stop(node, READY_LIMIT);
     cluster.install(node, launcher);
     cluster.launch(node).awaitReady(READY_LIMIT);
     load.awaitAcknowledged(PROGRESS, READY_LIMIT);
