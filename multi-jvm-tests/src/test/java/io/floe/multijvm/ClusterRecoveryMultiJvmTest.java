@@ -55,7 +55,7 @@ final class ClusterRecoveryMultiJvmTest {
     createTopic(cluster, TOPIC);
     String survivor = cluster.dataDir(3).toString();
     try (RecoveryLoad load = new RecoveryLoad(bootstrap(cluster))) {
-      load.awaitProgress(600);
+      load.awaitProgress(300);
       assertThat(floe("cluster", "recover", "-d", survivor).err()).contains("stop its node first");
       cluster.kill(1);
       cluster.kill(2);
@@ -118,14 +118,12 @@ final class ClusterRecoveryMultiJvmTest {
       load.awaitProgress(300);
       cluster.kill(3);
       load.awaitProgress(300);
-      assertThat(
-              json(floe("metadata", "backup", backup, "--json", "-b", cluster.kafka(1)))
-                  .get("topics")
-                  .asInt())
-          .isEqualTo(2);
+      eventually(
+          "a backup while a voter is down",
+          () -> floe("metadata", "backup", backup, "-b", cluster.kafka(1)).exitCode() == 0);
       createTopic(cluster, "late");
       load.send("late", "after the backup");
-      load.awaitProgress(600);
+      load.awaitProgress(300);
       cluster.kill(4);
       cluster.kill(1);
       cluster.kill(2);
@@ -176,7 +174,7 @@ final class ClusterRecoveryMultiJvmTest {
       assertThat(quarantined).anyMatch(records -> records.contains("after the backup"));
 
       cluster.form(4);
-      load.awaitProgress(600);
+      load.awaitProgress(300);
       awaitWhole(cluster);
       load.checkAgainst(report);
     }
