@@ -63,8 +63,8 @@ final class BackupCommand implements Runnable {
         Json.line(out, json -> write(json, backup, contents.length));
       } else {
         out.line(
-            ("saved the metadata of cluster %s up to entry %s in %s: %s topics, %s partitions, %s"
-                    + " segments, %s bytes")
+            ("saved the metadata of cluster %s up to entry %s in %s (topics: %s, partitions:"
+                    + " %s, segments: %s, bytes: %s)")
                 .formatted(
                     backup.clusterId(),
                     backup.index(),

@@ -183,7 +183,7 @@ public final class RecoverCommand implements Runnable {
           });
     } else {
       out.line(
-          "saved the inventory of node %s in %s: %s replicas, %s"
+          "saved the inventory of node %s in %s (replicas: %s, %s)"
               .formatted(
                   saved.node(),
                   file,

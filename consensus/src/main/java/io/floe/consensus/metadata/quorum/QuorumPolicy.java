@@ -107,7 +107,8 @@ final class QuorumPolicy {
         + " no leader that could replace it: more than half of its voters, nodes "
         + membership.voters().stream().map(MemberId::node).toList()
         + ", must run with the disks that they had. Start those that are down; as long as too many"
-        + " of these disks are missing, nothing is changed";
+        + " of these disks are missing, nothing is changed. If they are lost for good, see 'floe cluster"
+        + " recover --help'";
   }
 
   /// The error for a process that has the identity of a live member.
