@@ -6,6 +6,7 @@ import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Terminal;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigNames;
+import io.floe.model.metadata.TopicConfigNotes;
 import io.floe.model.metadata.TopicConfigRules;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,12 +28,22 @@ final class TopicSettings {
 
   private TopicSettings() {}
 
-  /// The settings to send. Echoes each converted unit, and warns of numbers that seem to lack one.
+  /// The settings to send. Echoes each converted unit, and warns of numbers that seem to lack one
+  /// and of settings that will not apply as they are written.
   static Map<String, String> convert(Map<String, String> typed, Terminal terminal) {
     Map<String, String> converted = new LinkedHashMap<>();
     typed.forEach(
         (name, value) -> converted.put(name.strip(), convert(name.strip(), value, terminal)));
+    converted.forEach((name, value) -> warnIfNotAsWritten(name, value, terminal));
     return converted;
+  }
+
+  /// The replication factor is not known here; `floe topic describe` shows where it caps a setting.
+  private static void warnIfNotAsWritten(String name, String value, Terminal terminal) {
+    if (RULES.problem(name, value) == null) {
+      TopicConfigNotes.of(Map.of(name, RULES.normalized(name, value)), Integer.MAX_VALUE)
+          .forEach((_, note) -> terminal.warn(name + ": " + note));
+    }
   }
 
   /// Refuses to delete a misspelt setting. A node would report success, as Kafka does, and the

@@ -33,7 +33,7 @@ final class TopicSettingsTest {
     "retention.ms, 1y, 31536000000",
     "segment.ms, 1h30m, 5400000",
     "segment.ms, 1.5h, 5400000",
-    "flush.ms, 250ms, 250",
+    "message.timestamp.after.max.ms, 250ms, 250",
     "retention.bytes, 1GB, 1000000000",
     "retention.bytes, 1gb, 1000000000",
     "retention.bytes, 1 GiB, 1073741824",
@@ -71,13 +71,22 @@ final class TopicSettingsTest {
     "retention.ms, 0",
     "retention.ms, 3600000",
     "retention.ms, 604800000",
-    "flush.ms, 100",
     "retention.bytes, 1000",
     "no.such.ms, 7d",
   })
   void passesOtherValuesOnSilently(String name, String value) {
     assertThat(convert(name, value)).isEqualTo(value);
     assertThat(err.lines()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "flush.ms, 100, no effect in Floe",
+    "max.message.bytes, 20000000, capped at 16777216"
+  })
+  void warnsOfSettingsThatWillNotApplyAsWritten(String name, String value, String note) {
+    assertThat(convert(name, value)).isEqualTo(value);
+    assertThat(err.lines()).singleElement().asString().contains("warning", name + ": " + note);
   }
 
   @ParameterizedTest
