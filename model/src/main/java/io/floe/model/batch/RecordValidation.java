@@ -56,34 +56,25 @@ public final class RecordValidation {
   }
 
   static Result check(RecordCursor cursor, RecordRules rules) {
-    Violations violations = new Violations(rules);
-    int recordBytesMax = cursor.isDecompressed() ? rules.decompressedBytesMax() : Integer.MAX_VALUE;
+    Violations violations = rules.equals(RecordRules.NONE) ? null : new Violations(rules);
     long maxTimestamp = Long.MIN_VALUE;
     int index = 0;
     try {
       // The cursor demands rising deltas up to the header's last one, and BatchValidation demands
       // that the last one is the count minus 1. Only 0, 1, 2 and so on meet both demands.
       for (; cursor.next(); index++) {
-        long timestamp = cursor.timestamp();
-        maxTimestamp = Math.max(maxTimestamp, timestamp);
-        if (cursor.recordSize() > recordBytesMax) {
-          throw new InvalidBatchException(
-              "record size",
-              cursor.recordSize(),
-              "is above max.decompressed.message.bytes=" + recordBytesMax);
-        }
-        if (rules.isKeyRequired() && !cursor.hasKey()) {
-          violations.keyless(index);
-        } else if ((timestamp < rules.timestampMin() || timestamp > rules.timestampMax())
-            && timestamp != NO_TIMESTAMP) {
-          violations.outOfRange(index, timestamp);
+        maxTimestamp = Math.max(maxTimestamp, cursor.timestamp());
+        if (violations != null) {
+          violations.check(cursor, index);
         }
       }
     } catch (InvalidBatchException e) {
       String place = index < cursor.recordCount() ? "record at index " + index + ": " : "";
       return new Invalid(place + e.getMessage());
     }
-    return violations.errors.isEmpty() ? new Valid(maxTimestamp) : violations.result();
+    return violations == null || violations.errors.isEmpty()
+        ? new Valid(maxTimestamp)
+        : violations.result();
   }
 
   /// The records that break a rule. As in Kafka, a timestamp decides the batch's error even if
@@ -98,13 +89,29 @@ public final class RecordValidation {
       this.rules = rules;
     }
 
-    void keyless(int index) {
+    void check(RecordCursor record, int index) {
+      if (record.isDecompressed() && record.recordSize() > rules.decompressedBytesMax()) {
+        throw new InvalidBatchException(
+            "record size",
+            record.recordSize(),
+            "is above max.decompressed.message.bytes=" + rules.decompressedBytesMax());
+      }
+      long timestamp = record.timestamp();
+      if (rules.isKeyRequired() && !record.hasKey()) {
+        keyless(index);
+      } else if ((timestamp < rules.timestampMin() || timestamp > rules.timestampMax())
+          && timestamp != NO_TIMESTAMP) {
+        outOfRange(index, timestamp);
+      }
+    }
+
+    private void keyless(int index) {
       if (errors.size() < ERRORS_LISTED_MAX) {
         errors.add(new RecordError(index, "a record of a compacted topic needs a key"));
       }
     }
 
-    void outOfRange(int index, long timestamp) {
+    private void outOfRange(int index, long timestamp) {
       if (reason != BatchValidation.Reason.INVALID_TIMESTAMP) {
         reason = BatchValidation.Reason.INVALID_TIMESTAMP;
         message = "record at index " + index + ": " + describe(timestamp);
