@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// cluster ID
 /// topic   NAME ID PARTITIONS REPLICATION-FACTOR
 /// config  TOPIC|GROUP NAME KEY=VALUE
+/// prefer  TOPIC-PARTITION NODE,NODE,…
 /// start   TOPIC-PARTITION OFFSET
 /// record  TOPIC-PARTITION OFFSET TIMESTAMP KEY VALUE {HEADER VALUE}
 /// group   NAME
@@ -52,6 +54,7 @@ final class ClusterContents {
           .partitions()
           .forEach(each -> partitions.add(new TopicPartition(name, each.partition())));
       lines.addAll(configs(kafka, KafkaClients.topic(name)));
+      lines.addAll(assignments(kafka, name));
     }
     lines.addAll(records(kafka, partitions));
     for (String group : groups) {
@@ -71,6 +74,16 @@ final class ClusterContents {
         .filter(entry -> EXPLICIT.contains(entry.source()) && !entry.isReadOnly())
         .filter(entry -> !entry.name().equals(REPLICATION_FACTOR))
         .map(entry -> configLine(resource, entry.name(), entry.value()))
+        .toList();
+  }
+
+  /// Kafka's metadata shows where replicas are, but not whether a user chose that.
+  private static List<String> assignments(KafkaClients kafka, String topic) throws Exception {
+    return kafka
+        .config(KafkaClients.topic("floe:assignment:" + topic), "value")
+        .lines()
+        .map(row -> row.split("\t", -1))
+        .map(row -> line("prefer", topic + "-" + row[0], row[1]))
         .toList();
   }
 
@@ -107,6 +120,11 @@ final class ClusterContents {
 
   static String configLine(ConfigResource resource, String key, String value) {
     return line("config", resource.type(), resource.name(), key + "=" + value);
+  }
+
+  static String assignmentLine(TopicPartition partition, List<Integer> nodes) {
+    return line(
+        "prefer", partition, nodes.stream().map(String::valueOf).collect(Collectors.joining(",")));
   }
 
   static String commitLine(String group, TopicPartition partition, OffsetAndMetadata commit) {

@@ -7,15 +7,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -30,8 +34,11 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /// Fills the data directories `node-1`, `node-2` and so on through `floe start` and clients.
 ///
-/// Besides the lines of [ClusterContents] it lists each batch of a [SequencedProducer]: `sequence
-/// TOPIC PRODUCER-ID SEQUENCE OFFSET`.
+/// Besides the lines of [ClusterContents] it lists each batch of a [SequencedProducer], `sequence
+/// TOPIC PRODUCER-ID SEQUENCE OFFSET`, and the feature level, `level NUMBER`.
+///
+/// The first run's metadata ends up in a snapshot, and the second run's stays in the log. A cluster
+/// that ends killed is founded at level 1 and finalized in its second run.
 final class ClusterFixtureWriter implements AutoCloseable {
   /// A topic of the Walrus listener. Record `n` is `job n`.
   static final String WALRUS_TOPIC = "jobs";
@@ -41,12 +48,14 @@ final class ClusterFixtureWriter implements AutoCloseable {
   /// A group without members, so that anybody may commit for it.
   static final String EMPTY_GROUP = "billing";
 
+  /// The file of `floe metadata backup`, from level 2 on.
+  static final String BACKUP = "metadata.backup";
+
   private static final List<String> COMPRESSIONS = List.of("none", "gzip", "snappy", "lz4", "zstd");
 
   /// Low thresholds make a small directory hold a metadata snapshot and a group checkpoint.
   private static final List<String> SETTINGS =
       List.of(
-          "floe.metadata.snapshot-entries=25",
           "floe.metadata.tail-entries=10",
           "floe.groups.partitions=2",
           "floe.groups.checkpoint-bytes=1KiB");
@@ -62,6 +71,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
   private final List<String> contents = new ArrayList<>();
   private final Random random = new Random(1);
   private int recordCount;
+  private int level;
 
   private ClusterFixtureWriter(Path directory, int nodeCount) throws IOException {
     this.directory = directory;
@@ -72,6 +82,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
 
   static void write(Path directory, int nodeCount, Ending ending, Path zip) throws Exception {
     try (ClusterFixtureWriter writer = new ClusterFixtureWriter(directory, nodeCount)) {
+      writer.level = ending == Ending.KILLED ? 1 : FeatureLevels.highest();
       writer.firstRun();
       writer.secondRun(ending);
       Fixture.pack(directory, writer.contents, zip);
@@ -80,9 +91,10 @@ final class ClusterFixtureWriter implements AutoCloseable {
 
   /// Leaves sealed segments, fences and epochs of an earlier process.
   private void firstRun() throws Exception {
-    JsonNode ready = start();
+    JsonNode ready = start("floe.metadata.snapshot-entries=25");
     try (KafkaClients kafka = new KafkaClients(ready.path("kafka").asText())) {
       contents.add(line("cluster", Await.result(kafka.admin().describeCluster().clusterId())));
+      useLevelTwo(kafka, "first");
       create(kafka, "orders", 3, Map.of("segment.bytes", "4096", "max.message.bytes", "200000"));
       create(kafka, "trimmed", 2, Map.of("floe.segment.records", "10"));
       create(kafka, "payments", 1, Map.of("floe.segment.records", "3"));
@@ -106,8 +118,15 @@ final class ClusterFixtureWriter implements AutoCloseable {
   }
 
   private void secondRun(Ending ending) throws Exception {
-    JsonNode ready = start();
-    try (KafkaClients kafka = new KafkaClients(ready.path("kafka").asText())) {
+    JsonNode ready = start("floe.metadata.snapshot-entries=5000");
+    String bootstrap = ready.path("kafka").asText();
+    if (level < FeatureLevels.highest()) {
+      FloeProcess.run(List.of("cluster", "upgrade", "finalize", "--yes", "-b", bootstrap));
+      level = FeatureLevels.highest();
+    }
+    contents.add(line("level", level));
+    try (KafkaClients kafka = new KafkaClients(bootstrap)) {
+      useLevelTwo(kafka, "second");
       deleteTopic(kafka, "deleted");
       deleteTopic(kafka, "recreated");
       create(kafka, "recreated", 1, Map.of());
@@ -120,12 +139,77 @@ final class ClusterFixtureWriter implements AutoCloseable {
       produceInSequence(kafka, 4);
       produce(kafka, "recreated", 1, 3, "none");
       produce(kafka, "written", 1, 3, "none");
+      if (level >= 2) {
+        FloeProcess.run(
+            List.of("metadata", "backup", directory.resolve(BACKUP).toString(), "-b", bootstrap));
+      }
       // Last, so that killed nodes have these records in open segments and the tail journal.
       for (String compression : COMPRESSIONS) {
         produce(kafka, "orders", 4, 8, compression);
       }
       end(ending);
     }
+  }
+
+  /// Writes topics whose names begin with `run`, if the cluster has level 2.
+  private void useLevelTwo(KafkaClients kafka, String run) throws Exception {
+    if (level < 2) {
+      return;
+    }
+    create(
+        kafka,
+        run + ".stamped",
+        1,
+        Map.of("message.timestamp.type", "LogAppendTime", "floe.segment.records", "4"));
+    create(
+        kafka,
+        run + ".recompressed",
+        1,
+        Map.of(
+            "compression.type", "zstd",
+            "compression.zstd.level", "7",
+            "message.timestamp.before.max.ms", Long.toString(Duration.ofDays(36_500).toMillis()),
+            "message.timestamp.after.max.ms", "3600000",
+            "segment.index.bytes", "1048576",
+            "floe.segment.records", "4"));
+    for (String compression : COMPRESSIONS) {
+      produce(kafka, run + ".stamped", 1, 3, compression);
+      produce(kafka, run + ".recompressed", 1, 3, compression);
+    }
+    assignReplicas(kafka, run + ".assigned");
+  }
+
+  /// Assigns replicas in each of the three ways that Kafka has.
+  private void assignReplicas(KafkaClients kafka, String name) throws Exception {
+    Map<String, String> configs = Map.of("retention.ms", "-1");
+    NewTopic topic = new NewTopic(name, Map.of(0, nodesFrom(0), 1, nodesFrom(1))).configs(configs);
+    listTopic(
+        name, Await.result(kafka.admin().createTopics(List.of(topic)).topicId(name)), 3, configs);
+    Await.result(
+        kafka
+            .admin()
+            .createPartitions(Map.of(name, NewPartitions.increaseTo(3, List.of(nodesFrom(2)))))
+            .all());
+    Await.result(
+        kafka
+            .admin()
+            .alterPartitionReassignments(
+                Map.of(
+                    new TopicPartition(name, 0),
+                    Optional.of(new NewPartitionReassignment(nodesFrom(0).reversed()))))
+            .all());
+
+    contents.add(
+        ClusterContents.assignmentLine(new TopicPartition(name, 0), nodesFrom(0).reversed()));
+    contents.add(ClusterContents.assignmentLine(new TopicPartition(name, 1), nodesFrom(1)));
+    contents.add(ClusterContents.assignmentLine(new TopicPartition(name, 2), nodesFrom(2)));
+    produce(kafka, name, 3, 6, "none");
+  }
+
+  /// All node ids, rotated by `first` places.
+  private List<Integer> nodesFrom(int first) {
+    int count = addresses.size();
+    return IntStream.range(0, count).mapToObj(i -> (first + i) % count + 1).toList();
   }
 
   /// The Raft log saves itself in the snapshot store after thousands of writes. That is too much to
@@ -143,7 +227,18 @@ final class ClusterFixtureWriter implements AutoCloseable {
   }
 
   /// Returns the READY line of node 1.
-  private JsonNode start() throws Exception {
+  private JsonNode start(String snapshotSetting) throws Exception {
+    List<String> settings = new ArrayList<>(SETTINGS);
+    settings.add(snapshotSetting);
+    // Nodes that stop together wait this long in vain, and a stop may take only 9 s in all.
+    settings.add("floe.node.drain-timeout=1s");
+    if (FeatureLevels.highest() >= 2) {
+      settings.add("floe.metadata.initial-feature-level=" + level);
+    }
+    if (level >= 2) {
+      settings.add("floe.gateway.listeners.external.listen-port=0");
+      settings.add("floe.gateway.listeners.external.advertised-host=localhost");
+    }
     for (String address : addresses) {
       String id = Integer.toString(nodes.size() + 1);
       List<String> arguments = new ArrayList<>(List.of("start", "--node-id", id));
@@ -155,7 +250,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
         arguments.addAll(List.of("--seeds", String.join(",", addresses)));
       }
       arguments.addAll(List.of("--set", "floe.walrus.replication-factor=" + addresses.size()));
-      SETTINGS.forEach(setting -> arguments.addAll(List.of("--set", setting)));
+      settings.forEach(setting -> arguments.addAll(List.of("--set", setting)));
       nodes.add(FloeProcess.floe(arguments));
     }
     List<JsonNode> ready = new ArrayList<>();
@@ -243,11 +338,13 @@ final class ClusterFixtureWriter implements AutoCloseable {
     }
     for (int i = 0; i < count; i++) {
       ProducerRecord<byte[], byte[]> record = records.get(i);
+      // Its timestamp is the record's own, or the LogAppendTime that the node reported.
+      RecordMetadata ack = Await.result(acks.get(i));
       contents.add(
           ClusterContents.recordLine(
               new TopicPartition(topic, record.partition()),
-              Await.result(acks.get(i)).offset(),
-              record.timestamp(),
+              ack.offset(),
+              ack.timestamp(),
               record.key(),
               record.value(),
               record.headers()));

@@ -33,6 +33,17 @@ final class FloeProcess implements AutoCloseable {
     return start(MAIN, arguments, Map.of());
   }
 
+  /// Runs a `floe` command that must succeed, and returns its standard output.
+  static List<String> run(List<String> arguments) throws Exception {
+    try (FloeProcess process = floe(arguments)) {
+      List<String> output = process.readLines();
+      if (process.awaitExit() != 0) {
+        throw new AssertionError("floe " + arguments + " failed:\n" + process.errors());
+      }
+      return output;
+    }
+  }
+
   static FloeProcess start(String main, List<String> arguments, Map<String, String> environment)
       throws IOException {
     List<String> command =

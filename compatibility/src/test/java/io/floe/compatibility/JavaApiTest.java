@@ -56,7 +56,7 @@ final class JavaApiTest {
   }
 
   @ParameterizedTest
-  @MethodSource(Release.ALL)
+  @MethodSource(Release.WITH_INTERFACES)
   void isBinaryAndSourceCompatible(Release release) throws IOException {
     Path today = OfferedApi.writeJar(TODAY, directory.resolve("today.jar"));
 

@@ -25,7 +25,7 @@ final class OfferedInterfacesTest {
   @Test
   void keepsCommandsAndOptions() throws Exception {
     SortedSet<String> today = CommandLineSyntax.observe();
-    for (Release release : Release.all()) {
+    for (Release release : Release.withInterfaces()) {
       assertThat(syntaxBreaks(release, today)).as("since %s", release).isEmpty();
     }
   }
@@ -87,8 +87,8 @@ final class OfferedInterfacesTest {
   }
 
   private static void assertKept(Collection<String> today, String name) throws IOException {
-    assertThat(Release.all()).isNotEmpty();
-    for (Release release : Release.all()) {
+    assertThat(Release.withInterfaces()).isNotEmpty();
+    for (Release release : Release.withInterfaces()) {
       assertThat(release.missingFrom(today, name))
           .as("lines of %s that no longer hold", release.file(name))
           .isEmpty();

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// Records the release that is on the class path. Started by `compatibility/record`.
@@ -36,7 +37,12 @@ public final class RecordRelease {
 
   public static void main(String[] arguments) {
     try {
-      new RecordRelease(new Release(Files.createDirectories(Path.of(arguments[0])))).recordAll();
+      RecordRelease recorder =
+          new RecordRelease(new Release(Files.createDirectories(Path.of(arguments[0]))));
+      recorder.recordData();
+      if (!List.of(arguments).contains("--data-only")) {
+        recorder.recordInterfaces();
+      }
     } catch (Exception | AssertionError e) {
       e.printStackTrace(System.err);
       System.exit(1);
@@ -44,11 +50,17 @@ public final class RecordRelease {
     System.exit(0);
   }
 
-  private void recordAll() throws Exception {
+  private void recordInterfaces() throws Exception {
     record(JAVA_API, (_, file) -> OfferedApi.writeJar(OfferedApi.of(Release.CHECKOUT), file));
     record(COMMAND_LINE, (_, file) -> Files.write(file, CommandLineSyntax.observe()));
     record(CONFIGURATION, (_, file) -> Files.write(file, ConfigurationKeys.observe()));
     record(LAUNCHER, (scratch, file) -> Files.write(file, LauncherVariables.observe(scratch)));
+    record(SESSION, (scratch, file) -> Files.write(file, OperatorSession.observe(scratch)));
+    record(
+        SLOW_SESSION, (scratch, file) -> Files.write(file, OperatorSession.observeSlow(scratch)));
+  }
+
+  private void recordData() throws Exception {
     record(EMBEDDED_CLOSED, (scratch, file) -> EmbeddedLogFixtureWriter.write(scratch, true, file));
     record(
         EMBEDDED_UNCLOSED, (scratch, file) -> EmbeddedLogFixtureWriter.write(scratch, false, file));
@@ -61,9 +73,6 @@ public final class RecordRelease {
     record(
         THREE_KILLED,
         (scratch, file) -> ClusterFixtureWriter.write(scratch, 3, Ending.KILLED, file));
-    record(SESSION, (scratch, file) -> Files.write(file, OperatorSession.observe(scratch)));
-    record(
-        SLOW_SESSION, (scratch, file) -> Files.write(file, OperatorSession.observeSlow(scratch)));
   }
 
   private void record(String name, Recorder recorder) throws Exception {

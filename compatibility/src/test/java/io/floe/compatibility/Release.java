@@ -18,6 +18,15 @@ record Release(Path directory) {
   /// For `@MethodSource`.
   static final String ALL = "io.floe.compatibility.Release#all";
 
+  static final String WITH_INTERFACES = "io.floe.compatibility.Release#withInterfaces";
+
+  /// Leaves out the recordings that hold only stored data.
+  static List<Release> withInterfaces() throws IOException {
+    return all().stream()
+        .filter(release -> Files.exists(release.file(RecordRelease.JAVA_API)))
+        .toList();
+  }
+
   static List<Release> all() throws IOException {
     try (Stream<Path> directories = Files.list(CHECKOUT.resolve("compatibility/releases"))) {
       return directories.filter(Files::isDirectory).sorted().map(Release::new).toList();

@@ -8,6 +8,11 @@ import static io.floe.compatibility.Fixture.select;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.adminclient.ClusterAdmin;
+import io.floe.adminclient.ClusterConnection;
+import io.floe.api.admin.UpgradeStatus;
+import io.floe.model.metadata.FeatureLevel;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,12 +31,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Data directories of a release open with all their contents, at new addresses, and take more.
+/// Data directories of a release open with all their contents, at new addresses, and take more,
+/// before and after the upgrade is finalized.
 final class StoredClusterTest {
   /// Committed offsets expire after a week by default, and fixtures are older than that.
   private static final String OFFSETS_RETENTION = "floe.groups.kafka.offsets.retention.minutes";
 
   private static final String FOREVER = Integer.toString(Integer.MAX_VALUE);
+
+  private static final boolean IS_FULL = Boolean.getBoolean("floe.test.full");
+  private static final String FIRST_RELEASE = "f4bb073f";
+  private static final String APPEND_TIME = "message.timestamp.type=LogAppendTime";
 
   @TempDir private Path directory;
 
@@ -59,21 +69,28 @@ final class StoredClusterTest {
   }
 
   @ParameterizedTest
-  @MethodSource(Release.ALL)
+  @MethodSource("threeNodeReleases")
   void opensThreeStoppedNodes(Release release) throws Exception {
     openThreeNodes(release.file(RecordRelease.THREE_STOPPED));
   }
 
   @ParameterizedTest
-  @MethodSource(Release.ALL)
+  @MethodSource("threeNodeReleases")
   void opensThreeKilledNodes(Release release) throws Exception {
     openThreeNodes(release.file(RecordRelease.THREE_KILLED));
+  }
+
+  /// The short test run checks clusters of the first release only, which have the longest upgrade.
+  static List<Release> threeNodeReleases() throws IOException {
+    return Release.all().stream()
+        .filter(release -> IS_FULL || release.toString().equals(FIRST_RELEASE))
+        .toList();
   }
 
   private void openThreeNodes(Path fixture) throws Exception {
     expected.addAll(Fixture.unpack(fixture, directory));
     // The second run opens files of both versions.
-    int runs = Boolean.getBoolean("floe.test.full") ? 2 : 1;
+    int runs = IS_FULL ? 2 : 1;
     for (int run = 0; run < runs; run++) {
       List<String> seeds =
           List.of(Loopback.freeAddress(), Loopback.freeAddress(), Loopback.freeAddress());
@@ -97,6 +114,7 @@ final class StoredClusterTest {
       checkTimeIndex(kafka);
       checkReplicas(kafka, brokers.size());
       checkProducerState(kafka);
+      finalizeUpgrade(brokers.getFirst());
       createTopic(kafka, brokers.size());
       appendToEveryPartition(kafka);
       commitOffset(kafka);
@@ -109,7 +127,7 @@ final class StoredClusterTest {
     List<String> unexpected = ClusterContents.read(kafka, groups);
     List<String> missing = new ArrayList<>();
     for (String line : expected) {
-      if (!unexpected.remove(line) && !line.startsWith("sequence ")) {
+      if (!unexpected.remove(line) && !line.matches("(sequence|level) .*")) {
         missing.add(line);
       }
     }
@@ -185,29 +203,55 @@ final class StoredClusterTest {
     }
   }
 
+  private void finalizeUpgrade(String broker) throws Exception {
+    try (ClusterConnection connection = ClusterConnection.connect(broker)) {
+      ClusterAdmin cluster = connection.cluster();
+      UpgradeStatus status =
+          Await.until(
+              "all nodes to report their levels",
+              cluster::upgradeStatus,
+              found -> found.isFinalized() || found.canFinalize());
+      assertThat(status.level()).as("feature level").isEqualTo(FeatureLevels.of(expected));
+      if (!status.isFinalized()) {
+        cluster.finalizeUpgrade(FeatureLevel.HIGHEST.number());
+        expected.add(line("level", FeatureLevel.HIGHEST.number()));
+      }
+    }
+  }
+
+  /// Uses a setting that needs feature level 2.
   private void createTopic(KafkaClients kafka, int replicas) throws Exception {
     String name = "added." + expected.size();
-    NewTopic topic = new NewTopic(name, 1, (short) replicas);
+    NewTopic topic =
+        new NewTopic(name, 1, (short) replicas)
+            .configs(Map.of("message.timestamp.type", "LogAppendTime"));
     Object id = Await.result(kafka.admin().createTopics(List.of(topic)).topicId(name));
     expected.add(line("topic", name, id, 1, replicas));
+    expected.add(line("config TOPIC", name, APPEND_TIME));
     expected.add(line("start", new TopicPartition(name, 0), 0));
   }
 
   private void appendToEveryPartition(KafkaClients kafka) throws Exception {
     byte[] text = Fixture.utf8("added");
-    long now = System.currentTimeMillis();
+    long sent = System.currentTimeMillis() - 60_000;
     Map<TopicPartition, Future<RecordMetadata>> acks = new HashMap<>();
     try (KafkaProducer<byte[], byte[]> producer = kafka.producer(Map.of())) {
       for (List<String> start : select(expected, "start")) {
         TopicPartition to = ClusterContents.partition(start.get(1));
         acks.put(
-            to, producer.send(new ProducerRecord<>(to.topic(), to.partition(), now, text, text)));
+            to, producer.send(new ProducerRecord<>(to.topic(), to.partition(), sent, text, text)));
       }
     }
     for (Map.Entry<TopicPartition, Future<RecordMetadata>> ack : acks.entrySet()) {
       long offset = endOffset(ack.getKey());
-      assertThat(Await.result(ack.getValue()).offset()).as("%s", ack.getKey()).isEqualTo(offset);
-      expected.add(ClusterContents.recordLine(ack.getKey(), offset, now, text, text, List.of()));
+      RecordMetadata stored = Await.result(ack.getValue());
+      assertThat(stored.offset()).as("%s", ack.getKey()).isEqualTo(offset);
+      assertThat(stored.timestamp() != sent)
+          .as("%s has the node's timestamp", ack.getKey())
+          .isEqualTo(expected.contains(line("config TOPIC", stored.topic(), APPEND_TIME)));
+      expected.add(
+          ClusterContents.recordLine(
+              ack.getKey(), offset, stored.timestamp(), text, text, List.of()));
     }
   }
 

@@ -1,0 +1,44 @@
+package io.floe.compatibility;
+
+import static io.floe.compatibility.Fixture.select;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.floe.model.metadata.TopicNames;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// A cluster can be recovered from nothing but a metadata backup that a release took.
+@Tag("full")
+final class StoredBackupTest {
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @MethodSource(Release.ALL)
+  void recoversEveryPartition(Release release) throws Exception {
+    List<String> stored = Fixture.unpack(release.file(RecordRelease.THREE_STOPPED), directory);
+    assumeTrue(FeatureLevels.of(stored) >= 2, "this release takes no backups");
+
+    List<String> recover = new ArrayList<>(List.of("cluster", "recover", "--node-id", "1"));
+    recover.addAll(List.of("--data-dir", directory.resolve("new").toString()));
+    recover.addAll(List.of("--backup", directory.resolve(ClusterFixtureWriter.BACKUP).toString()));
+    recover.addAll(List.of("--accept-loss", "--reason", "a test", "--json"));
+    JsonNode report = new ObjectMapper().readTree(FloeProcess.run(recover).getFirst());
+
+    assertThat(report.path("previousClusterId").asText())
+        .isEqualTo(select(stored, "cluster").getFirst().get(1));
+    assertThat(report.path("featureLevel").asInt()).isEqualTo(FeatureLevels.of(stored));
+    assertThat(report.path("partitions"))
+        .filteredOn(each -> !each.path("topic").asText().equals(TopicNames.GROUP_OFFSETS))
+        .map(each -> each.path("topic").asText() + "-" + each.path("partition").asInt())
+        .containsExactlyInAnyOrderElementsOf(
+            select(stored, "start").stream().map(words -> words.get(1)).toList());
+  }
+}
