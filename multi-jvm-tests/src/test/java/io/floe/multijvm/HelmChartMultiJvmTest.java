@@ -211,7 +211,7 @@ final class HelmChartMultiJvmTest {
         for (int ordinal = 0; ordinal < 3; ordinal++) {
           assertThat(nodes.get(ordinal).awaitReady(TestCluster.READY_LIMIT).nodeId())
               .isEqualTo(ordinal + 1);
-          assertThat(probe(network, ordinal, pods.get(ordinal))).isZero();
+          awaitProbe(network, ordinal, pods.get(ordinal));
         }
 
         // Each client can resolve only the names of its own listener.
@@ -260,6 +260,15 @@ final class HelmChartMultiJvmTest {
         assertThat(node.isAlive() && System.nanoTime() < deadlineNanos).as(node.logTail()).isTrue();
         Thread.sleep(100);
       }
+    }
+  }
+
+  /// Repeats the probe, as the kubelet does.
+  private static void awaitProbe(Network network, int ordinal, HelmChart.Pod pod) throws Exception {
+    long deadlineNanos = System.nanoTime() + TestCluster.READY_LIMIT.toNanos();
+    while (probe(network, ordinal, pod) != 0) {
+      assertThat(System.nanoTime()).as("pod %d is ready", ordinal).isLessThan(deadlineNanos);
+      Thread.sleep(100);
     }
   }
 
