@@ -197,9 +197,10 @@ final class ReplicaAssignmentTest {
             List.of(
                 new SuccessorPlanner(view).onRoll(FIRST, all.subList(0, 2)),
                 new SuccessorPlanner(view.sparing(nodes(2))).onRoll(FIRST, all),
+                new SuccessorPlanner(view.sparing(nodes(2))).onRoll(FIRST, all.subList(2, 3)),
                 new SuccessorPlanner(view).onRoll(FIRST, all)))
         .extracting(next -> ((NextSegment) next).writer().node())
-        .isEqualTo(nodes(0, 0, 2));
+        .isEqualTo(nodes(0, 0, 0, 2));
   }
 
   @Test
