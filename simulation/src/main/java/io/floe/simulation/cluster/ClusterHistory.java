@@ -430,7 +430,8 @@ final class ClusterHistory {
 
   /// Where the log of a partition has a content; -1 when it has not.
   long placeOf(SegmentDescription newest, long content) {
-    for (Segment segment : segments.values()) {
+    // A copy, because ownerOf adds the newest segment if it has no history yet.
+    for (Segment segment : List.copyOf(segments.values())) {
       if (segment.description.partition().equals(newest.partition())) {
         for (StoredBatch batch : segment.assigned.values()) {
           // What was assigned past a seal is in no log.
