@@ -2,6 +2,9 @@ package io.floe.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import java.io.IOException;
@@ -96,6 +99,32 @@ class PeerChangesTest {
       Station.await("the loss", () -> a.events.size() > 1);
       assertThat(a.events.get(1)).isEqualTo("lost 2: the peer registered process 6");
       Station.await("new publications", () -> publications(directory) > Lane.COUNT);
+    }
+  }
+
+  /// A missing directory fails the receiver's log buffers as a full one does.
+  @Test
+  @Tag("full")
+  void connectsOnceTheReceiverCanAllocateLogBuffersAgain(@TempDir Path directory) throws Exception {
+    try (Station a = Station.start(1);
+        Station b = Station.start(Station.settings(2, 1).directory(directory).build());
+        Stream<Path> files = Files.walk(directory)) {
+      Path images = files.filter(file -> file.endsWith("images")).findAny().orElseThrow();
+      Files.delete(images);
+      b.knows(a);
+      a.knows(b);
+      Station.await("the failure", () -> hasLoggedAnError(images.resolveSibling("cnc.dat")));
+      Files.createDirectory(images);
+
+      Station.await("a session", Duration.ofSeconds(60), () -> a.sessions.containsKey(b.node));
+    }
+  }
+
+  private static boolean hasLoggedAnError(Path cncFile) {
+    try {
+      return Files.readString(cncFile, StandardCharsets.ISO_8859_1).contains("/images/");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
