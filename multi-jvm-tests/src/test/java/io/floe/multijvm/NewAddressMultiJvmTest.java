@@ -31,7 +31,7 @@ final class NewAddressMultiJvmTest {
   @RegisterExtension final ClusterFixture fixture = new ClusterFixture();
 
   /// Each node is needed for every quorum while the next one is away, which shows that it
-  /// replicates.
+  /// replicates, and it takes over partitions of that node.
   @Test
   void nodesThatRestartWithANewAddressReplicateAndLeadAgain() throws Exception {
     TestCluster cluster = fixture.withPartitions(ClusterOptions.of(3));
@@ -40,7 +40,7 @@ final class NewAddressMultiJvmTest {
       dns.publish(id, cluster.network().address(id));
     }
     cluster.form(3);
-    LogWorkload workload = new LogWorkload(200);
+    LogWorkload workload = new LogWorkload(300);
     try (History history = History.to(fixture.directory().resolve("history.ndjson"))) {
       Workload.Running load = workload.start(cluster, history, 1);
       load.awaitAcknowledged(60, LIMIT);
@@ -62,11 +62,13 @@ final class NewAddressMultiJvmTest {
       cluster.network().renumber(1);
       cluster.kill(1);
       restarted = cluster.launch(1);
+      awaitLeading(cluster, 3);
       load.awaitAcknowledged(60, LIMIT);
       publishAndAwait(cluster, dns, 1, restarted, "SIGKILL");
       assertGone(cluster, 1, old);
 
       cluster.stop(2, LIMIT);
+      awaitLeading(cluster, 1);
       load.awaitAcknowledged(60, LIMIT);
       assertThat(load.finish()).isEmpty();
       assertThat(workload.check(history.events())).isEmpty();
@@ -89,14 +91,12 @@ final class NewAddressMultiJvmTest {
     System.out.printf(
         "RESULT new address after %s: READY %d ms after DNS had it%n",
         how, (System.nanoTime() - publishedNanos) / 1_000_000);
-    await(
-        "node " + id + " to lead a partition",
-        () -> {
-          Commands.floe("", "cluster", "rebalance", "--bootstrap", cluster.kafka(2));
-          try (NodeView view = new NodeView(cluster.kafka(2), LIMIT)) {
-            return view.writers().containsKey(id);
-          }
-        });
+  }
+
+  private static void awaitLeading(TestCluster cluster, int id) throws Exception {
+    try (NodeView view = new NodeView(cluster.kafka(id), LIMIT)) {
+      await("node " + id + " to lead a partition", () -> view.writers().containsKey(id));
+    }
   }
 
   /// The node binds a wildcard, so it would answer at the old address if that still existed.
