@@ -34,7 +34,8 @@ final class NewAddressMultiJvmTest {
   /// replicates, and it takes over partitions of that node.
   @Test
   void nodesThatRestartWithANewAddressReplicateAndLeadAgain() throws Exception {
-    TestCluster cluster = fixture.withPartitions(ClusterOptions.of(3));
+    // Downing would also close the connections to a lost machine, if it came before the restart.
+    TestCluster cluster = fixture.withPartitions(ClusterOptions.of(3).with("pekko.cluster.split-brain-resolver.stable-after", "1h"));
     HostsFile dns = cluster.useNames();
     for (int id = 1; id <= 3; id++) {
       dns.publish(id, cluster.network().address(id));
@@ -70,6 +71,8 @@ final class NewAddressMultiJvmTest {
       cluster.stop(2, LIMIT);
       awaitLeading(cluster, 1);
       load.awaitAcknowledged(60, LIMIT);
+      // The final readers bootstrap from the first addresses, of which only this one is left.
+      cluster.launch(2).awaitReady(LIMIT);
       assertThat(load.finish()).isEmpty();
       assertThat(workload.check(history.events())).isEmpty();
       System.out.println("RESULT " + load.acknowledged() + " records acknowledged, none lost");
