@@ -35,7 +35,9 @@ final class NewAddressMultiJvmTest {
   @Test
   void nodesThatRestartWithANewAddressReplicateAndLeadAgain() throws Exception {
     // Downing would also close the connections to a lost machine, if it came before the restart.
-    TestCluster cluster = fixture.withPartitions(ClusterOptions.of(3).with("pekko.cluster.split-brain-resolver.stable-after", "1h"));
+    TestCluster cluster =
+        fixture.withPartitions(
+            ClusterOptions.of(3).with("pekko.cluster.split-brain-resolver.stable-after", "1h"));
     HostsFile dns = cluster.useNames();
     for (int id = 1; id <= 3; id++) {
       dns.publish(id, cluster.network().address(id));
