@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -91,6 +93,9 @@ class PeerChangesTest {
     try (Station a = Station.start(Station.settings(1, 1).directory(directory).build());
         Station b = Station.start(2, 5, settings -> settings)) {
       Station.connect(a, b);
+      File logs = find(directory, "publications").toFile();
+      List<String> before = List.of(logs.list());
+      assertThat(before).hasSize(Lane.COUNT);
       // The process that has the session may be announced late.
       a.transport.registered(b.node, new ProcessIncarnation(4));
       a.transport.registered(b.node, new ProcessIncarnation(5));
@@ -98,7 +103,10 @@ class PeerChangesTest {
 
       Station.await("the loss", () -> a.events.size() > 1);
       assertThat(a.events.get(1)).isEqualTo("lost 2: the peer registered process 6");
-      Station.await("new publications", () -> publications(directory) > Lane.COUNT);
+      Station.await(
+          "new publications",
+          () ->
+              Stream.of(logs.list()).filter(name -> !before.contains(name)).count() == Lane.COUNT);
     }
   }
 
@@ -107,9 +115,8 @@ class PeerChangesTest {
   @Tag("full")
   void connectsOnceTheReceiverCanAllocateLogBuffersAgain(@TempDir Path directory) throws Exception {
     try (Station a = Station.start(1);
-        Station b = Station.start(Station.settings(2, 1).directory(directory).build());
-        Stream<Path> files = Files.walk(directory)) {
-      Path images = files.filter(file -> file.endsWith("images")).findAny().orElseThrow();
+        Station b = Station.start(Station.settings(2, 1).directory(directory).build())) {
+      Path images = find(directory, "images");
       Files.delete(images);
       b.knows(a);
       a.knows(b);
@@ -128,12 +135,9 @@ class PeerChangesTest {
     }
   }
 
-  /// Replaced publications linger for a second.
-  private static long publications(Path directory) {
+  private static Path find(Path directory, String name) throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {
-      return files.filter(file -> file.toString().contains("/publications/")).count();
-    } catch (IOException | UncheckedIOException e) {
-      return 0;
+      return files.filter(file -> file.endsWith(name)).findAny().orElseThrow();
     }
   }
 
