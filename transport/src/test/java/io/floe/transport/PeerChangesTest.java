@@ -53,10 +53,12 @@ class PeerChangesTest {
         Station.await("a failed lookup", () -> failedLookups.get() > 0);
         record.set("127.0.0.2");
         a.awaitSession(b);
+        a.transport.registered(b.node, new ProcessIncarnation(1));
       }
       try (Station moved = Station.start(2, 2, new DataAddress("127.0.0.3", port))) {
         moved.knows(a);
         record.set("127.0.0.3");
+        a.transport.registered(moved.node, new ProcessIncarnation(2));
 
         moved.awaitSession(a);
         a.send(moved, StreamKind.DATA, new byte[] {7});
