@@ -11,7 +11,6 @@ final class ListenerSettingsTest {
       delimiter = '|',
       textBlock =
           """
-          advertised-host = "0.0.0.0"                    | advertised-host '0.0.0.0' is a wildcard
           listeners = 1                                  | must have a block for each listener
           listeners.a = 1                                | listeners.a must be a block
           listeners.a { listen-host = h }                | listeners.a.listen-port is missing

@@ -11,7 +11,7 @@ import java.util.List;
 /// The settings `advertised-host` and `advertised-port` of a listener: where others are told to
 /// connect, if that differs from the address that it binds.
 ///
-/// @param host empty if it follows from the bound address; never a wildcard
+/// @param host empty if it follows from the bound address
 /// @param port 0 for the bound port
 public record AdvertisedAddress(String host, int port) {
   /// The node's own name: also the default for listeners that bind a wildcard address.
@@ -22,10 +22,16 @@ public record AdvertisedAddress(String host, int port) {
   /// Reads the two keys of a section. Adds what is wrong to `mistakes`, each beginning with its
   /// key.
   public static AdvertisedAddress read(Config section, List<String> mistakes) {
-    return new AdvertisedAddress(readHost(section, mistakes), readPort(section, mistakes));
+    return new AdvertisedAddress(readHost(section, false, mistakes), readPort(section, mistakes));
   }
 
-  private static String readHost(Config section, List<String> mistakes) {
+  /// As [#read], for `floe.gateway` and `floe.native`. Existing configurations may have a wildcard
+  /// there, which serves clients on the node's own machine.
+  public static AdvertisedAddress readAllowingWildcard(Config section, List<String> mistakes) {
+    return new AdvertisedAddress(readHost(section, true, mistakes), readPort(section, mistakes));
+  }
+
+  private static String readHost(Config section, boolean allowsWildcard, List<String> mistakes) {
     try {
       String text = section.getString("advertised-host");
       if (text.isEmpty()) {
@@ -33,7 +39,7 @@ public record AdvertisedAddress(String host, int port) {
       }
       HostPort address = new HostPort(text, 0);
       HostPort.requireHost(address.host());
-      if (address.isAnyAddress()) {
+      if (address.isAnyAddress() && !allowsWildcard) {
         mistakes.add(
             "advertised-host '"
                 + text

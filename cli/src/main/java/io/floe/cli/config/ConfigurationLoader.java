@@ -173,6 +173,8 @@ final class ConfigurationLoader {
               + " replaced; give --found-cluster for one start");
     }
     ValueTypes.missingUnit(value, byDefault).ifPresent(text -> findings.warning(setting, text));
+    ValueTypes.fraction(value, byDefault).ifPresent(text -> findings.warning(setting, text));
+    StartSettings.advertisedWildcard(key, value).ifPresent(text -> findings.warning(setting, text));
     return setting.withValue(value);
   }
 

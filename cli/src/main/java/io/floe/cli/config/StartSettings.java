@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -127,5 +128,15 @@ final class StartSettings {
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(e.getMessage() + ", nor " + ServerSettings.OFF, e);
     }
+  }
+
+  /// A warning if clients are told to connect to a wildcard address.
+  static Optional<String> advertisedWildcard(String key, ConfigValue value) {
+    String host = ValueTypes.text(value);
+    boolean isForClients =
+        key.equals("floe.gateway.advertised-host") || key.equals("floe.native.advertised-host");
+    return isForClients && !host.isEmpty() && new HostPort(host, 0).isAnyAddress()
+        ? Optional.of(host + " is a wildcard, so clients on other machines cannot reach this node")
+        : Optional.empty();
   }
 }

@@ -20,6 +20,8 @@ final class ValueTypes {
 
   private static final Pattern BOOLEAN = Pattern.compile("true|false|on|off|yes|no");
   private static final Pattern WHOLE_NUMBER = Pattern.compile("[+-]?\\d+");
+  private static final Pattern NUMBER =
+      Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d+)?");
   private static final Pattern DURATION = Pattern.compile("\\d+ ?(ms|s|m|h|d)");
   private static final Pattern SIZE = Pattern.compile("\\d+ ?[KMG]iB");
   private static final int SHOWN_LENGTH_MAX = 80;
@@ -53,9 +55,21 @@ final class ValueTypes {
       // The default of a size can be a plain number. The module that reads the key knows which it
       // is.
       boolean isSize = text.matches(".*[a-zA-Z]") && reads(() -> one.getBytes("it"));
-      require(isSize || WHOLE_NUMBER.matcher(text).matches(), value, "a whole number");
+      require(isSize || NUMBER.matcher(text).matches(), value, "a whole number");
     }
     return value;
+  }
+
+  /// A warning if a count has a fraction, which the library drops.
+  static Optional<String> fraction(ConfigValue value, ConfigValue byDefault) {
+    String text = text(value);
+    if (!WHOLE_NUMBER.matcher(text(byDefault)).matches() || !NUMBER.matcher(text).matches()) {
+      return Optional.empty();
+    }
+    double number = Double.parseDouble(text);
+    return number == Math.rint(number)
+        ? Optional.empty()
+        : Optional.of(text + " is not a whole number, so it means " + (long) number);
   }
 
   /// A warning if a plain number, read as milliseconds, is less than a tenth of a default of a

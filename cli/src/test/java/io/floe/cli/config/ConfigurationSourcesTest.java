@@ -137,14 +137,14 @@ final class ConfigurationSourcesTest {
             """);
     check.environment.put("FLOE_SET_GATEWAY_IDEL_TIMEOUT", "1m");
     check.environment.put("FLOE_SET_NATIVE_REQUESTS_MAX", "0");
-    check.properties.put("floe.groups.partitions", "2.5");
+    check.properties.put("floe.groups.partitions", "few");
 
     assertThat(check.mistakes("-c", file, "--node-id", "1", "--set", "floe.store.io=fast"))
         .map(mistake -> mistake.replace(file, "F"))
         .containsExactlyInAnyOrder(
             "FLOE_SET_GATEWAY_IDEL_TIMEOUT: there is no such setting; did you mean"
                 + " FLOE_SET_GATEWAY_IDLE_TIMEOUT?",
-            "-Dfloe.groups.partitions: '2.5' is not a whole number",
+            "-Dfloe.groups.partitions: 'few' is not a whole number",
             "F:1: floe.store.oi: there is no such setting; did you mean floe.store.io?",
             "F:2: floe.node.drain-timeout: 'soon' is not a duration, such as 4 s",
             "F:3: floe.metadata.voters is 0, must be at least 1",
@@ -288,6 +288,25 @@ final class ConfigurationSourcesTest {
     assertThat(config.getStringList("pekko.extensions")).containsExactly("x", "y");
     assertThat(config.getInt("floe.groups.kafka.offsets.retention.minutes")).isEqualTo(5);
     assertThat(check.warnings).isEmpty();
+  }
+
+  @Test
+  void acceptsWithAWarningWhatTheFirstReleaseAccepted() {
+    Config config =
+        check.config(
+            "--set=floe.groups.partitions=2.5",
+            "--set=floe.gateway.connections-max=1e3",
+            "--set=floe.gateway.advertised-host=0.0.0.0",
+            "--set=floe.native.advertised-host=::");
+
+    assertThat(config.getInt("floe.groups.partitions")).isEqualTo(2);
+    assertThat(config.getInt("floe.gateway.connections-max")).isEqualTo(1000);
+    String unreachable = " is a wildcard, so clients on other machines cannot reach this node";
+    assertThat(check.warnings)
+        .containsExactlyInAnyOrder(
+            "--set floe.groups.partitions: 2.5 is not a whole number, so it means 2",
+            "--set floe.gateway.advertised-host: 0.0.0.0" + unreachable,
+            "--set floe.native.advertised-host: ::" + unreachable);
   }
 
   @Test

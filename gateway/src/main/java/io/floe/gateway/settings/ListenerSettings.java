@@ -95,7 +95,10 @@ public record ListenerSettings(
       String name, String prefix, Config config, List<String> mistakes) {
     List<String> own = new ArrayList<>();
     HostPort bind = new HostPort(readHost(config, own), readPort(config, own));
-    AdvertisedAddress advertised = AdvertisedAddress.read(config, own);
+    AdvertisedAddress advertised =
+        prefix.isEmpty()
+            ? AdvertisedAddress.readAllowingWildcard(config, own)
+            : AdvertisedAddress.read(config, own);
     own.forEach(mistake -> mistakes.add(prefix + mistake));
     String section = (GATEWAY + "." + prefix).replaceFirst("\\.$", "");
     return new ListenerSettings(name, section, bind, advertised);

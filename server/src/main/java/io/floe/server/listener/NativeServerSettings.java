@@ -79,7 +79,7 @@ public record NativeServerSettings(
     try {
       Config config = whole.getConfig(CONFIG_PATH);
       List<String> mistakes = new ArrayList<>();
-      AdvertisedAddress advertised = AdvertisedAddress.read(config, mistakes);
+      AdvertisedAddress advertised = AdvertisedAddress.readAllowingWildcard(config, mistakes);
       if (!mistakes.isEmpty()) {
         throw new InvalidSettingsException(CONFIG_PATH, mistakes);
       }
