@@ -118,9 +118,11 @@ final class ClusterRecoveryMultiJvmTest {
       load.awaitProgress(300);
       cluster.kill(3);
       load.awaitProgress(300);
-      eventually(
-          "a backup while a voter is down",
-          () -> floe("metadata", "backup", backup, "-b", cluster.kafka(1)).exitCode() == 0);
+      assertThat(
+              json(floe("metadata", "backup", backup, "--json", "-b", cluster.kafka(1)))
+                  .get("topics")
+                  .asInt())
+          .isEqualTo(2);
       createTopic(cluster, "late");
       load.send("late", "after the backup");
       load.awaitProgress(300);

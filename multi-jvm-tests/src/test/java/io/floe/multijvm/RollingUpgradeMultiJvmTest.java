@@ -94,7 +94,7 @@ final class RollingUpgradeMultiJvmTest {
       load.awaitAcknowledged(PROGRESS, READY_LIMIT);
 
       awaitHealthy(cluster, 3);
-      cluster.stop(3, READY_LIMIT);
+      assertThat(cluster.stop(3, READY_LIMIT)).isZero();
       assertThat(refusedStart(cluster, 3, old)).containsAnyOf(TOO_OLD, "format version 7");
       assertThat(refusedStart(cluster, 4, old)).contains(TOO_OLD);
       cluster.install(3, today);
@@ -112,7 +112,7 @@ final class RollingUpgradeMultiJvmTest {
       cluster.node(node).requestStop();
     }
     for (int node : cluster.ids()) {
-      cluster.stop(node, READY_LIMIT);
+      assertThat(cluster.stop(node, READY_LIMIT)).isZero();
       assertThat(Files.readString(cluster.log(node))).doesNotContain("unknown manifest");
     }
     assertThat(workload.examine(Stream.of(1, 2, 3).map(cluster::dataDir).toList())).isEmpty();
@@ -133,7 +133,7 @@ final class RollingUpgradeMultiJvmTest {
   private static void replace(TestCluster cluster, Workload.Running load, int node, Path launcher)
       throws IOException, InterruptedException {
     awaitHealthy(cluster, node);
-    cluster.stop(node, READY_LIMIT);
+    assertThat(cluster.stop(node, READY_LIMIT)).isZero();
     cluster.install(node, launcher);
     cluster.launch(node).awaitReady(READY_LIMIT);
     load.awaitAcknowledged(PROGRESS, READY_LIMIT);
