@@ -17,7 +17,8 @@ class PlantedClusterBugsSimulationTest {
   @ParameterizedTest
   @EnumSource(ClusterBug.class)
   void isCaught(ClusterBug bug) {
-    for (long seed = 1; seed <= SEEDS_MAX; seed++) {
+    for (long tried = 0; tried < SEEDS_MAX; tried++) {
+      long seed = (firstSeed(bug) - 1 + tried) % SEEDS_MAX + 1;
       String broken = brokenBy(new ClusterSimulation.Plan(seed, STEPS, bug, special(bug)));
       if (broken != null && !isBesides(bug, broken)) {
         assertThat(invariantsOf(bug)).as("seed %s: %s", seed, broken).anyMatch(broken::startsWith);
@@ -57,6 +58,31 @@ class PlantedClusterBugsSimulationTest {
     if (broken != null) {
       assertThat(invariantsOf(bug)).as(broken).anyMatch(broken::startsWith);
     }
+  }
+
+  /// A seed that catches the bug. If the random draws change, the search goes on from here through
+  /// all seeds and only takes longer.
+  private static long firstSeed(ClusterBug bug) {
+    return switch (bug) {
+      case RECOVERY_QUORUM_ONE_LESS -> 14;
+      case NO_ATTEMPT_CHECK_AT_THE_COMMIT -> 108;
+      case RECOVERY_WRITE_OF_AN_OLDER_ATTEMPT -> 470;
+      case WIPED_STORE_COUNTS -> 290;
+      case APPEND_AFTER_A_PROPOSED_ROLL -> 8;
+      case PAGE_CACHE_COUNTED_DURABLE -> 14;
+      case IN_DOUBT_MARK_LOST -> 20;
+      case UNSYNCED_NOT_IN_DOUBT -> 63;
+      case DAMAGED_COUNTED_AS_SHORT -> 40;
+      case FENCE_WITHOUT_CREATING -> 286;
+      case ORPHANS_CLEANED_BY_OLDER_METADATA -> 52;
+      case OFFSET_REASSIGNED_AFTER_FAILURE -> 65;
+      case SEALERS_PREEMPT_EACH_OTHER -> 5;
+      case LEADERSHIP_NOT_CHECKED -> 139;
+      case ASKED_WHILE_PROPOSED -> 89;
+      case FORMER_STORE_REGISTERED_LATE -> 105;
+      case LOST_SESSION_NEVER_RESTORED -> 7;
+      default -> 1;
+    };
   }
 
   private static @Nullable String brokenBy(ClusterSimulation.Plan plan) {

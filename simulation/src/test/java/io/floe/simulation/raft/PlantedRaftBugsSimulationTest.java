@@ -16,7 +16,8 @@ class PlantedRaftBugsSimulationTest {
   @ParameterizedTest
   @EnumSource(RaftBug.class)
   void isCaught(RaftBug bug) {
-    for (long seed = 1; seed <= SEEDS_MAX; seed++) {
+    for (long tried = 0; tried < SEEDS_MAX; tried++) {
+      long seed = (firstSeed(bug) - 1 + tried) % SEEDS_MAX + 1;
       String broken = brokenBy(new RaftSimulation.Plan(seed, STEPS, bug));
       if (broken != null) {
         assertThat(invariantsOf(bug)).as(broken).anyMatch(broken::startsWith);
@@ -24,6 +25,22 @@ class PlantedRaftBugsSimulationTest {
       }
     }
     throw new AssertionError(bug + " was not caught by seeds 1 to " + SEEDS_MAX);
+  }
+
+  /// A seed that catches the bug. If the random draws change, the search goes on from here through
+  /// all seeds and only takes longer.
+  private static long firstSeed(RaftBug bug) {
+    return switch (bug) {
+      case TWO_VOTES_IN_A_TERM -> 6;
+      case READ_WITHOUT_QUORUM -> 4;
+      case READ_BEFORE_A_COMMIT_IN_THE_TERM -> 11;
+      case WIPED_NODE_KEEPS_ITS_INCARNATION -> 9;
+      case RESENDS_IN_A_NEW_SESSION -> 60;
+      case OVERFILLS_ITS_SESSION -> 10;
+      case STOPS_BEFORE_ITS_ADMISSION -> 8;
+      case REPLACES_WITHOUT_WAITING -> 22;
+      default -> 1;
+    };
   }
 
   private static @Nullable String brokenBy(RaftSimulation.Plan plan) {
