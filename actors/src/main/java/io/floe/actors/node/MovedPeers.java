@@ -32,7 +32,7 @@ import scala.jdk.javaapi.CollectionConverters;
 /// with the next message. That discards unacknowledged system messages, of which Floe sends none:
 /// it watches no remote actor.
 ///
-/// Thread-safety: one check at a time, on the blocking dispatcher. Source: ADR 23.
+/// Thread-safety: one check at a time, on the blocking dispatcher. Source: ADR 22.
 final class MovedPeers {
   private static final Logger LOG = LoggerFactory.getLogger(MovedPeers.class);
 
