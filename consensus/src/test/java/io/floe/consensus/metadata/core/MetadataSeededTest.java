@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.model.bytes.MalformedBytes;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -63,6 +64,9 @@ class MetadataSeededTest {
             new MetadataCommand.RegisterNode(node(2, 102, 1)));
     for (int i = 0; i < COMMANDS; i++) {
       MetadataCommand command = i < first.size() ? first.get(i) : commands.next(state);
+      if (i == COMMANDS / 3 && seed % 2 == 0) {
+        command = MetadataCommand.RaiseFeatureLevel.supportedByAll(state, FeatureLevel.HIGHEST);
+      }
       assertThat(CommandCodec.decode(CommandCodec.encode(command))).isEqualTo(command);
       switch (MetadataMachine.decide(state, command)) {
         case Decision.Refused refused -> refusals.add(refused.refusal().reason());

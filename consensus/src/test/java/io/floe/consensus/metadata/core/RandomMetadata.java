@@ -7,6 +7,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -20,6 +21,7 @@ import io.floe.model.metadata.WriterId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -36,6 +38,12 @@ final class RandomMetadata {
   MetadataCommand next(MetadataState state) {
     List<TopicRecord> topics = List.copyOf(state.topics());
     TopicRecord topic = topics.isEmpty() ? null : topics.get(random.nextInt(topics.size()));
+    // Level 1 draws nothing here, because `RecordedVerdictsTest` depends on its sequence.
+    if (topic != null
+        && state.featureLevel().isAtLeast(FeatureLevel.TOPIC_SETTINGS)
+        && random.nextInt(5) == 0) {
+      return changeAssignments(topic);
+    }
     int draw = topic == null ? random.nextInt(2) : random.nextInt(32);
     return switch (draw) {
       case 0, 1 -> createTopic();
@@ -79,6 +87,28 @@ final class RandomMetadata {
       case 22 -> giveUp(topics);
       default -> seal(state, topics);
     };
+  }
+
+  private MetadataCommand changeAssignments(TopicRecord topic) {
+    int partition = random.nextInt(sizeOf(topic) + 1);
+    List<NodeId> replicas = someNodes(random.nextInt(4) == 0 ? 0 : topic.replicationFactor());
+    return switch (random.nextInt(6)) {
+      case 0 -> new MetadataCommand.CancelReassignments(topic.id(), List.of(partition));
+      case 1 -> new MetadataCommand.ElectPreferredLeaders(topic.id(), List.of(partition));
+      case 2 ->
+          new MetadataCommand.CreatePartitions(
+              topic.id(),
+              sizeOf(topic),
+              sizeOf(topic) + 1,
+              MetadataCommand.Placing.SPREAD.preferring(List.of(replicas)));
+      default ->
+          new MetadataCommand.AssignReplicas(
+              topic.id(), new TreeMap<>(Map.of(partition, replicas)), null);
+    };
+  }
+
+  private List<NodeId> someNodes(int count) {
+    return random.ints(0, 5).distinct().limit(count).mapToObj(NodeId::new).toList();
   }
 
   /// One that can go, if there is any.
