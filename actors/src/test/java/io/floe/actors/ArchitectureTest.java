@@ -27,6 +27,8 @@ class ArchitectureTest {
         .doNotHaveSimpleName("NativeRole") // looks when it is asked
         .and()
         .doNotHaveSimpleName("FloeNode") // asked again and again
+        .and()
+        .doNotHaveSimpleName("MovedPeers") // polls every second
         .should()
         .callMethod(Cluster.class, "state")
         .check(CLASSES);

@@ -117,7 +117,10 @@ final class ClusterConnectionTest {
     TopicDescription altered = remote.topics().describe("t");
     assertThat(altered.replicationFactor()).isEqualTo(3);
     assertThat(altered.configs()).isEqualTo(Map.of("min.insync.replicas", "2"));
-    assertKind(Kind.INVALID, () -> remote.topics().alter("t", 1, Map.of(), List.of()));
+    // min.insync.replicas is capped at the replication factor, so it does not prevent this.
+    remote.topics().alter("t", 1, Map.of(), List.of());
+    assertThat(remote.topics().describe("t").replicationFactor()).isEqualTo(1);
+    remote.topics().alter("t", 3, Map.of(), List.of());
     assertKind(Kind.INVALID, () -> remote.topics().alter("t", 99, Map.of(), List.of()));
     remote.topics().alter("t", -1, Map.of(), List.of("min.insync.replicas"));
     assertThat(remote.topics().describe("t").replicationFactor()).isEqualTo(3);

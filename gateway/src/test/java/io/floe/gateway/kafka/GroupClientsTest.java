@@ -323,7 +323,7 @@ final class GroupClientsTest {
                         List.of(
                             new StreamsGroupHeartbeatRequestData.KeyValue()
                                 .setKey("compression.type")
-                                .setValue("lz4")))));
+                                .setValue("brotli")))));
     try (RawClient streams = new RawClient(fixture.port())) {
       StreamsGroupHeartbeatResponseData joined;
       do {
@@ -335,8 +335,8 @@ final class GroupClientsTest {
               detail ->
                   assertThat(detail)
                       .endsWith(
-                          "; Creation failed: app-changelog (compression.type=lz4 is not supported,"
-                              + " only producer)."));
+                          "; Creation failed: app-changelog (compression.type=brotli is not supported,"
+                              + " only producer, uncompressed, gzip, snappy, lz4, zstd)."));
     }
   }
 
