@@ -241,12 +241,13 @@ PersistSoon(n) ==
 
 -----------------------------------------------------------------------------
 \* late: founders whose disk does not have the founding entry yet; they get it as any other entry.
-InitWith(late) ==
+\* following: the entries that the other founders have behind it.
+InitWith(late, following) ==
   /\ inc = [n \in Nodes |-> 1]
   /\ role = [n \in Nodes |-> "follower"]
   /\ term = [n \in Nodes |-> IF n \in InitVoters THEN 1 ELSE 0]
   /\ vote = [n \in Nodes |-> Nobody]
-  /\ log = [n \in Nodes |-> IF n \in InitVoters \ late THEN <<Founding>> ELSE << >>]
+  /\ log = [n \in Nodes |-> IF n \in InitVoters \ late THEN <<Founding>> \o following ELSE << >>]
   /\ snap = [n \in Nodes |-> NoSnap]
   /\ commit = [n \in Nodes |-> 0]
   /\ behind = [n \in Nodes |-> << >>]
@@ -263,7 +264,7 @@ InitWith(late) ==
   /\ read = [state |-> "none", server |-> Nobody, term |-> 0, index |-> 0, need |-> 0,
              confirmed |-> {}]
 
-Init == InitWith({})
+Init == InitWith({}, << >>)
 
 -----------------------------------------------------------------------------
 \* Elections (Raft 5.2, 5.4.1)

@@ -102,7 +102,7 @@ QueueAfter(e) ==
                    ELSE Append(queue[n], [line |-> e.seq, image |-> Image(n)'])
 
 TraceInit ==
-  /\ InitWith(TraceLate)
+  /\ InitWith(TraceLate, Noops(1, TraceFoundingCommands))
   /\ line = 1
   /\ queue = [n \in Nodes |-> << >>]
   /\ asked = << >>

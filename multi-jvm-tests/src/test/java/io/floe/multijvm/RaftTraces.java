@@ -43,6 +43,8 @@ final class RaftTraces {
 
     ObjectNode header = JSON.createObjectNode();
     header.put("format", "floe-raft-trace/1");
+    // The founder opens a session and sets the feature level.
+    header.put("foundingCommands", 2);
     ArrayNode founders = header.putArray("founders");
     ArrayNode late = header.putArray("late");
     Set<String> known = new HashSet<>();

@@ -50,6 +50,7 @@ final class RaftTraceModule extends TraceModule {
   private String founders = "{}";
   private String observers = "{}";
   private String late = "{}";
+  private long foundingCommands;
   private long maxTerm = 1;
 
   /// @param lines of the file, the header first
@@ -63,6 +64,8 @@ final class RaftTraceModule extends TraceModule {
     founders = nodesOf(object, "founders");
     observers = nodesOf(object, "observers");
     late = nodesOf(object, "late");
+    foundingCommands =
+        object.has("foundingCommands") ? number(object, "foundingCommands", true) : 0;
     if (founders.equals("{}")) {
       throw malformed("founders: at least one");
     }
@@ -179,6 +182,7 @@ final class RaftTraceModule extends TraceModule {
         TraceFounders == %s
         TraceObservers == %s
         TraceLate == %s
+        TraceFoundingCommands == %d
         TraceMaxTerm == %d
         TraceWipes == %d
         Trace == <<
@@ -186,6 +190,6 @@ final class RaftTraceModule extends TraceModule {
         >>
         ====
         """
-        .formatted(nodes, founders, observers, late, maxTerm, wipes, records());
+        .formatted(nodes, founders, observers, late, foundingCommands, maxTerm, wipes, records());
   }
 }
