@@ -134,7 +134,7 @@ public final class Footers implements Finishing {
     }
   }
 
-  /// A copy that cannot be read is made anew from another one; only a failed store or an
+  /// A replica that cannot be read is repaired from another one; only a failed store or an
   /// unsupported format version ends the node.
   private static Differs notReadable(StoreException e) throws StoreException {
     e.throwIfUnsupported();
