@@ -191,6 +191,10 @@ final class Inbound implements ControlledFragmentHandler {
       return true;
     }
     Inbound bound = found.bound(lane);
+    if (kind == FrameHeader.OPEN && bound == this) {
+      // The peer repeats it until it has our confirmation.
+      return true;
+    }
     if (kind == FrameHeader.OPEN ? bound != null : bound != this) {
       // Repeated by somebody over a publication of his own.
       receiver.onFrameRefused();

@@ -27,9 +27,12 @@ import org.slf4j.LoggerFactory;
 ///    also names the session that its sender has; one from an end that has the same session as this
 ///    end asks for nothing.
 /// 3. Behind that answer each end sends `OPEN` on the control lane; who has got the other's knows
-///    that the session is known there, and sends `OPEN` as the first frame on every other lane. An
-///    end that has sent all of its own and got all of the other's is *up*: now every lane works in
-///    both directions, and the next nonce is drawn.
+///    that the session is known there, and sends `OPEN` as the first frame on every other lane.
+///    Those are repeated: after a restart of the peer's driver a publication still counts as
+///    connected, and the new receiver misses what was sent before it joined.
+/// 4. An end that has sent all of its `OPEN` frames and got all of the other's confirms that with
+///    an `ALIVE`. It is *up* when it has the other's confirmation too: now every lane works in both
+///    directions, and the next nonce is drawn.
 ///
 /// # How it ends
 ///
@@ -46,6 +49,9 @@ final class Peer {
 
   private static final long HANDSHAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /// Aeron's heartbeat interval, within which a new receiver notices an idle publication.
+  private static final long OPEN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /// Signs of life in one `peerTimeout`.
   private static final int ALIVE_PER_TIMEOUT = 8;
@@ -90,6 +96,7 @@ final class Peer {
   private @Nullable Session current;
   private boolean mustAnswer;
   private long handshakeSentNanos;
+  private long openSentNanos;
   private long aliveNanos;
   private long peerStampNanos;
   private long peerStampHeardNanos;
@@ -253,40 +260,56 @@ final class Peer {
       over("silent for " + shared.settings().peerTimeout().toMillis() + " ms");
       return;
     }
-    if (now - aliveNanos >= timeoutNanos / ALIVE_PER_TIMEOUT) {
-      // Own time; the peer's latest, and how long ago it came; how long ago anything came.
-      ByteBuffer alive = ByteBuffer.allocate(ALIVE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-      alive.putLong(now).putLong(peerStampNanos);
-      alive.putLong(peerStampNanos == 0 ? 0 : now - peerStampHeardNanos);
-      alive.putLong(Math.max(0, now - heardNanos)).flip();
-      if (send[Lane.CONTROL].control(FrameHeader.ALIVE, alive)) {
-        aliveNanos = now;
-      }
+    if (now - aliveNanos >= timeoutNanos / ALIVE_PER_TIMEOUT && sendAlive(now)) {
+      aliveNanos = now;
     }
   }
 
+  private boolean sendAlive(long now) {
+    // Own time; the peer's latest, and how long ago it came; how long ago anything came.
+    ByteBuffer alive = ByteBuffer.allocate(ALIVE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    alive.putLong(now).putLong(peerStampNanos);
+    alive.putLong(peerStampNanos == 0 ? 0 : now - peerStampHeardNanos);
+    alive.putLong(Math.max(0, now - heardNanos)).flip();
+    return send[Lane.CONTROL].control(FrameHeader.ALIVE, alive);
+  }
+
   private void tickForming(Session session, long now) {
+    boolean mustRepeat = !session.isConfirmedByPeer() && now - openSentNanos >= OPEN_NANOS;
     for (int lane = 0; lane < Lane.COUNT; lane++) {
-      if (session.hasSentOpen(lane)) {
-        if (!send[lane].isConnected()) {
-          giveUpForming("nobody receives lane " + Lane.name(lane));
-          return;
-        }
-      } else if (mayOpen(session, lane)
-          && send[lane].isConnected()
+      boolean isConnected = send[lane].isConnected();
+      if (session.hasSentOpen(lane) && !isConnected) {
+        giveUpForming("nobody receives lane " + Lane.name(lane));
+        return;
+      }
+      boolean isDue =
+          session.hasSentOpen(lane) ? mustRepeat && lane != Lane.CONTROL : mayOpen(session, lane);
+      if (isDue
+          && isConnected
           && send[lane].outside(
               FrameHeader.OPEN, session.out(lane), session.id(), SendLane.noBytes())) {
         session.openSent(lane);
+        openSentNanos = now;
       }
     }
-    if (session.isComplete()) {
+    if (session.isComplete() && !session.hasConfirmed()) {
+      attach(session, Lane.CONTROL);
+      if (sendAlive(now)) {
+        session.confirmationSent();
+      }
+    }
+    if (session.hasConfirmed() && session.isConfirmedByPeer()) {
       up(session, now);
     } else if (now - session.startNanos() > 2 * shared.settings().peerTimeout().toNanos()) {
       giveUpForming("it did not open all lanes in time");
     }
   }
 
-  /// The peer drops an OPEN of a session that it does not know yet, and there is only one.
+  private void attach(Session session, int lane) {
+    send[lane].attach(session.out(lane), session.id(), session.messageBytesMax());
+  }
+
+  /// The peer drops an OPEN of a session that it does not know yet.
   private static boolean mayOpen(Session session, int lane) {
     return lane == Lane.CONTROL ? session.isAnswered() : session.bound(Lane.CONTROL) != null;
   }
@@ -304,8 +327,8 @@ final class Peer {
     messageBytesMax = session.messageBytesMax();
     sessionNumber = session.number();
     sessions.incrementAndGet();
-    for (int lane = 0; lane < Lane.COUNT; lane++) {
-      send[lane].attach(session.out(lane), session.id(), session.messageBytesMax());
+    for (StreamKind stream : StreamKind.values()) {
+      attach(session, stream.lane);
     }
     LOG.atInfo()
         .addKeyValue("peer", node)
@@ -435,6 +458,7 @@ final class Peer {
 
   void onAlive(Session session, byte[] payload, int length) {
     onHeard();
+    session.confirmationReceived();
     if (length < ALIVE_BYTES) {
       return;
     }

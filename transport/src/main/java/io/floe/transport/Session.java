@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// One session in the making, in use or over.
 ///
 /// ```
-/// FORMING ──▶ UP ──▶ OVER      up: the peer's OPEN came on every lane, ours went on every lane
+/// FORMING ──▶ UP ──▶ OVER      up: both ends have confirmed the other's OPEN on every lane
 ///    └───────────────▲
 /// ```
 ///
@@ -31,6 +31,8 @@ final class Session {
   private final @Nullable Inbound[] bound = new Inbound[Lane.COUNT];
   private final boolean[] hasSentOpen = new boolean[Lane.COUNT];
   private boolean isAnswered;
+  private boolean hasConfirmed;
+  private boolean isConfirmedByPeer;
   private State state = State.FORMING;
   private long number;
 
@@ -147,6 +149,24 @@ final class Session {
 
   void openSent(int lane) {
     hasSentOpen[lane] = true;
+  }
+
+  /// Whether this end has told the peer that the session is complete here.
+  boolean hasConfirmed() {
+    return hasConfirmed;
+  }
+
+  void confirmationSent() {
+    hasConfirmed = true;
+  }
+
+  /// Whether the peer has our OPEN on every lane.
+  boolean isConfirmedByPeer() {
+    return isConfirmedByPeer;
+  }
+
+  void confirmationReceived() {
+    isConfirmedByPeer = true;
   }
 
   boolean isComplete() {

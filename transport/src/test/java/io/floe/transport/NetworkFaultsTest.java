@@ -2,9 +2,12 @@ package io.floe.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +37,40 @@ class NetworkFaultsTest {
       b.close();
       toA.close();
       toB.close();
+    }
+  }
+
+  /// The publications of a still count as connected, so a sends OPEN before the new process
+  /// listens.
+  @Test
+  void aRestartedPeerThatJoinsALaneLateStillGetsTheFirstSession() throws Exception {
+    try (Link link = Link.of(1, LONG, LONG)) {
+      Station a = link.a();
+      DataAddress addressOfB = link.b().transport.address();
+      link.toB().dropsBackward = true;
+      link.b().close();
+      AtomicBoolean hasMissedOpen = new AtomicBoolean();
+      link.toB().change =
+          packet -> {
+            // A setup frame has its stream id at the same offset.
+            DataHeaderFlyweight frame = new DataHeaderFlyweight(ByteBuffer.wrap(packet));
+            if (hasMissedOpen.get() || frame.streamId() != Lane.streamId(StreamKind.ACKS.lane)) {
+              return packet;
+            }
+            hasMissedOpen.set(
+                frame.headerType() == HeaderFlyweight.HDR_TYPE_DATA && frame.frameLength() > 0);
+            return new byte[0];
+          };
+      try (Station again = Station.start(2, 2, addressOfB)) {
+        link.toB().heal();
+        again.transport.peer(a.node, link.toA().address());
+        again.awaitSession(a);
+        a.send(again, StreamKind.ACKS, new byte[] {7});
+        assertThat(again.awaitMessage().bytes()).containsExactly(7);
+        assertThat(hasMissedOpen).isTrue();
+        assertThat(a.statistics(again).sessions()).isEqualTo(2);
+        assertThat(again.transport.statistics().framesRefused()).isZero();
+      }
     }
   }
 

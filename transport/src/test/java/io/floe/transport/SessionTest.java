@@ -22,13 +22,12 @@ class SessionTest {
       Station.connect(a, b);
       DataAddress addressOfB = b.transport.address();
       long firstSession = a.awaitSession(b);
-      // The first process of b reads one message; the others wait in the log of a.
+      // The first process of b reads one message. Its window is at most half a term, so some of the
+      // others wait in the log of a.
       b.holding = StreamKind.DATA;
-      int sent = 0;
-      while (a.offer(b, StreamKind.DATA, 60_000) == Offer.SENT) {
-        sent++;
+      for (int i = 0; i < 11; i++) {
+        a.send(b, StreamKind.DATA, new byte[60_000]);
       }
-      assertThat(sent).isGreaterThan(3);
       b.close();
       Station.await("the loss of b", () -> !a.sessions.containsKey(b.node));
 
