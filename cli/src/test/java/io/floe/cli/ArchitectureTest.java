@@ -43,9 +43,10 @@ final class ArchitectureTest {
           entry("gateway", Set.of("api")),
           entry("streams", Set.of("api")),
           entry("admin-client", Set.of("api")),
+          entry("http", Set.of("api")),
           entry("server", Set.of("api", "actors")),
           entry("client", Set.of("api", "actors", "server", "streams")),
-          entry("cli", Set.of("api", "actors", "server", "admin-client", "storage")));
+          entry("cli", Set.of("api", "actors", "server", "admin-client", "http", "storage")));
 
   private static final Pattern LOCATION = Pattern.compile(".*/([a-z-]+)/target/(classes/|floe-).*");
 

@@ -9,6 +9,7 @@ import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
+import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.client.internal.connection.AssignedPartition;
 import io.floe.client.internal.connection.InNodeLog;
@@ -61,6 +62,11 @@ final class CopyReadsTest extends StreamFixture {
     @Override
     public void provideGroups(Groups provided) {
       throw new AssertionError("not used here");
+    }
+
+    @Override
+    public Metrics metrics() {
+      return new Metrics();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
+import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class InMemoryLog implements LogService, Log, AutoCloseable {
   private static final NodeId NODE = new NodeId(1);
 
+  private final Metrics metrics = new Metrics();
   final AtomicInteger openSlices = new AtomicInteger();
   final AtomicInteger slicesClosedTwice = new AtomicInteger();
   final AtomicInteger openWaits = new AtomicInteger();
@@ -181,6 +183,11 @@ public final class InMemoryLog implements LogService, Log, AutoCloseable {
   @Override
   public void provideGroups(Groups provided) {
     throw new AssertionError("not used here");
+  }
+
+  @Override
+  public Metrics metrics() {
+    return metrics;
   }
 
   @Override

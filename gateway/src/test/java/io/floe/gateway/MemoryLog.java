@@ -7,6 +7,7 @@ import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
+import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
@@ -48,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryLog implements LogService, Log, AutoCloseable {
   public static final NodeId NODE = new NodeId(7);
 
+  private final Metrics metrics = new Metrics();
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("memory-log").factory());
   private final Map<PartitionId, MemoryPartition> partitions = new ConcurrentHashMap<>();
@@ -335,6 +337,11 @@ public final class MemoryLog implements LogService, Log, AutoCloseable {
   }
 
   /// Every node is asked here: what one edge encodes, the other decodes.
+  @Override
+  public Metrics metrics() {
+    return metrics;
+  }
+
   @Override
   public PeerRpc peers() {
     return new PeerRpc() {

@@ -12,6 +12,7 @@ import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
+import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.ClusterStatus;
@@ -53,6 +54,7 @@ final class NodeLog implements LogService, Log {
   private final ProducerIds producerIds;
   private final Admin admin;
   private final PeerRpc peers;
+  private final Metrics metrics = new Metrics();
   private final Function<NodeId, @Nullable HostPort> nativeAddresses;
 
   private volatile Groups groups = Groups.NONE;
@@ -174,6 +176,11 @@ final class NodeLog implements LogService, Log {
   @Override
   public Admin admin() {
     return admin;
+  }
+
+  @Override
+  public Metrics metrics() {
+    return metrics;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.floe.actors.log;
 import io.floe.api.admin.Admin;
 import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
+import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 
 /// A handle to the API of a node in this process. Applications only pass it on, to `ClientLog.of`
@@ -22,4 +23,6 @@ public interface LogService {
   void provideGroups(Groups groups);
 
   PeerRpc peers();
+
+  Metrics metrics();
 }

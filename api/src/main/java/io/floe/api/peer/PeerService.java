@@ -15,7 +15,9 @@ public enum PeerService {
   /// The data plane itself: a node says that its disk is full.
   FULL(4, true),
   /// The partitions: which copies of what a node writes are behind, and whether its disk is full.
-  STATUS(5, true);
+  STATUS(5, true),
+  /// Requests of the HTTP API that only the other node can answer.
+  HTTP(6, false);
 
   private final int code;
   private final boolean isUrgent;

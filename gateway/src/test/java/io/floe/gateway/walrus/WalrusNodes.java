@@ -8,6 +8,7 @@ import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
+import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
@@ -119,6 +120,7 @@ final class WalrusNodes implements AutoCloseable {
 
   /// The log as one of the nodes sees it.
   private final class View implements LogService, Log {
+    private final Metrics metrics = new Metrics();
     private final NodeId self;
 
     View(NodeId self) {
@@ -188,6 +190,11 @@ final class WalrusNodes implements AutoCloseable {
     @Override
     public @Nullable PartitionLog partition(Caller caller, PartitionId id) {
       return self.equals(MemoryLog.NODE) ? log.partition(caller, id) : null;
+    }
+
+    @Override
+    public Metrics metrics() {
+      return metrics;
     }
 
     @Override

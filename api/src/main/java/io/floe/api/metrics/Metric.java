@@ -1,0 +1,114 @@
+package io.floe.api.metrics;
+
+import java.util.List;
+import java.util.Locale;
+
+/// The metrics of a node. Their names and labels are an interface that later releases keep.
+///
+/// No label may name a partition, segment, client, user or address.
+public enum Metric {
+  // Listeners
+  REQUESTS_TOTAL(Type.COUNTER, "Requests that were answered.", "listener", "api", "error"),
+  REQUEST_DURATION_SECONDS(
+      Type.HISTOGRAM, "Time from reading a request to its response.", "listener", "api"),
+  CONNECTIONS(Type.GAUGE, "Open client connections.", "listener"),
+  CONNECTIONS_REJECTED_TOTAL(
+      Type.COUNTER, "Client connections that were refused.", "listener", "reason"),
+  BUFFER_USED_BYTES(Type.GAUGE, "Memory in use in a bounded pool.", "pool"),
+  BUFFER_LIMIT_BYTES(Type.GAUGE, "Size of a bounded pool.", "pool"),
+
+  // Topics
+  TOPIC_IN_BYTES_TOTAL(
+      Type.COUNTER, "Bytes of the batches that this node appended as leader.", "topic"),
+  TOPIC_IN_RECORDS_TOTAL(Type.COUNTER, "Records that this node appended as leader.", "topic"),
+  TOPIC_OUT_BYTES_TOTAL(
+      Type.COUNTER, "Bytes of the batches that this node read for clients.", "topic"),
+  TOPIC_SIZE_BYTES(Type.GAUGE, "Size of this node's replicas.", "topic"),
+  APPEND_DURATION_SECONDS(Type.HISTOGRAM, "Time from accepting a batch to acknowledging it."),
+  APPENDS_REFUSED_TOTAL(Type.COUNTER, "Batches that were not appended.", "reason"),
+
+  // Consumer groups
+  GROUP_LAG_RECORDS(
+      Type.GAUGE,
+      "Records between the committed offsets and the ends of the partitions.",
+      "group",
+      "topic"),
+  GROUP_LAG_SECONDS(
+      Type.GAUGE, "Age of the oldest record that the group has not committed.", "group", "topic"),
+  GROUP_MEMBERS(Type.GAUGE, "Members of a consumer group.", "group"),
+  GROUP_REBALANCES_TOTAL(Type.COUNTER, "Rebalances of the groups that this node coordinates."),
+  OFFSET_COMMITS_TOTAL(
+      Type.COUNTER, "Partition offsets that were committed through this coordinator."),
+
+  // Store
+  STORE_SYNC_DURATION_SECONDS(Type.HISTOGRAM, "Duration of the sync of a group commit."),
+  STORE_WRITTEN_BYTES_TOTAL(Type.COUNTER, "Bytes that the store wrote to disk."),
+  STORE_INFLIGHT_BYTES(Type.GAUGE, "Bytes that the store has accepted and not yet synced."),
+  DISK_FREE_BYTES(Type.GAUGE, "Space that the store can still use on its file system."),
+  DISK_SIZE_BYTES(Type.GAUGE, "Size of the store's file system."),
+
+  // Replication
+  PARTITIONS_LED(Type.GAUGE, "Partitions that this node leads."),
+  SEALS_TOTAL(Type.COUNTER, "Segments that this node sealed.", "cause"),
+  SEAL_DURATION_SECONDS(Type.HISTOGRAM, "Time that this node took to seal a segment."),
+  REPAIR_BYTES_TOTAL(Type.COUNTER, "Bytes that this node copied to repair its replicas."),
+  SCRUB_DAMAGED_TOTAL(Type.COUNTER, "Damaged replicas that verification found on this node."),
+
+  // Transport
+  PEER_CONNECTED(Type.GAUGE, "1 if there is a replication session with the peer, else 0.", "peer"),
+  PEER_RTT_SECONDS(Type.GAUGE, "Latest round-trip time to the peer.", "peer"),
+  PEER_SENT_BYTES_TOTAL(Type.COUNTER, "Bytes of the messages sent to the peer.", "peer", "lane"),
+  TRANSPORT_RETRANSMITS_TOTAL(Type.COUNTER, "Retransmissions after packet loss."),
+
+  // Metadata
+  METADATA_IS_LEADER(Type.GAUGE, "1 if this node leads the metadata quorum, else 0."),
+  METADATA_TERM(Type.GAUGE, "Term of the metadata quorum."),
+  METADATA_APPLIED_INDEX(Type.GAUGE, "Index of the last metadata entry that this node applied."),
+  METADATA_COMMIT_DURATION_SECONDS(
+      Type.HISTOGRAM, "Time from proposing a metadata change to its result."),
+  FEATURE_LEVEL(Type.GAUGE, "Feature level of the cluster."),
+
+  // Health
+  DOCTOR_FINDINGS(Type.GAUGE, "Findings in this node's view of the cluster.", "kind", "severity"),
+  DOCTOR_PARTITIONS(Type.GAUGE, "Partitions that findings affect.", "kind"),
+
+  // Node
+  BUILD_INFO(Type.GAUGE, "Always 1; the labels describe the node.", "version", "io");
+
+  /// How the values of a metric behave.
+  public enum Type {
+    COUNTER,
+    GAUGE,
+    HISTOGRAM
+  }
+
+  private final Type type;
+  private final String help;
+
+  @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+  private final List<String> labels;
+
+  Metric(Type type, String help, String... labels) {
+    this.type = type;
+    this.help = help;
+    this.labels = List.of(labels);
+  }
+
+  /// The name in Prometheus, such as `floe_connections`.
+  public String exposedName() {
+    return "floe_" + name().toLowerCase(Locale.ROOT);
+  }
+
+  public Type type() {
+    return type;
+  }
+
+  public String help() {
+    return help;
+  }
+
+  /// The names of its labels.
+  public List<String> labels() {
+    return labels;
+  }
+}

@@ -1,0 +1,140 @@
+package io.floe.http.rest;
+
+import io.floe.actors.log.LogService;
+import io.floe.api.peer.PeerRpcException;
+import io.floe.api.peer.PeerService;
+import io.floe.model.NodeId;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The admin API of one node: it routes the requests of HTTP clients, and those that other nodes
+/// forward.
+///
+/// Thread-safety: any thread; [#handle] blocks.
+public final class Api {
+  private static final Logger LOG = LoggerFactory.getLogger(Api.class);
+
+  private final LogService node;
+  private final List<Route> routes;
+
+  private Api(LogService node, List<Route> routes) {
+    this.node = node;
+    this.routes = List.copyOf(routes);
+  }
+
+  /// Creates the API, which answers other nodes from now on.
+  public static Api serve(LogService node, List<Route> routes) {
+    Api api = new Api(node, routes);
+    node.peers()
+        .serve(
+            PeerService.HTTP,
+            (_, request, reply) ->
+                Thread.startVirtualThread(
+                    () -> reply.send(ForwardingCodec.encode(api.handleForwarded(request)))));
+    return api;
+  }
+
+  LogService node() {
+    return node;
+  }
+
+  /// Answers a client. Errors are responses.
+  public ApiResponse handle(ApiRequest request) {
+    return handle(request, false);
+  }
+
+  private ApiResponse handleForwarded(ByteBuffer bytes) {
+    try {
+      return handle(ForwardingCodec.decodeRequest(bytes), true);
+    } catch (RuntimeException e) {
+      return Problem.unavailable("cannot read a forwarded request: " + e).response();
+    }
+  }
+
+  private ApiResponse handle(ApiRequest request, boolean isForwarded) {
+    try {
+      return route(request, isForwarded);
+    } catch (Problem problem) {
+      return problem.response();
+    } catch (RuntimeException e) {
+      LOG.atError()
+          .setCause(e)
+          .addKeyValue("method", request.method())
+          .addKeyValue("target", request.target())
+          .log("An API request failed");
+      return new Problem(
+              500,
+              "internal-error",
+              "the request failed; see the log of node " + node.log().nodeId())
+          .with("outcome", "unknown")
+          .response();
+    }
+  }
+
+  private ApiResponse route(ApiRequest request, boolean isForwarded) {
+    Target target = Target.parse(request.target());
+    Set<String> allowed = new TreeSet<>();
+    for (Route route : routes) {
+      Map<String, String> variables = route.match(target.path());
+      if (variables != null && route.method().equals(request.method())) {
+        requireKnown(target.query().keySet(), route);
+        return route
+            .handler()
+            .handle(new Call(this, request, variables, target.query(), isForwarded));
+      }
+      if (variables != null) {
+        allowed.add(route.method());
+      }
+    }
+    if (allowed.isEmpty()) {
+      throw new Problem(
+          404,
+          "unknown-route",
+          Problem.quote(request.target()) + " is not a route; /v1/openapi.yaml lists them");
+    }
+    String methods = String.join(", ", allowed);
+    return new Problem(405, "method-not-allowed", "the methods of this route are " + methods)
+        .response()
+        .withHeader("Allow", methods);
+  }
+
+  private static void requireKnown(Set<String> parameters, Route route) {
+    for (String name : parameters) {
+      if (!route.query().contains(name)) {
+        String known =
+            route.query().isEmpty()
+                ? "it has none"
+                : "it has " + String.join(", ", new TreeSet<>(route.query()));
+        throw Problem.invalid(name, "is not a parameter of this route; " + known);
+      }
+    }
+  }
+
+  CompletableFuture<ApiResponse> send(NodeId to, ApiRequest request, Duration timeout) {
+    return node.peers()
+        .call(to, PeerService.HTTP, ForwardingCodec.encode(request), timeout)
+        .thenApply(ForwardingCodec::decodeResponse)
+        .exceptionally(failure -> unanswered(to, request, failure).response())
+        .toCompletableFuture();
+  }
+
+  private static Problem unanswered(NodeId to, ApiRequest request, Throwable failure) {
+    Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+    if (cause instanceof PeerRpcException call && call.isUndone()) {
+      return Problem.unavailable(
+          "node " + to + " is down, or has no admin API: " + call.getMessage());
+    }
+    String detail = String.valueOf(cause.getMessage());
+    return request.method().equals("GET")
+        ? Problem.unavailable(detail)
+        : Problem.outcomeUnknown(detail);
+  }
+}

@@ -1,0 +1,66 @@
+package io.floe.http.rest;
+
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/// The JSON codec of the admin API.
+public final class Json {
+  public static final String MEDIA_TYPE = "application/json";
+
+  private Json() {}
+
+  /// Loaded at the first request, so that it does not delay the start of a node.
+  private static final class Codec {
+    static final ObjectMapper MAPPER =
+        JsonMapper.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            // A newer node may answer with more fields.
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .build();
+  }
+
+  public static byte[] write(Object value) {
+    try {
+      return Codec.MAPPER.writeValueAsBytes(value);
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException("cannot write " + value.getClass() + " as JSON", e);
+    }
+  }
+
+  /// Reads what a node has written.
+  public static <T> T read(byte[] json, Class<T> type) {
+    try {
+      return Codec.MAPPER.readValue(json, type);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Parses what a client has sent.
+  ///
+  /// Errors: a [Problem] that says where the text is malformed.
+  public static JsonNode parse(byte[] json) {
+    try {
+      return Codec.MAPPER.readTree(json);
+    } catch (JsonProcessingException e) {
+      JsonLocation at = e.getLocation();
+      String where =
+          at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
+      // The rest of Jackson's message names its own classes and settings.
+      String what =
+          e.getOriginalMessage()
+              .split(" \\(start marker|, from `| found after value|: enable `", 2)[0];
+      throw new Problem(400, "malformed-json", "the body is not valid JSON" + where + ": " + what);
+    } catch (IOException e) {
+      throw new Problem(400, "malformed-json", "the body is not valid JSON: " + e.getMessage());
+    }
+  }
+}

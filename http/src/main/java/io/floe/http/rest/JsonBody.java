@@ -1,0 +1,108 @@
+package io.floe.http.rest;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/// A value in a request's body. Each accessor checks its type, and throws a [Problem] that names
+/// the value's place, such as `records[2].key`.
+public final class JsonBody {
+  private final JsonNode value;
+  private final String place;
+
+  private JsonBody(JsonNode value, String place) {
+    this.value = value;
+    this.place = place;
+  }
+
+  static JsonBody of(JsonNode value, String place, String... fields) {
+    return new JsonBody(value, place).object(fields);
+  }
+
+  /// Checks that this is an object with no other fields than these.
+  public JsonBody object(String... fields) {
+    List<String> known = List.of(fields);
+    for (String name : entries().keySet()) {
+      if (!known.contains(name)) {
+        throw get(name).invalid("is not a field; the fields are " + String.join(", ", known));
+      }
+    }
+    return this;
+  }
+
+  /// A field of this object, which may be absent.
+  public JsonBody get(String name) {
+    return new JsonBody(value.path(name), place.isEmpty() ? name : place + "." + name);
+  }
+
+  /// Whether it is neither absent nor null.
+  public boolean isPresent() {
+    return !value.isMissingNode() && !value.isNull();
+  }
+
+  public String string() {
+    require(value.isTextual(), "a string");
+    return value.textValue();
+  }
+
+  public boolean flag() {
+    require(value.isBoolean(), "true or false");
+    return value.booleanValue();
+  }
+
+  public long number(long min, long max) {
+    require(
+        value.isIntegralNumber()
+            && value.canConvertToLong()
+            && value.longValue() >= min
+            && value.longValue() <= max,
+        "an integer from " + min + " to " + max);
+    return value.longValue();
+  }
+
+  public int integer(int min, int max) {
+    return (int) number(min, max);
+  }
+
+  /// The elements of an array.
+  public List<JsonBody> elements(int countMax) {
+    require(value.isArray(), "an array");
+    if (value.size() > countMax) {
+      throw invalid("has " + value.size() + " elements; the limit is " + countMax)
+          .with("limit", countMax);
+    }
+    return IntStream.range(0, value.size())
+        .mapToObj(i -> new JsonBody(value.get(i), place + "[" + i + "]"))
+        .toList();
+  }
+
+  /// The fields of an object, in their order.
+  public Map<String, JsonBody> entries() {
+    require(value.isObject(), "an object");
+    Map<String, JsonBody> entries = new LinkedHashMap<>();
+    value.properties().forEach(entry -> entries.put(entry.getKey(), get(entry.getKey())));
+    return entries;
+  }
+
+  /// The error for this value.
+  ///
+  /// @param fault continues a sentence that begins with this value's place
+  public Problem invalid(String fault) {
+    return Problem.invalid(place.isEmpty() ? "body" : place, fault);
+  }
+
+  private void require(boolean isRight, String expected) {
+    if (value.isMissingNode()) {
+      throw invalid("is required, and must be " + expected);
+    }
+    if (!isRight) {
+      String found =
+          value.isTextual()
+              ? "the string " + Problem.quote(value.textValue())
+              : value.isArray() ? "an array" : value.isObject() ? "an object" : value.asText();
+      throw invalid("must be " + expected + ", not " + found);
+    }
+  }
+}

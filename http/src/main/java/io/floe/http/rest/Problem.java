@@ -1,0 +1,104 @@
+package io.floe.http.rest;
+
+import io.floe.api.admin.AdminResult;
+import java.io.Serial;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/// An error response as RFC 9457 defines it. A handler throws it.
+///
+/// Its member `outcome` is `refused` if the request changed nothing, and `unknown` if it may have
+/// taken effect.
+public final class Problem extends RuntimeException {
+  public static final String MEDIA_TYPE = "application/problem+json";
+  @Serial private static final long serialVersionUID = 1;
+  private static final int QUOTED_CHARS_MAX = 300;
+
+  private final int status;
+  private final String code;
+  private final transient Map<String, Object> members = new LinkedHashMap<>();
+
+  /// @param code names the kind of error for programs, such as `unknown-topic`
+  /// @param detail what is wrong with this request, for a person
+  public Problem(int status, String code, String detail) {
+    super(detail, null, false, false);
+    this.status = status;
+    this.code = code;
+    members.put("outcome", "refused");
+  }
+
+  /// A field of the body, or a parameter, is wrong.
+  ///
+  /// @param fault continues a sentence that begins with the field's name
+  public static Problem invalid(String field, String fault) {
+    return new Problem(400, "invalid-field", shorten(field) + " " + fault)
+        .with("field", shorten(field));
+  }
+
+  /// What the path names does not exist.
+  ///
+  /// @param kind such as `topic`
+  public static Problem unknown(String kind, Object name) {
+    return new Problem(404, "unknown-" + kind, "there is no " + kind + " " + quote(name));
+  }
+
+  /// The request changed nothing, and may succeed later.
+  public static Problem unavailable(String detail) {
+    return new Problem(503, "unavailable", detail);
+  }
+
+  /// The change may or may not take effect.
+  public static Problem outcomeUnknown(String detail) {
+    return new Problem(504, "outcome-unknown", detail).with("outcome", "unknown");
+  }
+
+  public static Problem refused(AdminResult.Refused refusal) {
+    int status =
+        switch (refusal.reason()) {
+          case INVALID_NAME,
+              INVALID_PARTITIONS,
+              INVALID_REPLICATION_FACTOR,
+              INVALID_CONFIG,
+              INVALID_ASSIGNMENT ->
+              400;
+          case UNKNOWN_TOPIC, UNKNOWN_SEGMENT, UNKNOWN_NODE -> 404;
+          case INVALID_REQUEST, TOPIC_EXISTS, CONFLICT, LIMIT_REACHED -> 409;
+          case NOT_STORED -> 507;
+        };
+    String code = refusal.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return new Problem(status, code, refusal.message());
+  }
+
+  /// A client's text for a message, in quotes and of bounded length.
+  public static String quote(Object text) {
+    return "'" + shorten(text.toString()) + "'";
+  }
+
+  private static String shorten(String text) {
+    return text.codePointCount(0, text.length()) <= QUOTED_CHARS_MAX
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, QUOTED_CHARS_MAX)) + "…";
+  }
+
+  /// Sets an extension member, such as `field` or `limit`.
+  @SuppressWarnings("CanIgnoreReturnValueSuggester")
+  public Problem with(String name, Object value) {
+    members.put(name, value);
+    return this;
+  }
+
+  public int status() {
+    return status;
+  }
+
+  public ApiResponse response() {
+    Map<String, Object> body = new LinkedHashMap<>();
+    body.put("type", "urn:floe:problem:" + code);
+    body.put("title", Character.toUpperCase(code.charAt(0)) + code.substring(1).replace('-', ' '));
+    body.put("status", status);
+    body.put("detail", String.valueOf(getMessage()));
+    body.putAll(members);
+    return ApiResponse.of(status, MEDIA_TYPE, Json.write(body));
+  }
+}

@@ -1,0 +1,41 @@
+package io.floe.http.rest;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// One operation of the admin API.
+///
+/// @param template the path as in the OpenAPI document, such as `/v1/topics/{topic}`
+/// @param query the names of its query parameters. Any other is refused, so that a misspelled
+///   `dryRun` deletes nothing
+public record Route(String method, String template, Set<String> query, Handler handler) {
+  /// Answers a request on a virtual thread, or throws a [Problem].
+  @FunctionalInterface
+  public interface Handler {
+    ApiResponse handle(Call call);
+  }
+
+  public static Route of(String method, String template, Handler handler, String... query) {
+    return new Route(method, template, Set.of(query), handler);
+  }
+
+  /// The path's variables, or null if it does not fit the template.
+  @Nullable Map<String, String> match(List<String> path) {
+    String[] parts = template.substring(1).split("/", -1);
+    if (parts.length != path.size()) {
+      return null;
+    }
+    Map<String, String> variables = new HashMap<>();
+    for (int i = 0; i < parts.length; i++) {
+      if (parts[i].startsWith("{") && !path.get(i).isEmpty()) {
+        variables.put(parts[i].substring(1, parts[i].length() - 1), path.get(i));
+      } else if (!parts[i].equals(path.get(i))) {
+        return null;
+      }
+    }
+    return variables;
+  }
+}

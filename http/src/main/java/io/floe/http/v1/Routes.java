@@ -1,0 +1,31 @@
+package io.floe.http.v1;
+
+import io.floe.http.rest.ApiResponse;
+import io.floe.http.rest.Route;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/// All routes under `/v1`.
+public final class Routes {
+  private Routes() {}
+
+  /// The routes of a node that has just started.
+  public static List<Route> all() {
+    List<Route> routes = new ArrayList<>();
+    routes.add(Route.of("GET", "/v1/openapi.yaml", _ -> openApi()));
+    return routes;
+  }
+
+  private static ApiResponse openApi() {
+    try (InputStream in =
+        Objects.requireNonNull(Routes.class.getResourceAsStream("openapi.yaml"))) {
+      return ApiResponse.of(200, "application/yaml", in.readAllBytes());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.floe.http.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.actors.node.HostPort;
+import io.floe.http.rest.Json;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+
+/// An HTTP client for one node.
+public final class Client {
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  private final HostPort address;
+
+  public Client(HostPort address) {
+    this.address = address;
+  }
+
+  public record Reply(HttpResponse<byte[]> response) {
+    public int status() {
+      return response.statusCode();
+    }
+
+    public String header(String name) {
+      return response.headers().firstValue(name).orElse(null);
+    }
+
+    public String text() {
+      return new String(response.body(), StandardCharsets.UTF_8);
+    }
+
+    /// The body, after a check of the status.
+    public JsonNode json(int status) {
+      assertThat(status()).as(text()).isEqualTo(status);
+      return Json.parse(response.body());
+    }
+  }
+
+  public Reply get(String target) {
+    return send("GET", target);
+  }
+
+  public Reply send(String method, String target) {
+    return send(request(target).method(method, HttpRequest.BodyPublishers.noBody()));
+  }
+
+  public Reply send(String method, String target, String json) {
+    return send(
+        request(target)
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofString(json)));
+  }
+
+  public HttpRequest.Builder request(String target) {
+    return HttpRequest.newBuilder(URI.create("http://" + address + target))
+        .timeout(Duration.ofMinutes(2));
+  }
+
+  public Reply send(HttpRequest.Builder request) {
+    try {
+      return new Reply(HTTP.send(request.build(), HttpResponse.BodyHandlers.ofByteArray()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package io.floe.http.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.floe.actors.log.LogService;
+import io.floe.actors.node.FreePorts;
+import io.floe.actors.node.HostPort;
+import io.floe.actors.node.NodeConfig;
+import io.floe.actors.node.NodeStartException;
+import io.floe.api.Caller;
+import io.floe.api.admin.ClusterHealth;
+import io.floe.api.admin.ClusterView;
+import io.floe.http.HttpServer;
+import io.floe.server.Server;
+import io.floe.server.ServerSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Whole nodes in this JVM, with ids from 1, each with Kafka and HTTP listeners on loopback.
+public final class TestCluster implements AutoCloseable {
+  private final Path directory;
+  private final Config config;
+  private final List<HostPort> seeds;
+  private final Map<Integer, Node> nodes = new ConcurrentSkipListMap<>();
+
+  private record Node(Server server, HttpServer http) {}
+
+  private static final class Shared {
+    static final TestCluster CLUSTER = start(3, "");
+
+    static {
+      Runtime.getRuntime().addShutdownHook(new Thread(CLUSTER::close));
+    }
+  }
+
+  private TestCluster(int size, String settings) throws IOException {
+    directory = Files.createTempDirectory("floe-http-test");
+    config = NodeConfig.of(ConfigFactory.parseString(settings));
+    seeds = FreePorts.addresses(size);
+  }
+
+  /// Three nodes that all test classes share. A test uses names of its own, and must not stop,
+  /// drain or remove a node.
+  public static TestCluster shared() {
+    return Shared.CLUSTER;
+  }
+
+  /// Returns when all nodes know each other and vote.
+  public static TestCluster start(int size, String settings) {
+    TestCluster cluster;
+    try {
+      cluster = new TestCluster(size, settings);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    together(IntStream.rangeClosed(1, size).boxed().toList(), cluster::start);
+    Eventually.holds(() -> cluster.nodes.keySet().forEach(id -> cluster.assertFormed(id, size)));
+    return cluster;
+  }
+
+  private void assertFormed(int id, int size) {
+    LogService node = node(id);
+    assertThat(node.log().metadata().nodes()).hasSize(size);
+    ClusterHealth health = node.admin().health(Caller.NODE).toCompletableFuture().join();
+    assertThat(health.findings()).allMatch(each -> each.severity() == ClusterHealth.Severity.INFO);
+    assertThat(node.admin().cluster(Caller.NODE).toCompletableFuture().join().members())
+        .filteredOn(ClusterView.Member::isVoter)
+        .hasSize(Math.min(size, 3));
+  }
+
+  /// Starts a node, or a stopped one again.
+  public void start(int id) {
+    HostPort any = new HostPort("127.0.0.1", 0);
+    ServerSettings settings =
+        new ServerSettings(
+            directory.resolve("node-" + id),
+            id,
+            seeds.get(id - 1),
+            seeds,
+            false,
+            any,
+            true,
+            config);
+    try {
+      Server server = Server.start(settings.withKafka(any));
+      HttpServer http = HttpServer.start(any);
+      http.attach(server.node().log());
+      nodes.put(id, new Node(server, http));
+    } catch (NodeStartException | IOException e) {
+      throw new IllegalStateException("node " + id + " did not start", e);
+    }
+  }
+
+  public void stop(int id) {
+    Node node = nodes.remove(id);
+    node.http().close();
+    node.server().close();
+  }
+
+  public Client client(int id) {
+    return new Client(nodes.get(id).http().address());
+  }
+
+  public Server server(int id) {
+    return nodes.get(id).server();
+  }
+
+  public LogService node(int id) {
+    return server(id).node().log();
+  }
+
+  /// The value of `bootstrap.servers`.
+  public String bootstrap() {
+    return nodes.values().stream()
+        .map(node -> String.valueOf(node.server().listeners().kafka()))
+        .collect(Collectors.joining(","));
+  }
+
+  @Override
+  public void close() {
+    together(List.copyOf(nodes.keySet()), this::stop);
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void together(List<Integer> ids, IntConsumer action) {
+    ids.stream()
+        .map(
+            id ->
+                CompletableFuture.runAsync(
+                    () -> action.accept(id), task -> Thread.ofPlatform().start(task)))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+}
