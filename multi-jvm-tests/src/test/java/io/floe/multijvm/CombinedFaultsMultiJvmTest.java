@@ -11,8 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The fault matrix of the default suite: records and topic changes on one cluster, under faults of
-/// processes, the network and disks that follow each other closely.
+/// A short fault matrix: records and topic changes on one cluster, under faults of processes, the
+/// network and disks that follow each other closely.
 final class CombinedFaultsMultiJvmTest {
   private static final Duration QUIET = Duration.ofSeconds(1);
 
@@ -25,18 +25,16 @@ final class CombinedFaultsMultiJvmTest {
 
   @Test
   void keepsAcknowledgedRecordsAndTopics() throws Exception {
-    Schedule schedule =
-        new Schedule(
-            1,
-            List.of(
-                new Schedule.Step(1, FaultKind.KILL_LEADER, QUIET, 0, DOWN),
-                new Schedule.Step(2, FaultKind.PAUSE, QUIET, 1, HOLD),
-                new Schedule.Step(3, FaultKind.ISOLATE_LEADER, QUIET, 0, HOLD),
-                new Schedule.Step(4, FaultKind.BIT_FLIP, QUIET, 2, DOWN),
-                new Schedule.Step(5, FaultKind.FAILED_SYNC, QUIET, 0, QUIET),
-                new Schedule.Step(6, FaultKind.DISK_WIPED, QUIET, 1, DOWN),
-                new Schedule.Step(7, FaultKind.KILL_ALL, QUIET, 0, DOWN)));
-
+    List<Schedule.Step> steps =
+        List.of(
+            new Schedule.Step(1, FaultKind.KILL_LEADER, QUIET, 0, DOWN),
+            new Schedule.Step(2, FaultKind.ISOLATE_LEADER, QUIET, 0, HOLD),
+            new Schedule.Step(3, FaultKind.FAILED_SYNC, QUIET, 0, QUIET),
+            new Schedule.Step(4, FaultKind.KILL_ALL, QUIET, 0, DOWN),
+            new Schedule.Step(5, FaultKind.PAUSE, QUIET, 1, HOLD),
+            new Schedule.Step(6, FaultKind.BIT_FLIP, QUIET, 2, DOWN),
+            new Schedule.Step(7, FaultKind.DISK_WIPED, QUIET, 1, DOWN));
+    Schedule schedule = new Schedule(1, steps.subList(0, Suite.scale(4, steps.size())));
     NemesisRun.requireClean(
         fixture.withPartitions(
             ClusterOptions.of(3).withFaultyDisks().with("floe.metadata.replace-wiped-after", "5s")),

@@ -88,6 +88,7 @@ final class KafkaToolsMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void consoleConsumerReadsWhatTheConsoleProducerWrote() throws Exception {
     tool("", TOOLS + "TopicCommand", "--create", "--topic", "t").ok();
     List<String> lines = IntStream.range(0, 1000).mapToObj(i -> "k" + i + ":v" + i).toList();

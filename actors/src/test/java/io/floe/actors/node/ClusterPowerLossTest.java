@@ -72,6 +72,7 @@ class ClusterPowerLossTest {
   /// writer's disk alone is lost with that disk. Slow, because restarted nodes give a missing node
   /// 15 s to appear before they seal its segments.
   @Test
+  @Tag("full")
   void keepsAcknowledgedRecordsWhenAllNodesLosePowerAndTheWriterItsDisk() throws Exception {
     load.start(RECORDS);
     int writer = writerOf(steady);

@@ -197,6 +197,7 @@ class HealingNodesTest {
 
   /// The same with the copy of the writer: whoever seals it finds the records at the others.
   @Test
+  @Tag("full")
   void openCopyOfTheWriterThatRottedIsSealedFromTheOthers() throws Exception {
     cluster = ThreeNodes.start(dir, QUIET);
     PartitionId partition = filled(Map.of());
