@@ -22,6 +22,186 @@ paths:
 
   # Records
 
+  /v1/topics/{topic}/partitions:
+    get:
+      tags: [Records]
+      operationId: listPartitions
+      summary: List the partitions of a topic with their offsets
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: A page of partitions, by index.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PartitionPage"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/topics/{topic}/partitions/{partition}:
+    get:
+      tags: [Records]
+      operationId: getPartition
+      summary: Get a partition with its offsets
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/partition"
+      responses:
+        "200":
+          description: The partition.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Partition"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/topics/{topic}/records:
+    get:
+      tags: [Records]
+      operationId: readTopic
+      summary: Read, tail or search the records of all partitions
+      description: >-
+        Give at most one of `from`, `last`, `timestamp` and `cursor`. Each response is merged by
+        time, oldest first, and each partition's records are in offset order. To continue, repeat
+        the request with `cursor` in place of the start. A partition whose leader is down is listed
+        in `unavailable` and keeps its position.
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - name: from
+          in: query
+          description: Where to start in each partition.
+          schema: {type: string, enum: [earliest, latest], default: earliest}
+        - name: cursor
+          in: query
+          description: The `cursor` of the previous response.
+          schema: {type: string}
+        - name: partitions
+          in: query
+          description: >-
+            A range of at most 1000 partitions, such as `0-999`. Required if the topic has more.
+            A cursor keeps its range.
+          schema: {type: string}
+        - $ref: "#/components/parameters/recordsLast"
+        - $ref: "#/components/parameters/recordsTimestamp"
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/recordsMaxBytes"
+        - $ref: "#/components/parameters/recordsTruncateBytes"
+        - $ref: "#/components/parameters/recordsWaitMillis"
+        - $ref: "#/components/parameters/recordsSearch"
+        - $ref: "#/components/parameters/recordsScanBytes"
+      responses:
+        "200":
+          description: Records, and the position after them.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/TopicRecords"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [Records]
+      operationId: produce
+      summary: Produce records
+      description: >-
+        A JSON body lists records. A body of any other media type is the value of one record.
+        Nothing is written unless all records are valid. The records of one partition form one
+        batch, which is written whole or not at all. If a batch is not known to be written, the
+        response is a problem with the member `records`, a list of `ProducedRecord`. Its status is
+        503 or 507 if nothing was written, 504 if an outcome is unknown, and otherwise 409.
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - name: key
+          in: query
+          description: The key for a body that is not JSON.
+          schema: {type: string}
+        - name: partition
+          in: query
+          description: The partition for a body that is not JSON.
+          schema: {type: integer, minimum: 0}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/ProduceRequest"}
+          "*/*":
+            schema: {type: string, format: binary}
+      responses:
+        "200":
+          description: All records are written.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ProduceResult"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/topics/{topic}/partitions/{partition}/records:
+    get:
+      tags: [Records]
+      operationId: readPartition
+      summary: Read, tail or search the records of a partition
+      description: >-
+        Give at most one of `from`, `last` and `timestamp`. To continue, repeat the request with
+        `from` set to `nextOffset`. An offset outside the log gets the problem
+        `offset-out-of-range` (416), with the members `logStartOffset` and `highWatermark`.
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/partition"
+        - name: from
+          in: query
+          description: An offset, `earliest` or `latest`.
+          schema: {type: string, default: earliest}
+        - $ref: "#/components/parameters/recordsLast"
+        - $ref: "#/components/parameters/recordsTimestamp"
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/recordsMaxBytes"
+        - $ref: "#/components/parameters/recordsTruncateBytes"
+        - $ref: "#/components/parameters/recordsWaitMillis"
+        - $ref: "#/components/parameters/recordsSearch"
+        - $ref: "#/components/parameters/recordsScanBytes"
+      responses:
+        "200":
+          description: Records in offset order, and the position after them.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PartitionRecords"}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      tags: [Records]
+      operationId: deleteRecords
+      summary: Delete the records before an offset
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/partition"
+        - name: before
+          in: query
+          required: true
+          description: The first offset to keep, or `latest` to delete all records.
+          schema: {type: string}
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: What was deleted, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/DeletedRecords"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/topics/{topic}/partitions/{partition}/records/{offset}/value:
+    get:
+      tags: [Records]
+      operationId: downloadValue
+      summary: Download the whole value of a record
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/partition"
+        - {name: offset, in: path, required: true, schema: {type: integer, format: int64, minimum: 0}}
+      responses:
+        "200":
+          description: The value, as an attachment.
+          content:
+            application/octet-stream:
+              schema: {type: string, format: binary}
+        "204":
+          description: The value is null.
+        default: {$ref: "#/components/responses/Problem"}
+
   # Groups
 
   /v1/groups:
@@ -340,6 +520,47 @@ components:
         The group's id, if the path has `-` in its place. Works for every id, also for those that a
         path cannot hold: `.`, `..` and the empty one.
       schema: {type: string}
+    recordsLast:
+      name: last
+      in: query
+      description: >-
+        Return the newest records, this many or as many as fit in `maxBytes`, and continue at
+        the end. Cannot be combined with `limit` or `search`.
+      schema: {type: integer, minimum: 1, maximum: 1000}
+    recordsTimestamp:
+      name: timestamp
+      in: query
+      description: Start at the first record with this timestamp or a later one.
+      schema: {type: integer, format: int64, minimum: 0}
+    recordsMaxBytes:
+      name: maxBytes
+      in: query
+      description: >-
+        The most bytes of keys, values and headers to return, before encoding. A first record
+        that is larger is truncated to this size.
+      schema: {type: integer, minimum: 1024, maximum: 4194304, default: 2097152}
+    recordsTruncateBytes:
+      name: truncateBytes
+      in: query
+      description: Return at most this many bytes of each key and value, including those of headers.
+      schema: {type: integer, minimum: 0, maximum: 4194304}
+    recordsWaitMillis:
+      name: waitMillis
+      in: query
+      description: At the end of the log, wait this long for a record.
+      schema: {type: integer, minimum: 0, maximum: 30000, default: 0}
+    recordsSearch:
+      name: search
+      in: query
+      description: >-
+        Return only records with this text in their key, value or headers. Case matters. A
+        search stops after `scanBytes` or about a second; continue it until `atEnd`.
+      schema: {type: string, minLength: 1, maxLength: 256}
+    recordsScanBytes:
+      name: scanBytes
+      in: query
+      description: A search starts no further batch after this many uncompressed bytes.
+      schema: {type: integer, minimum: 1, maximum: 1073741824, default: 67108864}
     after:
       name: after
       in: query
@@ -387,6 +608,177 @@ components:
     # Topics
 
     # Records
+
+    Partition:
+      type: object
+      required: [partition, leader, epoch, replicas, logStartOffset, highWatermark]
+      properties:
+        partition: {type: integer}
+        leader: {type: integer, nullable: true, description: Null while a leader is being chosen.}
+        epoch: {type: integer, description: The leader epoch.}
+        replicas: {type: array, items: {type: integer}, description: The nodes of the last segment.}
+        logStartOffset: {type: integer, format: int64}
+        highWatermark: {type: integer, format: int64, nullable: true, description: Null if the leader does not answer.}
+
+    PartitionPage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Partition"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+
+    Record:
+      description: >-
+        A key or value is text if it is valid UTF-8, and base64 otherwise. If it is null, so are its
+        encoding and size. Sizes are those before truncation.
+      type: object
+      required:
+        [partition, offset, timestamp, timestampType, compression, key, keyEncoding, keySizeBytes,
+         keyTruncated, value, valueEncoding, valueSizeBytes, valueTruncated, headers, headerCount]
+      properties:
+        partition: {type: integer}
+        offset: {type: integer, format: int64}
+        timestamp: {type: integer, format: int64, nullable: true}
+        timestampType: {type: string, enum: [create-time, log-append-time]}
+        compression: {type: string, enum: [none, gzip, snappy, lz4, zstd]}
+        key: {type: string, nullable: true}
+        keyEncoding: {type: string, nullable: true, enum: [text, base64, null]}
+        keySizeBytes: {type: integer, nullable: true}
+        keyTruncated: {type: boolean}
+        value: {type: string, nullable: true}
+        valueEncoding: {type: string, nullable: true, enum: [text, base64, null]}
+        valueSizeBytes: {type: integer, nullable: true}
+        valueTruncated: {type: boolean}
+        headers: {type: array, items: {$ref: "#/components/schemas/RecordHeader"}}
+        headerCount: {type: integer, description: More than are listed if the record exceeds `maxBytes`.}
+
+    RecordHeader:
+      type: object
+      required:
+        [key, keyEncoding, keySizeBytes, keyTruncated, value, valueEncoding, valueSizeBytes, valueTruncated]
+      properties:
+        key: {type: string}
+        keyEncoding: {type: string, enum: [text, base64]}
+        keySizeBytes: {type: integer}
+        keyTruncated: {type: boolean}
+        value: {type: string, nullable: true}
+        valueEncoding: {type: string, nullable: true, enum: [text, base64, null]}
+        valueSizeBytes: {type: integer, nullable: true}
+        valueTruncated: {type: boolean}
+
+    SkippedOffsets:
+      description: Offsets that the read passed without returning their records.
+      type: object
+      required: [partition, fromOffset, toOffset, reason, detail]
+      properties:
+        partition: {type: integer}
+        fromOffset: {type: integer, format: int64}
+        toOffset: {type: integer, format: int64, description: The first offset after the range.}
+        reason: {type: string, enum: [gap, damaged, deleted, lost]}
+        detail: {type: string}
+
+    PartitionRecords:
+      type: object
+      required:
+        [items, nextOffset, atEnd, logStartOffset, highWatermark, scannedRecords, scannedBytes, skipped]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Record"}}
+        nextOffset: {type: integer, format: int64}
+        atEnd: {type: boolean, description: Whether `nextOffset` has reached the high watermark.}
+        logStartOffset: {type: integer, format: int64}
+        highWatermark: {type: integer, format: int64}
+        scannedRecords: {type: integer, format: int64}
+        scannedBytes: {type: integer, format: int64}
+        skipped: {type: array, items: {$ref: "#/components/schemas/SkippedOffsets"}}
+
+    TopicRecords:
+      type: object
+      required: [items, cursor, atEnd, remainingRecords, scannedRecords, scannedBytes, skipped, unavailable]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Record"}}
+        cursor: {type: string, description: Opaque and URL-safe.}
+        atEnd: {type: boolean, description: Whether every available partition is read to its end.}
+        remainingRecords: {type: integer, format: int64, description: Offsets after the cursor in the available partitions.}
+        scannedRecords: {type: integer, format: int64}
+        scannedBytes: {type: integer, format: int64}
+        skipped: {type: array, items: {$ref: "#/components/schemas/SkippedOffsets"}}
+        unavailable:
+          type: array
+          items:
+            type: object
+            required: [partition, detail]
+            properties:
+              partition: {type: integer}
+              detail: {type: string}
+
+    ProduceRequest:
+      type: object
+      required: [records]
+      additionalProperties: false
+      properties:
+        records: {type: array, minItems: 1, maxItems: 10000, items: {$ref: "#/components/schemas/NewRecord"}}
+
+    NewRecord:
+      description: >-
+        Without an encoding, a string is stored as UTF-8, null as null, and any other JSON value
+        byte for byte as it is written. The encoding `json` also keeps a string's quotes, and stores
+        null as `null`.
+      type: object
+      required: [value]
+      additionalProperties: false
+      properties:
+        key: {nullable: true}
+        keyEncoding: {$ref: "#/components/schemas/NewEncoding"}
+        value: {nullable: true}
+        valueEncoding: {$ref: "#/components/schemas/NewEncoding"}
+        headers:
+          type: array
+          items:
+            type: object
+            required: [key, value]
+            additionalProperties: false
+            properties:
+              key: {type: string}
+              value: {nullable: true}
+              valueEncoding: {$ref: "#/components/schemas/NewEncoding"}
+        timestamp: {type: integer, format: int64, minimum: 0, description: The default is the node's clock.}
+        partition:
+          type: integer
+          minimum: 0
+          description: >-
+            The default is the partition that Kafka's Java producer chooses for the key. The records
+            without a key share one partition.
+
+    NewEncoding: {type: string, enum: [text, base64, json]}
+
+    ProduceResult:
+      type: object
+      required: [records]
+      properties:
+        records:
+          type: array
+          description: In the order of the request.
+          items: {$ref: "#/components/schemas/ProducedRecord"}
+
+    ProducedRecord:
+      type: object
+      required: [partition, offset, timestamp, outcome, detail]
+      properties:
+        partition: {type: integer}
+        offset: {type: integer, format: int64, nullable: true}
+        timestamp: {type: integer, format: int64, nullable: true}
+        outcome: {type: string, enum: [written, refused, unknown]}
+        detail: {type: string, nullable: true, description: Why it is not known to be written.}
+
+    DeletedRecords:
+      type: object
+      required: [dryRun, deletedRecords, logStartOffset, highWatermark]
+      properties:
+        dryRun: {type: boolean}
+        deletedRecords: {type: integer, format: int64, description: The offsets by which the log start advances.}
+        logStartOffset: {type: integer, format: int64, description: After the deletion.}
+        highWatermark: {type: integer, format: int64}
 
     # Groups
 
