@@ -16,13 +16,741 @@ tags:
 paths:
   # Cluster
 
+  /v1/cluster:
+    get:
+      tags: [Cluster]
+      operationId: getCluster
+      summary: Describe the cluster
+      responses:
+        "200":
+          description: The cluster, as the answering node sees it.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Cluster"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/health:
+    get:
+      tags: [Cluster]
+      operationId: getHealth
+      summary: List what is wrong, and which nodes are safe to stop
+      description: >-
+        The same report as `floe doctor --json`. The status is 200 also if the cluster is not
+        healthy.
+      responses:
+        "200":
+          description: The report.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Health"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/features:
+    get:
+      tags: [Cluster]
+      operationId: getFeatures
+      summary: Get the feature level and the levels that each node supports
+      description: >-
+        Takes two seconds if a node does not answer.
+      responses:
+        "200":
+          description: The feature levels.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Features"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/features/finalize:
+    post:
+      tags: [Cluster]
+      operationId: finalizeUpgrade
+      summary: Raise the feature level permanently
+      description: >-
+        Afterwards no node can run a release that does not support the level.
+      parameters:
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Finalization"}
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/metadata/backup:
+    get:
+      tags: [Cluster]
+      operationId: getMetadataBackup
+      summary: Download a backup of the metadata
+      description: >-
+        The file that `floe metadata backup` writes. It has neither records nor committed offsets.
+      responses:
+        "200":
+          description: The backup file.
+          content:
+            application/octet-stream:
+              schema: {type: string, format: binary}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/rebalance:
+    get:
+      tags: [Cluster]
+      operationId: getRebalancePlan
+      summary: List the moves that would even out leaders and replicas
+      parameters:
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: The moves, in order.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/MovePage"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [Cluster]
+      operationId: startRebalance
+      summary: Plan a rebalance and carry it out
+      description: >-
+        The answering node runs the rebalance, one at a time. If that node stops, moves that have
+        not started are skipped.
+      parameters:
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/RebalanceOptions"}
+      responses:
+        "200":
+          description: The moves of a dry run.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Rebalance"}
+        "202":
+          description: The rebalance has started.
+          headers:
+            Location: {schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Rebalance"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/rebalance/{run}:
+    get:
+      tags: [Cluster]
+      operationId: getRebalance
+      summary: Get the progress of a rebalance
+      parameters:
+        - $ref: "#/components/parameters/run"
+      responses:
+        "200":
+          description: The rebalance.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Rebalance"}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      tags: [Cluster]
+      operationId: cancelRebalance
+      summary: Skip the moves of a rebalance that have not started
+      parameters:
+        - $ref: "#/components/parameters/run"
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/reassignments:
+    get:
+      tags: [Cluster]
+      operationId: listReassignments
+      summary: List the partitions whose replicas are being added or moved
+      parameters:
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: The partitions, by topic and number.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ReassignmentPage"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/verifications:
+    post:
+      tags: [Cluster]
+      operationId: startVerification
+      summary: Verify the replicas of sealed segments on every node
+      description: >-
+        Damaged, differing and missing replicas are repaired from other nodes.
+      parameters:
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/VerificationScope"}
+      responses:
+        "200":
+          description: A dry run.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        "202":
+          description: The verification has started.
+          headers:
+            Location: {schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Verification"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/verifications/{run}:
+    get:
+      tags: [Cluster]
+      operationId: getVerification
+      summary: Get the progress and results of a verification
+      parameters:
+        - $ref: "#/components/parameters/run"
+      responses:
+        "200":
+          description: The verification on all nodes.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Verification"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/losses:
+    get:
+      tags: [Cluster]
+      operationId: listLosses
+      summary: List the partitions that lose records if nodes never return
+      parameters:
+        - name: lostNodes
+          in: query
+          required: true
+          description: "The ids of the nodes, separated by commas."
+          schema: {type: string, example: "2,3"}
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: The partitions, by topic and number.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/LossPage"}
+        default: {$ref: "#/components/responses/Problem"}
+
   # Nodes
 
+  /v1/nodes:
+    get:
+      tags: [Nodes]
+      operationId: listNodes
+      summary: List the nodes
+      parameters:
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: The nodes, by id.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NodePage"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/nodes/{node}:
+    get:
+      tags: [Nodes]
+      operationId: getNode
+      summary: Describe a node
+      parameters:
+        - $ref: "#/components/parameters/node"
+      responses:
+        "200":
+          description: The node.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Node"}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      tags: [Nodes]
+      operationId: removeNode
+      summary: Remove a node from the cluster permanently
+      description: >-
+        Refused while the node holds a replica. Drain it first.
+      parameters:
+        - $ref: "#/components/parameters/node"
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/nodes/{node}/drain:
+    put:
+      tags: [Nodes]
+      operationId: drainNode
+      summary: Move a node's leaders and replicas to the other nodes
+      description: >-
+        The node is `drained` when nothing is left on it.
+      parameters:
+        - $ref: "#/components/parameters/node"
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      tags: [Nodes]
+      operationId: undrainNode
+      summary: Let a node take leaders and replicas again
+      parameters:
+        - $ref: "#/components/parameters/node"
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/nodes/{node}/voter:
+    put:
+      tags: [Nodes]
+      operationId: addVoter
+      summary: Promote an observer of the metadata quorum to a voter
+      parameters:
+        - $ref: "#/components/parameters/node"
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/nodes/{node}/leadership:
+    put:
+      tags: [Nodes]
+      operationId: transferLeadership
+      summary: Make a voter the leader of the metadata quorum
+      parameters:
+        - $ref: "#/components/parameters/node"
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/nodes/{node}/replicas:
+    get:
+      tags: [Nodes]
+      operationId: describeReplicas
+      summary: Get the sizes and times of a node's replicas of segments
+      parameters:
+        - $ref: "#/components/parameters/node"
+        - name: segments
+          in: query
+          required: true
+          description: "Up to 1,000 segment ids, separated by commas."
+          schema: {type: string, example: "17,18"}
+      responses:
+        "200":
+          description: The replicas that the node has of these segments.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/StoredReplicas"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/nodes/{node}/verifications/{run}:
+    put:
+      tags: [Nodes]
+      operationId: startNodeVerification
+      summary: Verify the replicas of sealed segments on one node
+      description: >-
+        The client chooses the id. An id that the node knows starts nothing.
+      parameters:
+        - $ref: "#/components/parameters/node"
+        - $ref: "#/components/parameters/run"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/VerificationScope"}
+      responses:
+        "200":
+          description: A dry run.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        "202":
+          description: The verification has started.
+          headers:
+            Location: {schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NodeVerification"}
+        default: {$ref: "#/components/responses/Problem"}
+    get:
+      tags: [Nodes]
+      operationId: getNodeVerification
+      summary: Get the progress and results of a verification on one node
+      parameters:
+        - $ref: "#/components/parameters/node"
+        - $ref: "#/components/parameters/run"
+      responses:
+        "200":
+          description: The verification on this node.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NodeVerification"}
+        default: {$ref: "#/components/responses/Problem"}
+
   # Topics
+
+  /v1/topics:
+    get:
+      tags: [Topics]
+      operationId: listTopics
+      summary: List the topics
+      parameters:
+        - name: search
+          in: query
+          description: "Only topics whose name contains this text, in any case."
+          schema: {type: string}
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: The topics, by name.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/TopicPage"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [Topics]
+      operationId: createTopic
+      summary: Create a topic
+      parameters:
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/NewTopic"}
+      responses:
+        "200":
+          description: The topic that a dry run would create.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Topic"}
+        "201":
+          description: The topic can be used.
+          headers:
+            Location: {schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Topic"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/topics/{topic}:
+    get:
+      tags: [Topics]
+      operationId: getTopic
+      summary: Describe a topic
+      parameters:
+        - $ref: "#/components/parameters/topic"
+      responses:
+        "200":
+          description: The topic.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Topic"}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      tags: [Topics]
+      operationId: deleteTopic
+      summary: Delete a topic and all its records
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/topics/{topic}/config:
+    get:
+      tags: [Topics]
+      operationId: getTopicConfig
+      summary: List all settings of a topic
+      parameters:
+        - $ref: "#/components/parameters/topic"
+      responses:
+        "200":
+          description: The settings.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/TopicConfig"}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      tags: [Topics]
+      operationId: alterTopicConfig
+      summary: Change a topic's settings, all or none
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/TopicConfigChange"}
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/topics/{topic}/assignment:
+    get:
+      tags: [Topics]
+      operationId: getAssignment
+      summary: List the preferred replicas of the partitions
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: The partitions, by number.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AssignmentPage"}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      tags: [Topics]
+      operationId: assignReplicas
+      summary: Set the preferred replicas of partitions, all or none
+      description: >-
+        Segments then move in the background. `/v1/reassignments` lists those that have not arrived.
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/AssignmentChange"}
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/topics/{topic}/assignment/cancel:
+    post:
+      tags: [Topics]
+      operationId: cancelReassignments
+      summary: Restore the assignments from before unfinished reassignments
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/PartitionSelection"}
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/topics/{topic}/leader-election:
+    post:
+      tags: [Topics]
+      operationId: electPreferredLeaders
+      summary: Ask the preferred leaders of partitions to take over
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/PartitionSelection"}
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/topics/{topic}/segments:
+    get:
+      tags: [Topics]
+      operationId: listSegments
+      summary: List the segments of a topic or partition
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - name: partition
+          in: query
+          description: Only the segments of this partition.
+          schema: {type: integer, minimum: 0}
+        - name: order
+          in: query
+          description: The order within a partition.
+          schema: {type: string, enum: [oldest, newest], default: oldest}
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: The segments, by partition and offset.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SegmentPage"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/topics/{topic}/partitions/{partition}/move:
+    post:
+      tags: [Topics]
+      operationId: movePartition
+      summary: Move a partition's leader, or a replica of its open segment
+      description: >-
+        The leader rolls to a new segment. The status URL lists that segment once the move is made.
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/partition"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/PartitionMove"}
+      responses:
+        "200":
+          description: A dry run.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        "202":
+          description: The leader has accepted the request.
+          headers:
+            Location: {schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/topics/{topic}/partitions/{partition}/force-seal:
+    post:
+      tags: [Topics]
+      operationId: forceSeal
+      summary: Seal the open segment without its recovery quorum
+      description: >-
+        Acknowledged records may be lost permanently. Refused with 409 if `segment` is no longer the
+        open segment. A dry run may omit `segment` and `reason`.
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/partition"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/ForceSeal"}
+      responses:
+        "200":
+          description: What a dry run puts at stake.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AcceptedLoss"}
+        "202":
+          description: The seal has started. The status URL lists the next segment once it is complete.
+          headers:
+            Location: {schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AcceptedLoss"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/topics/{topic}/partitions/{partition}/give-up:
+    post:
+      tags: [Topics]
+      operationId: giveUp
+      summary: Remove the sealed segments that only lost nodes had
+      description: >-
+        Their records are lost permanently. Refused with 409 if `segment` is not the newest segment
+        that would be removed. A dry run may omit `segment` and `reason`.
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/partition"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/GiveUp"}
+      responses:
+        "200":
+          description: The segments are removed, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AcceptedLoss"}
+        default: {$ref: "#/components/responses/Problem"}
 
   # Records
 
   /v1/topics/{topic}/partitions:
+    post:
+      tags: [Topics]
+      operationId: addPartitions
+      summary: Add partitions to a topic
+      description: >-
+        New records of a key may then go to another partition than its older records.
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/MorePartitions"}
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
     get:
       tags: [Records]
       operationId: listPartitions
@@ -561,6 +1289,7 @@ components:
       in: query
       description: A search starts no further batch after this many uncompressed bytes.
       schema: {type: integer, minimum: 1, maximum: 1073741824, default: 67108864}
+    run: {name: run, in: path, required: true, schema: {type: string}}
     after:
       name: after
       in: query
@@ -603,9 +1332,604 @@ components:
 
     # Cluster
 
+    Change:
+      description: The result of a change or of its dry run.
+      type: object
+      required: [dryRun, message]
+      properties:
+        dryRun: {type: boolean}
+        message: {type: string, description: "What was done or would be done, for a person."}
+        statusUrl: {type: string, description: Where to follow work that continues.}
+
+    Cluster:
+      type: object
+      required:
+        [id, node, version, featureLevel, metadataLeader, metadataTerm, nodes, liveNodes, topics,
+         partitions, segments]
+      properties:
+        id: {type: string}
+        node: {type: integer, description: The node that answers.}
+        version: {type: string, description: The release that this node runs.}
+        featureLevel: {type: integer}
+        metadataLeader: {type: integer, nullable: true, description: Null while there is none.}
+        metadataTerm: {type: integer, format: int64, nullable: true}
+        nodes: {type: integer}
+        liveNodes: {type: integer}
+        topics: {type: integer, description: Including internal ones.}
+        partitions: {type: integer}
+        segments: {type: integer}
+
+    Health:
+      type: object
+      required: [healthy, safeToStop, findings]
+      properties:
+        healthy: {type: boolean, description: No finding is an error or a warning.}
+        safeToStop:
+          type: array
+          items: {type: integer}
+          description: Nodes that can be stopped now, one at a time.
+        findings:
+          type: array
+          items: {$ref: "#/components/schemas/Finding"}
+          description: Worst first.
+
+    Finding:
+      type: object
+      required: [severity, kind, nodes, partitionCount, partitions, what, advice]
+      properties:
+        severity: {type: string, enum: [ERROR, WARN, INFO]}
+        kind: {type: string, example: NODE_DOWN}
+        nodes: {type: array, items: {type: integer}}
+        partitionCount: {type: integer}
+        partitions:
+          type: array
+          items: {type: string}
+          description: The first 100, as `topic-number`.
+        what: {type: string}
+        advice: {type: string}
+
+    Features:
+      type: object
+      required: [level, targetLevel, finalized, canFinalize, changes, nodes]
+      properties:
+        level: {type: integer}
+        targetLevel:
+          type: integer
+          description: The highest level that the answering node supports.
+        finalized: {type: boolean}
+        canFinalize: {type: boolean}
+        changes: {type: array, items: {type: string}, description: What finalizing would change.}
+        nodes: {type: array, items: {$ref: "#/components/schemas/NodeFeatures"}}
+
+    NodeFeatures:
+      type: object
+      required: [node, lowestLevel, highestLevel, obstacle]
+      properties:
+        node: {type: integer}
+        lowestLevel: {type: integer, nullable: true, description: Null if the node did not answer.}
+        highestLevel: {type: integer, nullable: true}
+        obstacle:
+          type: string
+          nullable: true
+          description: Why it keeps the cluster from the target level.
+
+    Finalization:
+      type: object
+      required: [level]
+      properties:
+        level: {type: integer, minimum: 1, description: "The `targetLevel` of the features."}
+
+    Move:
+      type: object
+      required: [topic, partition, segment, kind, from, to, reason, state, problem]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        segment: {type: integer, format: int64}
+        kind: {type: string, enum: [leader, replica]}
+        from: {type: integer}
+        to: {type: integer}
+        reason: {type: string, enum: [draining, balance]}
+        state: {type: string, enum: [planned, running, made, failed, skipped]}
+        problem: {type: string, nullable: true, description: Why it failed.}
+
+    MovePage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Move"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+
+    RebalanceOptions:
+      type: object
+      properties:
+        maxMoves: {type: integer, minimum: 1, description: Make only the first moves of the plan.}
+        parallel:
+          type: integer
+          minimum: 1
+          maximum: 1000
+          default: 5
+          description: Concurrent moves.
+        timeoutSeconds:
+          type: integer
+          minimum: 1
+          maximum: 3600
+          default: 30
+          description: For each move.
+
+    Rebalance:
+      type: object
+      required: [id, statusUrl, state, total, made, failed, moves]
+      properties:
+        id: {type: string, nullable: true, description: Null in a dry run.}
+        statusUrl: {type: string, nullable: true}
+        state: {type: string, enum: [planned, running, done, cancelled]}
+        total: {type: integer}
+        made: {type: integer}
+        failed: {type: integer}
+        moves:
+          type: array
+          items: {$ref: "#/components/schemas/Move"}
+          description: "At most 1,000: failed moves first, then in order."
+
+    Reassignment:
+      type: object
+      required: [topic, partition, adding, removing]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        adding: {type: array, items: {type: integer}}
+        removing: {type: array, items: {type: integer}}
+
+    ReassignmentPage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Reassignment"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+
+    VerificationScope:
+      type: object
+      properties:
+        topic: {type: string, description: All topics if absent.}
+
+    Verification:
+      type: object
+      required: [id, statusUrl, done, sound, nodes]
+      properties:
+        id: {type: string}
+        statusUrl: {type: string}
+        done: {type: boolean, description: No node is still verifying.}
+        sound:
+          type: boolean
+          nullable: true
+          description: Every node finished and found nothing. Null until done.
+        nodes: {type: array, items: {$ref: "#/components/schemas/NodeVerification"}}
+
+    NodeVerification:
+      type: object
+      required:
+        [node, state, problem, replicas, checkedReplicas, checkedBytes, openSegments, badReplicas,
+         bad]
+      properties:
+        node: {type: integer}
+        state: {type: string, enum: [running, done, unknown]}
+        problem: {type: string, nullable: true, description: Why the state is unknown.}
+        replicas: {type: integer, nullable: true, description: The replicas to verify.}
+        checkedReplicas: {type: integer, nullable: true}
+        checkedBytes: {type: integer, format: int64, nullable: true}
+        openSegments:
+          type: integer
+          nullable: true
+          description: Replicas of open segments, which are skipped.
+        badReplicas: {type: integer, nullable: true}
+        bad:
+          type: array
+          items: {$ref: "#/components/schemas/BadReplica"}
+          description: At most 1,000.
+
+    BadReplica:
+      type: object
+      required: [topic, partition, segment, baseOffset, endOffset, verdict, problem]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        segment: {type: integer, format: int64}
+        baseOffset: {type: integer, format: int64}
+        endOffset: {type: integer, format: int64}
+        verdict: {type: string, enum: [damaged, differs, missing, unfinished, unknown]}
+        problem: {type: string}
+
+    Loss:
+      type: object
+      required: [topic, partition, sealedSegment, openSegment, offsets]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        sealedSegment:
+          type: integer
+          format: int64
+          nullable: true
+          description: The `segment` for `give-up`, if sealed segments are lost.
+        openSegment:
+          type: integer
+          format: int64
+          nullable: true
+          description: The `segment` for `force-seal`, if that is needed.
+        offsets: {type: array, items: {$ref: "#/components/schemas/OffsetsAtStake"}}
+
+    LossPage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Loss"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+
+    OffsetsAtStake:
+      type: object
+      required: [fromOffset, toOffset, certain]
+      properties:
+        fromOffset: {type: integer, format: int64}
+        toOffset:
+          type: integer
+          format: int64
+          nullable: true
+          description: Exclusive. Null for all offsets to the end of the log.
+        certain:
+          type: boolean
+          description: False if the records that a live replica has are kept.
+
     # Nodes
 
+    Node:
+      type: object
+      required:
+        [id, live, rack, kafkaListeners, nativeAddress, dataAddress, role, metadataLagEntries,
+         draining, drained, safeToStop, leaders, openReplicas, sealedReplicas]
+      properties:
+        id: {type: integer}
+        live: {type: boolean}
+        rack: {type: string, nullable: true}
+        kafkaListeners:
+          type: array
+          items: {$ref: "#/components/schemas/KafkaListener"}
+          description: The default listener first.
+        nativeAddress: {type: string, nullable: true}
+        dataAddress: {type: string, nullable: true}
+        role:
+          type: string
+          enum: [leader, voter, observer, null]
+          nullable: true
+          description: Its part in the metadata quorum.
+        metadataLagEntries:
+          type: integer
+          format: int64
+          nullable: true
+          description: Committed entries that it lacks. Null if the metadata leader does not answer.
+        draining: {type: boolean}
+        drained: {type: boolean, description: "It is draining, and nothing is left on it."}
+        safeToStop: {type: boolean}
+        leaders: {type: integer, description: Partitions that it leads.}
+        openReplicas: {type: integer}
+        sealedReplicas: {type: integer}
+
+    KafkaListener:
+      type: object
+      required: [name, address]
+      properties:
+        name: {type: string}
+        address: {type: string}
+
+    NodePage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Node"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+
+    StoredReplicas:
+      type: object
+      required: [replicas]
+      properties:
+        replicas: {type: array, items: {$ref: "#/components/schemas/StoredReplica"}}
+
+    StoredReplica:
+      type: object
+      required: [segment, sizeBytes, maxTimestamp]
+      properties:
+        segment: {type: integer, format: int64}
+        sizeBytes: {type: integer, format: int64}
+        maxTimestamp:
+          type: integer
+          format: int64
+          nullable: true
+          description: Of its newest record.
+
     # Topics
+
+    Topic:
+      type: object
+      required: [name, id, internal, partitions, replicationFactor, replicas, configs]
+      properties:
+        name: {type: string}
+        id: {type: string, nullable: true, description: Null in a dry run.}
+        internal: {type: boolean}
+        partitions: {type: integer}
+        replicationFactor: {type: integer, description: As configured.}
+        replicas:
+          type: integer
+          description: The replication factor, capped at the number of nodes.
+        configs:
+          type: object
+          additionalProperties: {type: string}
+          description: The settings that are set.
+
+    TopicPage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Topic"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+
+    NewTopic:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string}
+        partitions: {type: integer, minimum: 1, maximum: 10000, default: 1}
+        replicationFactor:
+          type: integer
+          minimum: 1
+          maximum: 15
+          description: The node's default if absent.
+        configs:
+          type: object
+          additionalProperties: {type: string}
+          description: By Kafka's names, in milliseconds and bytes.
+        assignment:
+          type: array
+          items: {type: array, items: {type: integer, minimum: 0}}
+          description: The preferred nodes of each partition, the leader first. Replaces the two numbers.
+
+    TopicConfig:
+      type: object
+      required: [version, replicationFactor, configs]
+      properties:
+        version: {type: integer, format: int64, description: Changes with the topic's settings.}
+        replicationFactor: {type: integer}
+        configs:
+          type: array
+          items: {$ref: "#/components/schemas/TopicSetting"}
+          description: By name.
+
+    TopicSetting:
+      type: object
+      required: [name, value, defaultValue, set, type, allowed, hasEffect, description, note]
+      properties:
+        name: {type: string}
+        value: {type: string}
+        defaultValue: {type: string}
+        set: {type: boolean, description: False if the default applies.}
+        type: {type: string, enum: [boolean, int, long, double, string, list]}
+        allowed: {type: array, items: {type: string}, description: Empty for numbers.}
+        hasEffect:
+          type: boolean
+          description: False if it is accepted only for the sake of Kafka's tools.
+        description: {type: string}
+        note:
+          type: string
+          nullable: true
+          description: Why the value does not apply as it is written.
+
+    TopicConfigChange:
+      type: object
+      properties:
+        configs:
+          type: object
+          additionalProperties: {type: string, nullable: true}
+          description: Null restores a default. Other settings stay.
+        replicationFactor: {type: integer, minimum: 1, maximum: 15}
+        version:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Refuse with 409 unless the topic has this version.
+
+    MorePartitions:
+      type: object
+      required: [total]
+      properties:
+        total:
+          type: integer
+          minimum: 1
+          maximum: 10000
+          description: The new number of partitions.
+        assignment:
+          type: array
+          items: {type: array, items: {type: integer, minimum: 0}}
+          description: The preferred nodes of each new partition, the leader first.
+
+    Assignment:
+      type: object
+      required: [partition, replicas, reassigning]
+      properties:
+        partition: {type: integer}
+        replicas:
+          type: array
+          items: {type: integer}
+          description: The preferred leader first. Empty for automatic placement.
+        reassigning: {type: boolean}
+
+    AssignmentPage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Assignment"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+
+    AssignmentChange:
+      type: object
+      required: [partitions]
+      properties:
+        partitions: {type: array, items: {$ref: "#/components/schemas/PreferredReplicas"}}
+        replicationFactor:
+          type: integer
+          minimum: 1
+          maximum: 15
+          description: Changes it in the same step.
+
+    PreferredReplicas:
+      type: object
+      required: [partition, replicas]
+      properties:
+        partition: {type: integer, minimum: 0}
+        replicas:
+          type: array
+          items: {type: integer}
+          description: The preferred leader first. Empty for automatic placement.
+
+    PartitionSelection:
+      type: object
+      properties:
+        partitions:
+          type: array
+          items: {type: integer}
+          description: If absent, all partitions to which the operation applies.
+
+    Segment:
+      type: object
+      required:
+        [partition, id, epoch, state, damaged, baseOffset, endOffset, writer, sealer, ackQuorum,
+         sizeBytes, maxTimestamp, replicas]
+      properties:
+        partition: {type: integer}
+        id: {type: integer, format: int64}
+        epoch: {type: integer}
+        state: {type: string, enum: [open, sealing, sealed]}
+        damaged: {type: boolean, description: Some of its records cannot be read on any replica.}
+        baseOffset: {type: integer, format: int64}
+        endOffset:
+          type: integer
+          format: int64
+          nullable: true
+          description: Exclusive. Null until it is sealed.
+        writer: {type: integer}
+        sealer: {type: integer, nullable: true, description: Null unless it is sealing.}
+        ackQuorum: {type: integer}
+        sizeBytes:
+          type: integer
+          format: int64
+          nullable: true
+          description: Of its largest replica that answered.
+        maxTimestamp:
+          type: integer
+          format: int64
+          nullable: true
+          description: Of its newest record.
+        replicas: {type: array, items: {$ref: "#/components/schemas/SegmentReplica"}}
+
+    SegmentReplica:
+      type: object
+      required: [node, status, lagging, sizeBytes]
+      properties:
+        node: {type: integer}
+        status:
+          type: string
+          enum: [live, down, lost]
+          description: A lost replica's disk was wiped, or its node was removed.
+        lagging: {type: boolean, description: It is behind the writer of an open segment.}
+        sizeBytes: {type: integer, format: int64, nullable: true}
+
+    Gap:
+      description: "Offsets without records, left by a forced seal or by giving up segments."
+      type: object
+      required: [partition, segment, fromOffset, toOffset, reason]
+      properties:
+        partition: {type: integer}
+        segment:
+          type: integer
+          format: int64
+          description: The segment that was sealed by force, or the last one given up.
+        fromOffset: {type: integer, format: int64}
+        toOffset: {type: integer, format: int64, description: Exclusive.}
+        reason: {type: string}
+
+    SegmentPage:
+      type: object
+      required: [items, next, total, gaps]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Segment"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+        gaps:
+          type: array
+          items: {$ref: "#/components/schemas/Gap"}
+          description: All gaps of the partitions on this page.
+
+    PartitionMove:
+      type: object
+      required: [to]
+      properties:
+        to: {type: integer, minimum: 0, description: The node that gets the leader or the replica.}
+        from:
+          type: integer
+          minimum: 0
+          description: Moves this node's replica instead of the leader.
+        segment:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Refuse with 409 unless this is the open segment.
+
+    ForceSeal:
+      type: object
+      properties:
+        segment:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The open segment. Required unless it is a dry run.
+        reason:
+          type: string
+          maxLength: 1024
+          description: Stored with the gap. Required unless it is a dry run.
+
+    GiveUp:
+      type: object
+      required: [lostNodes]
+      properties:
+        lostNodes:
+          type: array
+          items: {type: integer}
+          description: The nodes that never return. Wiped disks count without being named.
+        segment:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The newest segment to remove. Required unless it is a dry run.
+        reason:
+          type: string
+          maxLength: 1024
+          description: Stored with the gap. Required unless it is a dry run.
+
+    AcceptedLoss:
+      type: object
+      required: [dryRun, message, segment, offsets]
+      properties:
+        dryRun: {type: boolean}
+        message: {type: string}
+        segment:
+          type: integer
+          format: int64
+          description: The `segment` that the call requires.
+        offsets: {type: array, items: {$ref: "#/components/schemas/OffsetsAtStake"}}
+        statusUrl: {type: string}
 
     # Records
 
