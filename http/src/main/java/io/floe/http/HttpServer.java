@@ -3,11 +3,13 @@ package io.floe.http;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.api.Caller;
+import io.floe.http.metrics.MetricsEndpoint;
 import io.floe.http.rest.Api;
 import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Problem;
 import io.floe.http.v1.Routes;
+import io.helidon.http.HeaderNames;
 import io.helidon.webserver.WebServer;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class HttpServer implements AutoCloseable {
   private final WebServer server;
   private final String host;
+  private final MetricsEndpoint metrics = new MetricsEndpoint();
   private volatile @Nullable Api api;
 
   private HttpServer(HostPort address) {
@@ -46,6 +49,7 @@ public final class HttpServer implements AutoCloseable {
 
   /// Serves the API of this node from now on.
   public void attach(LogService node) {
+    metrics.attach(node);
     api = Api.serve(node, Routes.all());
   }
 
@@ -63,9 +67,11 @@ public final class HttpServer implements AutoCloseable {
             in.content().hasEntity() ? in.content().inputStream().readAllBytes() : new byte[0]);
     Api serving = api;
     ApiResponse response =
-        serving == null
-            ? Problem.unavailable("the node is starting").response()
-            : serving.handle(request);
+        request.method().equals("GET") && request.target().equals("/metrics")
+            ? metrics.scrape(in.headers().value(HeaderNames.ACCEPT).orElse(""))
+            : serving == null
+                ? Problem.unavailable("the node is starting").response()
+                : serving.handle(request);
     response.headers().forEach(out::header);
     out.status(response.status()).send(response.body());
   }

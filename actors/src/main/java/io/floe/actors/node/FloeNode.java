@@ -212,6 +212,7 @@ public final class FloeNode implements AutoCloseable {
             dataPlane.goneAfter(),
             dataPlane.repairBytesPerSecond(),
             floe.getDuration("retention.check-interval"),
+            floe.getDuration("metrics.refresh-interval"),
             dataPlane.scrub(settings.dataDir()),
             plane,
             floe.getBytes("partition.pending-bytes-max"),

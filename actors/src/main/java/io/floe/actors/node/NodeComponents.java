@@ -12,6 +12,7 @@ import io.floe.actors.partition.StatusExchange;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ReadableEnds;
 import io.floe.actors.replication.Replication;
+import io.floe.api.metrics.Metrics;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.StartupRecovery;
@@ -160,6 +161,7 @@ final class NodeComponents {
             livenessView::get,
             status::get,
             plane.calls(),
+            new Metrics(parts.metricsRefreshInterval()),
             replication.operations(context.getSystem().scheduler()),
             id -> NativeRole.of(cluster, id));
     spawnWatched(
@@ -222,6 +224,7 @@ final class NodeComponents {
 
   void stop() {
     footers.stop();
+    log.metrics().stop();
   }
 
   private <T> ActorRef<T> spawnWatched(Behavior<T> behavior, String name) {

@@ -114,6 +114,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
       Duration goneAfter,
       long repairBytesPerSecond,
       Duration retentionInterval,
+      Duration metricsRefreshInterval,
       ScrubSettings scrub,
       PlaneInUse plane,
       long pendingBytesMax,

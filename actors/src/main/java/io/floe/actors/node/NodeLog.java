@@ -54,7 +54,7 @@ final class NodeLog implements LogService, Log {
   private final ProducerIds producerIds;
   private final Admin admin;
   private final PeerRpc peers;
-  private final Metrics metrics = new Metrics();
+  private final Metrics metrics;
   private final Function<NodeId, @Nullable HostPort> nativeAddresses;
 
   private volatile Groups groups = Groups.NONE;
@@ -72,9 +72,11 @@ final class NodeLog implements LogService, Log {
       Supplier<@Nullable LivenessView> livenessView,
       Supplier<ClusterStatus> status,
       PeerRpc peers,
+      Metrics metrics,
       ReplicationOperations replication,
       Function<NodeId, @Nullable HostPort> nativeAddresses) {
     this.peers = peers;
+    this.metrics = metrics;
     this.nodeId = nodeId;
     this.metadata = metadata;
     this.partitions = partitions;

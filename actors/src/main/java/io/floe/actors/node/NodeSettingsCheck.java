@@ -59,6 +59,7 @@ public final class NodeSettingsCheck {
     range("floe.node.rack", rackLength, 0, RACK_LENGTH_MAX, " characters");
     duration("floe.node.start-timeout", MILLISECOND, AGE_MAX);
     duration("floe.node.drain-timeout", Duration.ZERO, AGE_MAX);
+    duration("floe.metrics.refresh-interval", MILLISECOND, TIMER_MAX);
   }
 
   private void metadata() {

@@ -17,7 +17,7 @@ public final class MetricsEndpoint {
     node = new LimitedMetrics(started.metrics(), started.log()::metadata);
   }
 
-  /// @param accept the request's `Accept` header; empty if it has none
+  /// The metrics in the format that the `Accept` header prefers; it may be empty.
   public ApiResponse scrape(String accept) {
     return exposition().scrape(accept);
   }

@@ -1060,6 +1060,33 @@ paths:
 
   # Statistics
 
+  /v1/statistics:
+    get:
+      tags: [Cluster]
+      operationId: getStatistics
+      summary: Get the counters and gauges of every node
+      description: >-
+        Counters start at zero when a node starts. To get a rate, subtract two answers for the same
+        node and divide by the difference of its `timestamp`; skip a node whose `startTime` has
+        changed or that is unavailable in either answer, and add up the rates of the nodes. Sizes are
+        refreshed every `floe.metrics.refresh-interval`.
+      parameters:
+        - name: topics
+          in: query
+          description: Up to 100 topic names, separated by commas. Unknown topics are left out.
+          schema: {type: string}
+        - name: node
+          in: query
+          description: Report only this node.
+          schema: {type: integer, minimum: 0}
+      responses:
+        "200":
+          description: One entry for each registered node, ordered by id.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Statistics"}
+        default: {$ref: "#/components/responses/Problem"}
+
   # Diagnostics
 
   /v1/nodes/{node}/log-levels:
@@ -2269,6 +2296,71 @@ components:
               lagRecordsAfter: {type: integer, format: int64, nullable: true, description: Null for a deletion.}
 
     # Statistics
+
+    Statistics:
+      type: object
+      required: [nodes]
+      properties:
+        nodes:
+          type: array
+          items: {$ref: "#/components/schemas/NodeStatistics"}
+    NodeStatistics:
+      type: object
+      required: [id, available, version, startTime, timestamp, inBytes, inRecords, outBytes,
+        appends, appendSeconds, diskFreeBytes, diskSizeBytes, partitionsLed, connections, topics]
+      properties:
+        id: {type: integer}
+        available:
+          type: boolean
+          description: If false, the node did not answer; `topics` is empty and the rest is null.
+        version: {type: string, nullable: true}
+        startTime: {type: integer, format: int64, nullable: true, description: When the counters began.}
+        timestamp:
+          type: integer
+          format: int64
+          nullable: true
+          description: When the node read the values. It is `startTime` plus a monotonic duration.
+        inBytes:
+          type: integer
+          format: int64
+          nullable: true
+          description: Bytes that the node appended as leader, including those of deleted topics.
+        inRecords: {type: integer, format: int64, nullable: true}
+        outBytes: {type: integer, format: int64, nullable: true, description: Bytes read for clients.}
+        appends: {type: integer, format: int64, nullable: true, description: Batches acknowledged.}
+        appendSeconds:
+          type: number
+          nullable: true
+          description: >-
+            The sum of their latencies. Its increase, divided by that of `appends`, is the mean
+            latency.
+        diskFreeBytes: {type: integer, format: int64, nullable: true}
+        diskSizeBytes: {type: integer, format: int64, nullable: true}
+        partitionsLed: {type: integer, nullable: true}
+        connections:
+          type: integer
+          nullable: true
+          description: Open connections of all listeners but HTTP.
+        topics:
+          type: array
+          items: {$ref: "#/components/schemas/TopicStatistics"}
+    TopicStatistics:
+      description: >-
+        One node's share of a topic. The counters start again at zero when the topic is re-created,
+        which changes its `id`.
+      type: object
+      required: [name, id, inBytes, inRecords, outBytes, sizeBytes]
+      properties:
+        name: {type: string}
+        id: {type: string}
+        inBytes: {type: integer, format: int64}
+        inRecords: {type: integer, format: int64}
+        outBytes: {type: integer, format: int64}
+        sizeBytes:
+          type: integer
+          format: int64
+          nullable: true
+          description: The size of this node's replicas; null until the first refresh.
 
     # Diagnostics
 

@@ -39,7 +39,7 @@ public final class TestCluster implements AutoCloseable {
   private record Node(Server server, HttpServer http) {}
 
   private static final class Shared {
-    static final TestCluster CLUSTER = start(3, "");
+    static final TestCluster CLUSTER = start(3, "floe.metrics.refresh-interval = 250 ms");
 
     static {
       Runtime.getRuntime().addShutdownHook(new Thread(CLUSTER::close));
@@ -108,6 +108,11 @@ public final class TestCluster implements AutoCloseable {
     Node node = nodes.remove(id);
     node.http().close();
     node.server().close();
+  }
+
+  /// The ids of the nodes that are not stopped.
+  public List<Integer> running() {
+    return List.copyOf(nodes.keySet());
   }
 
   public Client client(int id) {
