@@ -2,6 +2,10 @@ package io.floe.api.log;
 
 import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +30,17 @@ public interface MetadataView {
   /// Whether a node appears to be up and reachable. This is a hint for routing clients, and can be
   /// wrong either way for a few seconds.
   boolean isLive(NodeId node);
+
+  /// The node that leads a partition, or null while its segment is being sealed, or its writer has
+  /// restarted or appears to be down.
+  default @Nullable NodeRecord leader(MetadataState state, PartitionRecord partition) {
+    SegmentRecord last = partition.last();
+    if (!(last.state() instanceof SegmentState.Open)) {
+      return null;
+    }
+    NodeRecord node = state.node(last.writer().node());
+    return node != null && node.writer().equals(last.writer()) && isLive(node.id()) ? node : null;
+  }
 
   /// The `host:port` of a node's native listener; null if it has none or is not in the cluster.
   @Nullable String nativeAddress(NodeId node);

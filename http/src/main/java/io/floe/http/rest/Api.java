@@ -83,6 +83,9 @@ public final class Api {
     Target target = Target.parse(request.target());
     Set<String> allowed = new TreeSet<>();
     for (Route route : routes) {
+      if (route.isBetweenNodes() && !isForwarded) {
+        continue;
+      }
       Map<String, String> variables = route.match(target.path());
       if (variables != null && route.method().equals(request.method())) {
         requireKnown(target.query().keySet(), route);

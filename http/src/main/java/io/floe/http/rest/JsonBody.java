@@ -42,6 +42,15 @@ public final class JsonBody {
     return !value.isMissingNode() && !value.isNull();
   }
 
+  /// Whether it is an explicit null.
+  public boolean isNull() {
+    return value.isNull();
+  }
+
+  public boolean isString() {
+    return value.isTextual();
+  }
+
   public String string() {
     require(value.isTextual(), "a string");
     return value.textValue();

@@ -13,6 +13,7 @@ import java.util.Map;
 public final class Problem extends RuntimeException {
   public static final String MEDIA_TYPE = "application/problem+json";
   @Serial private static final long serialVersionUID = 1;
+  private static final String TYPE_PREFIX = "urn:floe:problem:";
   private static final int QUOTED_CHARS_MAX = 300;
 
   private final int status;
@@ -70,6 +71,15 @@ public final class Problem extends RuntimeException {
     return new Problem(status, code, refusal.message());
   }
 
+  /// The problem with which another node has answered.
+  public static Problem of(ApiResponse response) {
+    Map<?, ?> body = Json.read(response.body(), Map.class);
+    String code = String.valueOf(body.remove("type")).substring(TYPE_PREFIX.length());
+    Problem problem = new Problem(response.status(), code, String.valueOf(body.remove("detail")));
+    body.forEach((name, value) -> problem.members.put(name.toString(), value));
+    return problem;
+  }
+
   /// A client's text for a message, in quotes and of bounded length.
   public static String quote(Object text) {
     return "'" + shorten(text.toString()) + "'";
@@ -92,9 +102,14 @@ public final class Problem extends RuntimeException {
     return status;
   }
 
+  /// Whether the request has certainly changed nothing.
+  public boolean isRefusal() {
+    return "refused".equals(members.get("outcome"));
+  }
+
   public ApiResponse response() {
     Map<String, Object> body = new LinkedHashMap<>();
-    body.put("type", "urn:floe:problem:" + code);
+    body.put("type", TYPE_PREFIX + code);
     body.put("title", Character.toUpperCase(code.charAt(0)) + code.substring(1).replace('-', ' '));
     body.put("status", status);
     body.put("detail", String.valueOf(getMessage()));

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// @param query the names of its query parameters. Any other is refused, so that a misspelled
 ///   `dryRun` deletes nothing
 public record Route(String method, String template, Set<String> query, Handler handler) {
+  /// The start of the paths that only other nodes may request.
+  public static final String PEER_PREFIX = "/peer/";
+
   /// Answers a request on a virtual thread, or throws a [Problem].
   @FunctionalInterface
   public interface Handler {
@@ -20,6 +23,10 @@ public record Route(String method, String template, Set<String> query, Handler h
 
   public static Route of(String method, String template, Handler handler, String... query) {
     return new Route(method, template, Set.of(query), handler);
+  }
+
+  public boolean isBetweenNodes() {
+    return template.startsWith(PEER_PREFIX);
   }
 
   /// The path's variables, or null if it does not fit the template.

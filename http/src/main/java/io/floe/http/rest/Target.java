@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /// The decoded path segments and query parameters of a request.
@@ -33,9 +34,14 @@ record Target(List<String> path, Map<String, String> query) {
 
   private static String decode(String text) {
     try {
-      return URLDecoder.decode(text, StandardCharsets.UTF_8);
+      String decoded = URLDecoder.decode(text, StandardCharsets.UTF_8);
+      // The decoder replaces bytes that are not UTF-8, which would change a name or a key.
+      if (decoded.indexOf('\uFFFD') < 0 || text.toUpperCase(Locale.ROOT).contains("%EF%BF%BD")) {
+        return decoded;
+      }
     } catch (IllegalArgumentException _) {
-      throw new Problem(400, "malformed-url", Problem.quote(text) + " is not percent-encoded");
+      // The message below covers it.
     }
+    throw new Problem(400, "malformed-url", Problem.quote(text) + " is not percent-encoded UTF-8");
   }
 }

@@ -2079,9 +2079,9 @@ components:
       required: [value]
       additionalProperties: false
       properties:
-        key: {nullable: true}
+        key: {description: Any JSON value.}
         keyEncoding: {$ref: "#/components/schemas/NewEncoding"}
-        value: {nullable: true}
+        value: {description: Any JSON value.}
         valueEncoding: {$ref: "#/components/schemas/NewEncoding"}
         headers:
           type: array
@@ -2091,7 +2091,7 @@ components:
             additionalProperties: false
             properties:
               key: {type: string}
-              value: {nullable: true}
+              value: {description: Any JSON value.}
               valueEncoding: {$ref: "#/components/schemas/NewEncoding"}
         timestamp: {type: integer, format: int64, minimum: 0, description: The default is the node's clock.}
         partition:

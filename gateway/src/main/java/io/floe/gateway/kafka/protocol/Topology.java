@@ -10,7 +10,6 @@ import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -62,17 +61,8 @@ public final class Topology {
   /// or its writer process has ended or cannot be reached.
   public static @Nullable NodeRecord leader(
       MetadataView log, MetadataState state, PartitionRecord partition) {
-    SegmentRecord last = partition.last();
-    if (!(last.state() instanceof SegmentState.Open)) {
-      return null;
-    }
-    NodeRecord node = state.node(last.writer().node());
-    return node != null
-            && isReachable(node)
-            && node.writer().equals(last.writer())
-            && log.isLive(node.id())
-        ? node
-        : null;
+    NodeRecord node = log.leader(state, partition);
+    return node != null && isReachable(node) ? node : null;
   }
 
   public static List<Integer> replicas(PartitionRecord partition) {
