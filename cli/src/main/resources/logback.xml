@@ -9,10 +9,10 @@
       <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSSXXX"} %-5level %logger{0}: %escaped(%msg%replace( %kvp{NONE}){'^ $', ''}){}%n%escapedException{full}</pattern>
     </encoder>
   </appender>
-  <logger name="io.floe" level="${floe.log.level:-INFO}"/>
+  <logger name="io.floe" level="${floe.tool-log-level:-${floe.log.level:-INFO}}"/>
   <!-- Says again for each try that another node does not listen, which the cluster says once. -->
   <logger name="org.apache.pekko.stream.Materializer" level="ERROR"/>
-  <root level="${floe.log.libraries:-WARN}">
+  <root level="${floe.tool-log-level:-${floe.log.libraries:-WARN}}">
     <appender-ref ref="STDERR"/>
   </root>
 </configuration>

@@ -96,9 +96,7 @@ public final class Floe implements Runnable {
     List<String> words = List.of(args);
     String called = words.stream().filter(word -> !word.startsWith("-")).findFirst().orElse("");
     if (!called.equals("start")) {
-      boolean isVerbose = words.contains("--verbose");
-      System.setProperty("floe.log.level", isVerbose ? "INFO" : "OFF");
-      System.setProperty("floe.log.libraries", isVerbose ? "INFO" : "OFF");
+      System.setProperty("floe.tool-log-level", words.contains("--verbose") ? "INFO" : "OFF");
     }
     try {
       System.exit(execute(Arguments.restore(args)));

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,8 +40,6 @@ public final class ConfigCommand {
         "Mistakes go to standard error, and the exit code is then 2.",
       })
   static final class Check implements Callable<Integer> {
-    private static final Pattern SECRET =
-        Pattern.compile("(?i)password|passphrase|secret|token|credential|jaas");
     private static final String HIDDEN = "(hidden)";
 
     /// Longer settings do not move the origins of all others to the right.
@@ -117,7 +114,7 @@ public final class ConfigCommand {
 
     /// Floe's own secrets are in files, whose names are shown. Libraries take passwords as values.
     private static boolean isSecret(Setting setting) {
-      return SECRET.matcher(setting.key()).find();
+      return Secrets.isSecretName(setting.key());
     }
   }
 }

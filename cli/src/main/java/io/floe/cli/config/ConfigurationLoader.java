@@ -165,6 +165,7 @@ final class ConfigurationLoader {
     }
     ConfigValue value = ValueTypes.convert(setting.value(), byDefault);
     StartSettings.check(key, value);
+    LogKeys.check(key, value);
     if (key.equals(StartSettings.FOUND)
         && setting.source() == Source.FILE
         && value.unwrapped().equals(true)) {
@@ -199,10 +200,7 @@ final class ConfigurationLoader {
     if (above != null) {
       throw new IllegalArgumentException(above + " takes a value, not a section");
     }
-    throw new IllegalArgumentException(
-        key.startsWith("floe.log.")
-            ? "it is a system property; set FLOE_JAVA_OPTS=-D" + key + "=..."
-            : "there is no such setting" + known.suggestion(key));
+    throw new IllegalArgumentException("there is no such setting" + known.suggestion(key));
   }
 
   /// Pekko has keys of the user's choice and values of several types, so it has the last word.

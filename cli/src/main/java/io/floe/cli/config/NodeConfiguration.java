@@ -3,8 +3,12 @@ package io.floe.cli.config;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import io.floe.cli.config.Setting.Source;
+import io.floe.cli.logging.LogSettings;
+import io.floe.http.diagnostics.NodeSetting;
 import io.floe.server.ServerSettings;
+import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,15 +18,46 @@ public final class NodeConfiguration {
   private final ServerSettings server;
   private final Map<String, Setting> given;
   private final KnownKeys known;
+  private final Secrets secrets;
 
   NodeConfiguration(ServerSettings server, Map<String, Setting> given, KnownKeys known) {
     this.server = server;
     this.given = Map.copyOf(given);
     this.known = known;
+    this.secrets =
+        new Secrets(
+            known.floe().keySet(),
+            List.copyOf(given.values()),
+            ManagementFactory.getRuntimeMXBean().getInputArguments());
   }
 
   public ServerSettings server() {
     return server;
+  }
+
+  public LogSettings log() {
+    return LogKeys.read(server.config(), given.keySet());
+  }
+
+  public Secrets secrets() {
+    return secrets;
+  }
+
+  /// The settings as they may leave the node.
+  public List<NodeSetting> redactedSettings() {
+    return settings().stream().map(this::redacted).toList();
+  }
+
+  private NodeSetting redacted(Setting setting) {
+    String value = ValueTypes.text(setting.value());
+    boolean isShown = secrets.mayShow(setting.key(), value);
+    return new NodeSetting(
+        setting.key(),
+        isShown ? value : null,
+        !isShown,
+        setting.source().name().toLowerCase(Locale.ROOT),
+        setting.origin(),
+        isChanged(setting));
   }
 
   /// Floe's settings and the libraries' settings that were given, sorted by key.

@@ -97,6 +97,12 @@ public final class NodeOptions {
   boolean foundCluster;
 
   @Option(
+      names = "--log-format",
+      paramLabel = "text|json",
+      description = "The format of standard error (default: floe.log.format, which is text).")
+  @Nullable String logFormat;
+
+  @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
       description = "Override a setting (docs/reference/configuration.md); may be repeated.")
@@ -106,11 +112,19 @@ public final class NodeOptions {
   ///
   /// @throws CommandFailure with the last mistake, after printing all others
   public NodeConfiguration load() {
-    Terminal terminal = Terminal.standardError();
+    List<String> warnings = new ArrayList<>();
+    NodeConfiguration configuration = load(warnings);
+    warnings.forEach(Terminal.standardError()::warn);
+    return configuration;
+  }
+
+  /// Like [#load()], but if there is no mistake it leaves the warnings to the caller.
+  public NodeConfiguration load(List<String> warnings) {
     try {
-      return ConfigurationLoader.load(
-          this, System.getenv(), System.getProperties(), terminal::warn);
+      return ConfigurationLoader.load(this, System.getenv(), System.getProperties(), warnings::add);
     } catch (InvalidConfigurationException e) {
+      Terminal terminal = Terminal.standardError();
+      warnings.forEach(terminal::warn);
       List<String> mistakes = e.mistakes();
       mistakes.subList(0, mistakes.size() - 1).forEach(terminal::note);
       throw CommandFailure.usage(mistakes.getLast());
@@ -143,6 +157,7 @@ public final class NodeOptions {
               Source.OPTION,
               "--seeds"));
     }
+    add(all, "--log-format", LogKeys.FORMAT, logFormat);
     add(all, "--rack", "floe.node.rack", rack);
     add(all, "--found-cluster", StartSettings.FOUND, foundCluster ? "true" : null);
     return all;

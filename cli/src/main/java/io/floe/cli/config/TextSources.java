@@ -66,8 +66,8 @@ final class TextSources {
     return all;
   }
 
-  /// Other properties begin with `floe.` too, such as `floe.log.level`. An unknown one is therefore
-  /// only a warning, and only if it lies in a section of the settings.
+  /// Other properties begin with `floe.` too, such as `floe.stderr.terminal`. An unknown one is
+  /// therefore only a warning, and only if it lies in a section of the settings.
   List<Setting> properties(Properties properties) {
     List<Setting> all = new ArrayList<>();
     for (String name : new TreeSet<>(properties.stringPropertyNames())) {

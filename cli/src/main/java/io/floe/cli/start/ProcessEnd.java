@@ -1,5 +1,6 @@
 package io.floe.cli.start;
 
+import io.floe.cli.logging.NodeLogging;
 import io.floe.cli.output.ExitCodes;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
@@ -13,14 +14,16 @@ import org.jspecify.annotations.Nullable;
 final class ProcessEnd {
   private final AtomicReference<@Nullable RunningNode> node = new AtomicReference<>();
   private final Duration stopLimit;
+  private final NodeLogging logging;
   private volatile int exitCode = ExitCodes.OK;
 
-  private ProcessEnd(Duration stopLimit) {
+  private ProcessEnd(Duration stopLimit, NodeLogging logging) {
+    this.logging = logging;
     this.stopLimit = stopLimit;
   }
 
-  static ProcessEnd install(Duration stopLimit) {
-    ProcessEnd end = new ProcessEnd(stopLimit);
+  static ProcessEnd install(Duration stopLimit, NodeLogging logging) {
+    ProcessEnd end = new ProcessEnd(stopLimit, logging);
     Runtime.getRuntime().addShutdownHook(new Thread(end::run, "floe-stop"));
     return end;
   }
@@ -39,10 +42,11 @@ final class ProcessEnd {
       Thread closing = Thread.ofPlatform().daemon().name("floe-close").start(running::close);
       try {
         if (!closing.join(stopLimit)) {
-          System.err.println(
-              "floe: the node did not stop within "
+          logging.fatal(
+              "the node did not stop within "
                   + stopLimit.toSeconds()
-                  + " s and is cut short; nothing acknowledged is lost");
+                  + " s and is cut short; nothing acknowledged is lost",
+              null);
           exitCode = ExitCodes.FAILURE;
         }
       } catch (InterruptedException e) {
@@ -50,6 +54,7 @@ final class ProcessEnd {
         exitCode = ExitCodes.FAILURE;
       }
     }
+    logging.flush();
     System.out.flush();
     System.err.flush();
     Runtime.getRuntime().halt(exitCode);

@@ -2,13 +2,19 @@ package io.floe.cli.start;
 
 import io.floe.actors.node.NodeRejoinException;
 import io.floe.actors.node.NodeStartException;
+import io.floe.cli.config.NodeConfiguration;
 import io.floe.cli.config.NodeOptions;
+import io.floe.cli.logging.NodeLogging;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.ExitCodes;
+import io.floe.cli.output.OutputClosedException;
 import io.floe.cli.output.StandardOutput;
+import io.floe.cli.output.Terminal;
 import io.floe.server.ServerSettings;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +35,7 @@ import picocli.CommandLine.Mixin;
       "  floe start --data-dir /var/lib/floe --kafka 0.0.0.0:9092",
       "  floe start --native 0.0.0.0:9094",
       "  floe start --kafka 127.0.0.1:0 --set floe.store.io=file_channel",
+      "  floe start --log-format json",
       "  floe start --walrus 127.0.0.1:9091",
       "",
       "Precedence: options, --set, FLOE_SET_... variables, the file, defaults.",
@@ -61,10 +68,32 @@ public final class StartCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     NameLookups.shortenCache();
-    ServerSettings settings = settings();
-    ProcessEnd end = ProcessEnd.install(STOP_LIMIT);
+    List<String> warnings = new ArrayList<>();
+    NodeConfiguration configuration = options.load(warnings);
+    boolean isJson = configuration.log().isJson();
+    NodeLogging logging =
+        NodeLogging.install(
+            configuration.log(), configuration.server().nodeId(), configuration.secrets()::redact);
+    warnings.forEach(isJson ? logging::warn : Terminal.standardError()::warn);
+    try {
+      return run(configuration, logging);
+    } catch (RuntimeException e) {
+      if (!isJson || e instanceof OutputClosedException) {
+        throw e;
+      }
+      boolean isExpected = e instanceof CommandFailure;
+      logging.fatal(isExpected ? String.valueOf(e.getMessage()) : "unexpected error", e);
+      return e instanceof CommandFailure failure ? failure.exitCode() : ExitCodes.FAILURE;
+    }
+  }
+
+  private int run(NodeConfiguration configuration, NodeLogging logging)
+      throws InterruptedException {
+    ServerSettings settings = configuration.server();
+    ProcessEnd end = ProcessEnd.install(STOP_LIMIT, logging);
     try {
       RunningNode node = start(settings);
+      logging.setNodeId(node.ready().nodeId());
       end.owns(node);
       node.awaitMembership(MEMBERSHIP_TIMEOUT);
       try (StandardOutput out = StandardOutput.open()) {

@@ -239,7 +239,7 @@ final class ConfigurationSourcesTest {
                 "--set=floe.store=1",
                 "--set=floe.node.rack.name=a",
                 "--set=native.listen=off",
-                "--set=floe.log.level=DEBUG",
+                "--set=floe.log.level=LOUD",
                 "--set=floe.node={include \"other.conf\"}"))
         .hasSize(8)
         .contains(
@@ -249,6 +249,19 @@ final class ConfigurationSourcesTest {
             "--set floe.node.rack.name: floe.node.rack takes a value, not a section",
             "--set native.listen: there is no such setting; did you mean floe.native.listen?",
             "--set floe.node: only a configuration file can include another");
+  }
+
+  @Test
+  void refusesWrongLogSettings() {
+    assertThat(
+            check.mistakes(
+                "--log-format=xml",
+                "--set=floe.log.repeats-max=-1",
+                "--set=floe.log.repeat-window=10ms"))
+        .containsExactlyInAnyOrder(
+            "--log-format: 'xml' is not one of text, json",
+            "--set floe.log.repeats-max: '-1' is not a number from 0 to 999999999",
+            "--set floe.log.repeat-window: '10ms' is not a duration from 1 s to 1 h");
   }
 
   @Test
