@@ -1,5 +1,7 @@
 package io.floe.actors.metadata;
 
+import io.floe.actors.metrics.QuorumMetrics;
+import io.floe.consensus.raft.core.RaftRole;
 import io.floe.actors.metadata.MetadataProtocol.LogCommand;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.consensus.metadata.core.CommandCodec;
@@ -77,7 +79,8 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
   private final Supplier<@Nullable LivenessView> livenessView;
   private final SecureRandom random = new SecureRandom();
   private final ReplicatedMetadata metadata = new ReplicatedMetadata();
-  private final QuorumMember<ActorRef<MetadataProtocol.Outcome>> member;
+  private final QuorumMember<Proposer> member;
+  private final QuorumMetrics metrics;
   private final ActorRef<LogCommand> log;
   private final Peers peers;
   private final AppliedEverywhere everywhere;
@@ -100,6 +103,8 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
 
   private long waitingLoggedNanos = System.nanoTime();
 
+  private record Proposer(ActorRef<MetadataProtocol.Outcome> replyTo, long sinceNanos) {}
+
   private RaftActor(
       ActorContext<MetadataProtocol> context,
       TimerScheduler<MetadataProtocol> timers,
@@ -107,8 +112,9 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
       ClusterIdentity identity,
       ActorRef<Notice> node,
       Consumer<Boolean> isAnswering,
-      Supplier<@Nullable LivenessView> livenessView) {
+      Supplier<@Nullable LivenessView> livenessView, QuorumMetrics metrics) {
     super(context);
+    this.metrics = metrics;
     this.settings = settings;
     this.node = node;
     this.isAnswering = isAnswering;
@@ -149,13 +155,13 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
       ClusterIdentity identity,
       ActorRef<Notice> node,
       Consumer<Boolean> isAnswering,
-      Supplier<@Nullable LivenessView> livenessView) {
+      Supplier<@Nullable LivenessView> livenessView, QuorumMetrics metrics) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     new RaftActor(
-                        context, timers, settings, identity, node, isAnswering, livenessView)));
+                        context, timers, settings, identity, node, isAnswering, livenessView, metrics)));
   }
 
   /// The name under which other nodes address the actor.
@@ -167,6 +173,10 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
   public Behavior<MetadataProtocol> onMessage(MetadataProtocol message) {
     try {
       handle(message, System.nanoTime());
+      RaftCore core = member.raft().core();
+      if (core != null) {
+        metrics.update(core.role() == RaftRole.LEADER, core.term(), metadata.appliedIndex());
+      }
       return this;
     } catch (UnsupportedLevel tooOld) {
       node.tell(new Notice.Failed(String.valueOf(tooOld.getMessage())));
@@ -224,7 +234,7 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
       return;
     }
     Payload command = Payload.of(CommandCodec.encode(submit.command()));
-    String problem = member.proposals().submit(command, submit.replyTo(), nowNanos);
+    String problem = member.proposals().submit(command, new Proposer(submit.replyTo(), nowNanos), nowNanos);
     if (problem != null) {
       refuse(submit.replyTo(), new Refusal(Refusal.Reason.LIMIT_REACHED, problem));
     }
@@ -275,7 +285,7 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
           .addKeyValue("log", durable)
           .log("a write of the metadata log failed; recovered the log from disk");
     }
-    member.logRead(durable, nowNanos).forEach(caller -> refuse(caller, NOT_STORED));
+    member.logRead(durable, nowNanos).forEach(proposer -> refuse(proposer.replyTo(), NOT_STORED));
   }
 
   private void logWritten(long batchId) {
@@ -353,8 +363,12 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
   private void apply(Entry entry, List<AppliedEntry> report) {
     ReplicatedMetadata.Applied applied = metadata.apply(entry);
     appliedTerm = entry.term();
-    ActorRef<MetadataProtocol.Outcome> caller =
-        member.proposals().applied(applied.command(), applied.result());
+    Proposer proposer = member.proposals().applied(applied.command(), applied.result());
+    ActorRef<MetadataProtocol.Outcome> caller = null;
+    if (proposer != null) {
+      caller = proposer.replyTo();
+      metrics.committed(System.nanoTime() - proposer.sinceNanos());
+    }
     if (entry.index() <= reportedIndex) {
       return;
     }

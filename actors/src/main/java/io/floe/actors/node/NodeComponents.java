@@ -1,5 +1,12 @@
 package io.floe.actors.node;
 
+import io.floe.actors.metrics.TrafficMetrics;
+import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.actors.metrics.StoreMetrics;
+import io.floe.actors.metrics.HealthMetrics;
+import io.floe.actors.metrics.TransportMetrics;
+import io.floe.api.Caller;
+import io.floe.api.metrics.Metric;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
@@ -72,6 +79,8 @@ final class NodeComponents {
   private final Partitions partitions;
   private final Replication replication;
   private final NodeLog log;
+  private final TrafficMetrics traffic = new TrafficMetrics();
+  private final ReplicationMetrics replicationMetrics = new ReplicationMetrics();
 
   /// Starts the components.
   ///
@@ -121,7 +130,7 @@ final class NodeComponents {
             isMetadataAnswering,
             mayBlock,
             (partition, segment) -> guardian.tell(new WriterFenced(partition, segment)),
-            segment -> guardian.tell(new DamageFound(segment)));
+            segment -> guardian.tell(new DamageFound(segment)), traffic, replicationMetrics);
     ReadableEnds readable = new ReadableEnds();
     ReplicaPartitions replicas = new ReplicaPartitions(shared, readable);
     partitions = new Partitions(shared, parts.directory(), replicas, this::spawnWatched, metadata);
@@ -140,7 +149,7 @@ final class NodeComponents {
                 parts.goneAfter(),
                 parts.repairBytesPerSecond(),
                 parts.scrub(),
-                onFailed),
+                onFailed, replicationMetrics),
             writers,
             metadata,
             reachable,
@@ -177,6 +186,30 @@ final class NodeComponents {
         StatusExchange.create(shared, parts.directory(), plane.calls(), log::metadata, status::set),
         "status");
     reachable(reachable);
+    replicationMetrics.sealedAtStart(plan.toSeal().size());
+    registerMetrics(parts);
+  }
+
+  private void registerMetrics(NodeGuardian.Parts parts) {
+    Metrics metrics = log.metrics();
+    metrics.register(traffic);
+    metrics.register(replicationMetrics);
+    metrics.register(new TransportMetrics(plane::statistics));
+    StoreMetrics store = new StoreMetrics(parts.store(), log::metadata);
+    metrics.register(store);
+    metrics.refreshInBackground("store", store::refresh);
+    HealthMetrics health = new HealthMetrics(() -> log.admin().health(Caller.NODE));
+    metrics.register(health);
+    metrics.refreshInBackground("health", health::refresh);
+    String version =
+        Objects.requireNonNullElse(
+            getClass().getPackage().getImplementationVersion(), "(not packaged)");
+    metrics.register(
+        sink -> {
+          sink.value(Metric.PARTITIONS_LED, parts.directory().size());
+          sink.value(Metric.FEATURE_LEVEL, log.metadata().featureLevel().number());
+          sink.value(Metric.BUILD_INFO, 1, version, parts.store().ioName());
+        });
   }
 
   LogService log() {

@@ -1,5 +1,6 @@
 package io.floe.actors.node;
 
+import io.floe.actors.metrics.QuorumMetrics;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
@@ -136,6 +137,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   private @Nullable NodeComponents components;
   private final AtomicReference<@Nullable LivenessView> livenessView = new AtomicReference<>();
   private final AtomicBoolean isMetadataAnswering = new AtomicBoolean(true);
+  private final QuorumMetrics quorumMetrics = new QuorumMetrics();
   private boolean hasFailed;
 
   private NodeGuardian(ActorContext<Command> context, Parts parts) {
@@ -150,7 +152,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
                 parts.identity(),
                 context.messageAdapter(Notice.class, Noticed::new),
                 isMetadataAnswering::set,
-                livenessView::get),
+                livenessView::get, quorumMetrics),
             RaftActor.actorName());
     context.watch(metadataLog);
     this.shutdown = new NodeShutdown(context, metadataLog);
@@ -405,6 +407,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
               livenessView,
               cluster.reachableNodes());
       components = started;
+      started.log().metrics().register(quorumMetrics);
       cluster.startServing(System.nanoTime());
       getContext()
           .getLog()

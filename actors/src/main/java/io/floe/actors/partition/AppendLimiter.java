@@ -1,5 +1,6 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.metrics.TopicTraffic;
 import io.floe.api.log.AppendResult;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchInfo;
@@ -24,11 +25,13 @@ final class AppendLimiter {
 
   private final PartitionId id;
   private final long pendingBytesMax;
+  private final TopicTraffic traffic;
   private final AtomicLong pendingBytes = new AtomicLong();
   private final Set<Answer> unanswered = ConcurrentHashMap.newKeySet();
   private volatile boolean isStopped;
 
-  AppendLimiter(PartitionId id, long pendingBytesMax) {
+  AppendLimiter(PartitionId id, long pendingBytesMax, TopicTraffic traffic) {
+    this.traffic = traffic;
     this.id = id;
     this.pendingBytesMax = pendingBytesMax;
   }
@@ -40,12 +43,20 @@ final class AppendLimiter {
       long connection,
       Runnable onTaken,
       Consumer<AppendResult> onResult) {
+    send(router, batch, info, connection, new Answer(info, true, onTaken, onResult));
+  }
+
+  /// Passes on the header of a batch that a listener has refused, and has counted already.
+  void sendRefused(ActorRef<PartitionCommand> router, BatchInfo info, Runnable onRecorded) {
+    send(router, EMPTY, info, 0, new Answer(info, false, () -> {}, _ -> onRecorded.run()));
+  }
+
+  private void send(ActorRef<PartitionCommand> router, ByteBuffer batch, BatchInfo info, long connection, Answer answer) {
     int sizeBytes = info.sizeBytes();
     long pending = pendingBytes.addAndGet(sizeBytes);
     // A single batch is always admitted, however large.
     boolean isOverload =
         !batch.hasRemaining() || (pending > pendingBytesMax && pending > sizeBytes);
-    Answer answer = new Answer(sizeBytes, onTaken, onResult);
     unanswered.add(answer);
     if (isOverload) {
       answer.taken();
@@ -67,12 +78,15 @@ final class AppendLimiter {
 
   /// The callbacks of one append. Only the first result is delivered.
   private final class Answer implements PartitionCommand.Appender {
-    private final int sizeBytes;
+    private final BatchInfo info;
+    private final boolean isCounted;
+    private final long startNanos = System.nanoTime();
     private final AtomicReference<@Nullable Runnable> onTaken;
     private final Consumer<AppendResult> onResult;
 
-    Answer(int sizeBytes, Runnable onTaken, Consumer<AppendResult> onResult) {
-      this.sizeBytes = sizeBytes;
+    Answer(BatchInfo info, boolean isCounted, Runnable onTaken, Consumer<AppendResult> onResult) {
+      this.info = info;
+      this.isCounted = isCounted;
       this.onTaken = new AtomicReference<>(onTaken);
       this.onResult = onResult;
     }
@@ -98,7 +112,10 @@ final class AppendLimiter {
     @Override
     public void accept(AppendResult result) {
       if (unanswered.remove(this)) {
-        pendingBytes.addAndGet(-sizeBytes);
+        pendingBytes.addAndGet(-info.sizeBytes());
+        if (isCounted) {
+          traffic.appendAnswered(result, info.sizeBytes(), info.recordCount(), System.nanoTime() - startNanos);
+        }
         taken();
         ListenerCallback.run(() -> onResult.accept(result));
       }

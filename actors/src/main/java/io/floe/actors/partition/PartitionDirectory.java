@@ -17,6 +17,10 @@ public final class PartitionDirectory {
     return served.get(id);
   }
 
+  public int size() {
+    return served.size();
+  }
+
   /// The node's actors have ended: answers every append that they left.
   public void stopped() {
     served.values().forEach(ServedPartition::stopped);

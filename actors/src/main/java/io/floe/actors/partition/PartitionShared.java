@@ -1,5 +1,7 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.metrics.TrafficMetrics;
+import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.replication.DataPlane;
 import io.floe.consensus.placement.LivenessView;
@@ -49,7 +51,9 @@ public record PartitionShared(
     BooleanSupplier isMetadataAnswering,
     Executor mayBlock,
     BiConsumer<PartitionId, SegmentId> onWriterFenced,
-    Consumer<SegmentId> onDamaged) {
+    Consumer<SegmentId> onDamaged,
+ TrafficMetrics traffic,
+ ReplicationMetrics replicationMetrics) {
 
   ProducerStates tables() {
     return footers.tables();

@@ -105,6 +105,7 @@ public final class Partitions {
     if (topic == null) {
       return; // deleted by a later event of the same entry
     }
+    shared.traffic().created(topic.id(), topic.name());
     for (int index = firstPartition; index < topic.partitions().size(); index++) {
       PartitionId id = new PartitionId(topic.id(), index);
       PartitionRecord record = topic.partitions().get(index);
@@ -152,6 +153,7 @@ public final class Partitions {
     if (topic == null) {
       return;
     }
+    shared.traffic().deleted(topic.id());
     for (PartitionRecord partition : topic.partitions()) {
       PartitionId id = new PartitionId(topic.id(), partition.index());
       copies.remove(id, true);

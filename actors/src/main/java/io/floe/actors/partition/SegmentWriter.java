@@ -1,5 +1,6 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.metrics.ReplicationMetrics.SealCause;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.actors.replication.DataPlane;
@@ -89,6 +90,9 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   private boolean areFramesDue;
   private Duration tick = TICK_MIN;
   private boolean wasBusy = true;
+
+  /// When the last message came that found the segment open. A roll began with that message.
+  private long lastOpenNanos;
 
   private SegmentWriter(
       ActorContext<SegmentWriterCommand> context,
@@ -181,6 +185,9 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   @Override
   public Behavior<SegmentWriterCommand> onMessage(SegmentWriterCommand command) {
     long now = System.nanoTime();
+    if (core.state() == WriterState.OPEN) {
+      lastOpenNanos = now;
+    }
     switch (command) {
       case PartitionCommand.Append append -> appends.append(append, now);
       case PartitionCommand.Confirm confirm -> onConfirm(confirm);
@@ -490,6 +497,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
 
     @Override
     public void sealed(SegmentRecord next) {
+      shared.replicationMetrics().sealed(SealCause.ROLL, System.nanoTime() - lastOpenNanos);
       shared.footers().write(core.segment().id(), core.endOffset(), core.encodeProducers());
       router.tell(new PartitionCommand.Closing(getContext().getSelf(), next));
     }

@@ -1,5 +1,6 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.metrics.TopicTraffic;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
@@ -25,6 +26,7 @@ final class ServedPartition implements PartitionLog {
   private final SegmentSource source;
   private final PartitionReader reader;
   private final AppendLimiter appends;
+  private final TopicTraffic traffic;
   private final DuplicateAppendTimes duplicateTimes;
 
   /// Null for a follower's replica, which takes no appends.
@@ -35,13 +37,15 @@ final class ServedPartition implements PartitionLog {
       LocalSegmentSource source,
       @Nullable ActorRef<PartitionCommand> router,
       long pendingBytesMax,
-      Executor mayBlock) {
+      Executor mayBlock,
+      TopicTraffic traffic) {
+    this.traffic = traffic;
     this.state = state;
     this.source = source;
     this.router = router;
     this.reader = new PartitionReader(state, source, this::confirmLeadership);
     this.duplicateTimes = new DuplicateAppendTimes(reader, mayBlock);
-    this.appends = new AppendLimiter(state.id(), pendingBytesMax);
+    this.appends = new AppendLimiter(state.id(), pendingBytesMax, traffic);
   }
 
   static ServedPartition of(
@@ -52,7 +56,8 @@ final class ServedPartition implements PartitionLog {
         new LocalSegmentSource(shared.store().reads(), shared.replica(), peers, shared.onDamaged()),
         router,
         shared.pendingBytesMax(),
-        shared.mayBlock());
+        shared.mayBlock(),
+        shared.traffic().of(state.id().topic()));
   }
 
   PartitionState state() {
@@ -118,10 +123,12 @@ final class ServedPartition implements PartitionLog {
       Runnable onTaken,
       Consumer<AppendResult> onResult) {
     if (state.isDeleted() || router == null) {
-      onTaken.run();
-      onResult.accept(
+      AppendResult refused =
           new AppendResult.Refused(
-              AppendResult.Reason.UNKNOWN_PARTITION, "partition " + id() + " is not served here"));
+              AppendResult.Reason.UNKNOWN_PARTITION, "partition " + id() + " is not served here");
+      traffic.appendAnswered(refused, 0, 0, 0);
+      onTaken.run();
+      onResult.accept(refused);
       return;
     }
     appends.send(router, batch, info, connection, onTaken, duplicateTimes.around(batch, onResult));
@@ -130,7 +137,21 @@ final class ServedPartition implements PartitionLog {
   /// The writer refuses the batch again, in order with the producer's other batches.
   @Override
   public void refused(BatchInfo first, Runnable onRecorded) {
-    append(AppendLimiter.EMPTY, first, result -> onRecorded.run());
+    if (state.isDeleted() || router == null) {
+      onRecorded.run();
+    } else {
+      appends.sendRefused(router, first, onRecorded);
+    }
+  }
+
+  @Override
+  public void countInvalid() {
+    traffic.invalidBatch();
+  }
+
+  @Override
+  public void countDelivered(int sizeBytes) {
+    traffic.delivered(sizeBytes);
   }
 
   @Override

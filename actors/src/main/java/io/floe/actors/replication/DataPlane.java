@@ -1,5 +1,6 @@
 package io.floe.actors.replication;
 
+import io.floe.transport.TransportStatistics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
 import io.floe.consensus.placement.DeprioritizedNodes;
@@ -145,6 +146,10 @@ public final class DataPlane implements AutoCloseable {
   /// Calls between the edges of nodes.
   public PeerRpc calls() {
     return calls;
+  }
+
+  public TransportStatistics statistics() {
+    return transport().statistics();
   }
 
   /// Whether there is a session with a node now.

@@ -306,6 +306,7 @@ final class RepairTask implements RepairEffects {
     if (followed.endOffset() == baseOffset) {
       replay(followed, bytes);
     }
+    parts.metrics().copiedForRepair(bytes.remaining());
     // It is copied before the call returns.
     CompletionStage<Void> appended = begun.append(bytes);
     written = written.thenCombine(appended, (first, second) -> null);

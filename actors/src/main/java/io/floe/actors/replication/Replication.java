@@ -1,5 +1,7 @@
 package io.floe.actors.replication;
 
+import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.actors.metrics.FailoverSeals;
 import io.floe.actors.admin.ReplicationOperations;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
@@ -59,7 +61,8 @@ public final class Replication {
       Duration goneAfter,
       long repairBytesPerSecond,
       ScrubSettings scrub,
-      Consumer<Throwable> onFatal) {}
+      Consumer<Throwable> onFatal,
+ ReplicationMetrics metrics) {}
 
   /// What it wants of the node's partitions.
   public interface Writers {
@@ -90,6 +93,7 @@ public final class Replication {
   private final ActorRef<Repairer.Command> repairs;
   private final ActorRef<Scrubbing.Command> scrubs;
   private final Writers writers;
+  private final FailoverSeals failoverSeals;
   private final ActorRef<MetadataProtocol> metadataLog;
   private final AtomicReference<@Nullable LivenessView> livenessView;
   private final Set<NodeId> peers = new HashSet<>();
@@ -109,6 +113,7 @@ public final class Replication {
     metadataLog = parts.metadataLog();
     plane = parts.plane();
     self = parts.self().node();
+    failoverSeals = new FailoverSeals(self, parts.metrics());
     ReadableEnds readable = parts.readable();
     ReplicaShared shared =
         new ReplicaShared(
@@ -236,6 +241,7 @@ public final class Replication {
     boolean areNodesNew = false;
     for (AppliedEntry entry : entries) {
       for (MetadataEvent event : entry.events()) {
+        failoverSeals.applied(event, System.nanoTime());
         areNodesNew |= event instanceof MetadataEvent.NodeRegistered;
         if (event instanceof MetadataEvent.NodeUnregistered left) {
           // Now: one with its number may have come in the same entries, and begins anew.

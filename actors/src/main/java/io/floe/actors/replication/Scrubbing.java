@@ -1,5 +1,6 @@
 package io.floe.actors.replication;
 
+import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.api.admin.ReplicaCheck;
 import io.floe.api.admin.VerificationReport;
 import io.floe.consensus.placement.LivenessView;
@@ -105,6 +106,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
   private final AtomicReference<@Nullable LivenessView> livenessView;
   private final Consumer<SegmentId> onBad;
   private final Rolls rolls;
+  private final ReplicationMetrics metrics;
   private final ScrubSchedule schedule;
   private final LinkedHashMap<String, Run> runs = new LinkedHashMap<>();
 
@@ -176,6 +178,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
     this.livenessView = livenessView;
     this.onBad = onBad;
     this.rolls = rolls;
+    this.metrics = parts.metrics();
     this.schedule =
         new ScrubSchedule(
             self.node(), Math.max(1, settings.interval().toMillis()), RETRY.toMillis());
@@ -483,6 +486,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
   }
 
   private void heal(ReplicaVerdicts.Listed meant, ReplicaCheck check) {
+    metrics.failedVerification();
     boolean isOnly = meant.sealed().replicas().size() == 1;
     var entry = isOnly ? getContext().getLog().atError() : getContext().getLog().atWarn();
     entry

@@ -1,5 +1,6 @@
 package io.floe.actors.metadata;
 
+import io.floe.actors.metrics.QuorumMetrics;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
@@ -51,7 +52,7 @@ final class MetadataRig implements AutoCloseable {
     proposer = kit.createTestProbe();
     metadata =
         kit.spawn(
-            RaftActor.create(settings, identity, node.getRef(), isAnswering -> {}, () -> null),
+            RaftActor.create(settings, identity, node.getRef(), isAnswering -> {}, () -> null, new QuorumMetrics()),
             RaftActor.actorName());
   }
 

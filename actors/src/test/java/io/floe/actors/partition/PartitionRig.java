@@ -1,5 +1,7 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.metrics.TrafficMetrics;
+import io.floe.actors.metrics.ReplicationMetrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.metadata.MetadataProtocol;
@@ -99,7 +101,7 @@ final class PartitionRig {
             () -> isMetadataAnswering,
             mayBlock,
             (partition, segment) -> {},
-            segment -> {});
+            segment -> {}, new TrafficMetrics(), new ReplicationMetrics());
     PartitionState state = new PartitionState(id, record());
     router =
         kit.spawn(

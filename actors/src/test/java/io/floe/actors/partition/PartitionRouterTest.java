@@ -1,5 +1,7 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.metrics.TrafficMetrics;
+import io.floe.actors.metrics.ReplicationMetrics;
 import static io.floe.actors.partition.PartitionRig.acked;
 import static io.floe.actors.partition.PartitionRig.refused;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -207,7 +209,7 @@ class PartitionRouterTest {
             mine.isMetadataAnswering(),
             mine.mayBlock(),
             mine.onWriterFenced(),
-            mine.onDamaged());
+            mine.onDamaged(), new TrafficMetrics(), new ReplicationMetrics());
     rig.served =
         ServedPartition.of(
             others,

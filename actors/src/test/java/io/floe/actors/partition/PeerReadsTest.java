@@ -1,5 +1,6 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.metrics.TrafficMetrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -138,7 +139,7 @@ class PeerReadsTest {
         new LocalSegmentSource(store, SELF, peers, _ -> {}),
         null,
         0,
-        Runnable::run);
+        Runnable::run, new TrafficMetrics().of(new TopicId(UUID.randomUUID())));
   }
 
   private Request next(int node) throws InterruptedException {

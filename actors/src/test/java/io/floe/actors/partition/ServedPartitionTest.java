@@ -1,5 +1,6 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.metrics.TrafficMetrics;
 import static io.floe.actors.partition.PartitionRig.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -83,7 +84,7 @@ class ServedPartitionTest {
         new LocalSegmentSource(reads, REPLICA, peers, onDamaged),
         actor.getRef(),
         1_000,
-        Runnable::run);
+        Runnable::run, new TrafficMetrics().of(new TopicId(UUID.randomUUID())));
   }
 
   private static CompletableFuture<AppendResult> append(ServedPartition served, int padding) {

@@ -1,5 +1,7 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.metrics.TrafficMetrics;
+import io.floe.actors.metrics.ReplicationMetrics;
 import static io.floe.actors.replication.ReplicationRig.SELF;
 import static io.floe.actors.replication.ReplicationRig.after;
 import static io.floe.actors.replication.ReplicationRig.node;
@@ -141,7 +143,7 @@ class WriterWithCopiesTest {
         () -> true,
         Runnable::run,
         (partition, ended) -> {},
-        damaged -> {});
+        damaged -> {}, new TrafficMetrics(), new ReplicationMetrics());
   }
 
   private ActorRef<SegmentWriterCommand> writer(

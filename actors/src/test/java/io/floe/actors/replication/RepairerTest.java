@@ -1,5 +1,6 @@
 package io.floe.actors.replication;
 
+import io.floe.actors.metrics.ReplicationMetrics;
 import static io.floe.actors.replication.ReplicationRig.OTHER;
 import static io.floe.actors.replication.ReplicationRig.SELF;
 import static io.floe.actors.replication.ReplicationRig.after;
@@ -113,7 +114,7 @@ class RepairerTest {
             Duration.ofHours(1),
             1 << 20,
             new ScrubSettings(Duration.ZERO, 1, 1, dir),
-            cause -> {});
+            cause -> {}, new ReplicationMetrics());
     return kit.spawn(
         Repairer.create(
             parts,

@@ -1,5 +1,6 @@
 package io.floe.actors.replication;
 
+import io.floe.actors.metrics.ReplicationMetrics;
 import static io.floe.actors.replication.ReplicationRig.OTHER;
 import static io.floe.actors.replication.ReplicationRig.SELF;
 import static io.floe.actors.replication.ReplicationRig.fake;
@@ -279,7 +280,7 @@ class ReplicaSyncTest {
         Duration.ofHours(1),
         1 << 20,
         new ScrubSettings(Duration.ZERO, 1, 1, dir.resolve("scrubbed")),
-        FATAL::add);
+        FATAL::add, new ReplicationMetrics());
   }
 
   /// Starts the replica with what the store holds, and waits until it hears the other node.

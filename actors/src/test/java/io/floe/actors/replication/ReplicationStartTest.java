@@ -1,5 +1,6 @@
 package io.floe.actors.replication;
 
+import io.floe.actors.metrics.ReplicationMetrics;
 import static io.floe.actors.replication.ReplicationRig.SELF;
 import static io.floe.actors.replication.ReplicationRig.fake;
 import static io.floe.actors.replication.ReplicationRig.sealedOn;
@@ -57,7 +58,7 @@ class ReplicationStartTest {
                   Duration.ofHours(1),
                   1 << 20,
                   new ScrubSettings(Duration.ZERO, 1, 1, dir.resolve("scrubbed")),
-                  cause -> {}),
+                  cause -> {}, new ReplicationMetrics()),
               fake(Replication.Writers.class, (method, arguments) -> null),
               sealedOn(SELF, new TopicId(UUID.randomUUID()), 2, 1),
               Set.of(SELF.id()),

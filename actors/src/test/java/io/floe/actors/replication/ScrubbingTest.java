@@ -1,5 +1,6 @@
 package io.floe.actors.replication;
 
+import io.floe.actors.metrics.ReplicationMetrics;
 import static io.floe.actors.replication.ReplicationRig.SELF;
 import static io.floe.actors.replication.ReplicationRig.after;
 import static io.floe.actors.replication.ReplicationRig.fake;
@@ -80,7 +81,7 @@ class ScrubbingTest {
             Duration.ofHours(1),
             1 << 20,
             new ScrubSettings(Duration.ZERO, 1, 1, dir.resolve("scrubbed")),
-            cause -> {});
+            cause -> {}, new ReplicationMetrics());
     ActorRef<Scrubbing.Command> scrubbing =
         kit.spawn(
             Scrubbing.create(parts, livenessView, segment -> {}, (id, segment, reason) -> {}));

@@ -76,6 +76,13 @@ public interface PartitionLog {
   /// @param onRecorded called once, on a thread of the log, and must not block
   void refused(BatchInfo first, Runnable onRecorded);
 
+  /// Counts a batch that the listener has refused as invalid, for the metrics.
+  default void countInvalid() {}
+
+  /// Counts bytes that were read and go to a client, for the metrics. [#read] does not count,
+  /// because the node also reads for itself, and a response may have no room for what was read.
+  default void countDelivered(int sizeBytes) {}
+
   /// Reads committed batches from the one that contains `offset`. Errors are values of [LogRead].
   ///
   /// @param maxBytes bound on the slice; the first batch is returned whole even if it is larger

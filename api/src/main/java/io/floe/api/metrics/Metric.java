@@ -22,10 +22,10 @@ public enum Metric {
       Type.COUNTER, "Bytes of the batches that this node appended as leader.", "topic"),
   TOPIC_IN_RECORDS_TOTAL(Type.COUNTER, "Records that this node appended as leader.", "topic"),
   TOPIC_OUT_BYTES_TOTAL(
-      Type.COUNTER, "Bytes of the batches that this node read for clients.", "topic"),
+      Type.COUNTER, "Bytes of the batches that this node delivered to clients.", "topic"),
   TOPIC_SIZE_BYTES(Type.GAUGE, "Size of this node's replicas.", "topic"),
   APPEND_DURATION_SECONDS(Type.HISTOGRAM, "Time from accepting a batch to acknowledging it."),
-  APPENDS_REFUSED_TOTAL(Type.COUNTER, "Batches that were not appended.", "reason"),
+  APPENDS_REFUSED_TOTAL(Type.COUNTER, "Batches that the leader refused.", "reason"),
 
   // Consumer groups
   GROUP_LAG_RECORDS(
@@ -43,7 +43,7 @@ public enum Metric {
   // Store
   STORE_SYNC_DURATION_SECONDS(Type.HISTOGRAM, "Duration of the sync of a group commit."),
   STORE_WRITTEN_BYTES_TOTAL(Type.COUNTER, "Bytes that the store wrote to disk."),
-  STORE_INFLIGHT_BYTES(Type.GAUGE, "Bytes that the store has accepted and not yet synced."),
+  STORE_INFLIGHT_BYTES(Type.GAUGE, "Bytes that the store has accepted and not yet made durable."),
   DISK_FREE_BYTES(Type.GAUGE, "Space that the store can still use on its file system."),
   DISK_SIZE_BYTES(Type.GAUGE, "Size of the store's file system."),
 
@@ -74,6 +74,10 @@ public enum Metric {
 
   // Node
   BUILD_INFO(Type.GAUGE, "Always 1; the labels describe the node.", "version", "io");
+
+  /// The `topic` under which a node reports the counts of all topics that were deleted, so that its
+  /// totals never fall. It is not exposed as a series.
+  public static final String DELETED_TOPICS = "";
 
   /// How the values of a metric behave.
   public enum Type {

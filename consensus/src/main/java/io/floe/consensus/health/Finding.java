@@ -79,5 +79,9 @@ public record Finding(
     Kind(Severity severity) {
       this.severity = severity;
     }
+
+    public Severity severity() {
+      return severity;
+    }
   }
 }

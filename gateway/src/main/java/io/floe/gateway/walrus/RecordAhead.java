@@ -60,6 +60,7 @@ final class RecordAhead {
         case LogRead.Batches batches -> {
           try (var slice = batches.slice()) {
             keep(slice.asBuffer(), offset);
+            log.countDelivered(slice.sizeBytes());
           } catch (IOException | InvalidBatchException e) {
             ahead.clear();
             return new WriterReply.Failed("offset " + from + " cannot be read: " + e.getMessage());

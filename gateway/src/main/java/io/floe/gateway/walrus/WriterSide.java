@@ -174,6 +174,7 @@ public final class WriterSide implements AutoCloseable {
     CompletableFuture<AppendResult> result = new CompletableFuture<>();
     switch (admission.checkRetained(topic, batch)) {
       case Admission.Refused refused -> {
+        partition.countInvalid();
         return new WriterReply.Failed(refused.message());
       }
       case Admission.Admitted admitted -> admitted.appendTo(partition, result::complete);

@@ -38,8 +38,13 @@ final class AppendHandler {
       return;
     }
     switch (admission.check(topic, produce.batch())) {
-      case Admission.Refused refused ->
-          answer.accept(new Reply.AppendRefused(Reply.Refusal.INVALID, refused.message()));
+      case Admission.Refused refused -> {
+        PartitionLog partition = log.partition(caller, id);
+        if (partition != null) {
+          partition.countInvalid();
+        }
+        answer.accept(new Reply.AppendRefused(Reply.Refusal.INVALID, refused.message()));
+      }
       case Admission.Admitted admitted -> append(id, admitted, version, answer);
     }
   }

@@ -154,6 +154,7 @@ final class ReadHandler {
       throws IOException {
     try (LogSlice slice = found.slice()) {
       int size = slice.sizeBytes();
+      partition.countDelivered(size);
       out.put(
           ReplyCodec.batchesHead(correlation, partition.highWatermark(), found.nextOffset(), size));
       if (size <= COPIED_BYTES_MAX) {

@@ -101,7 +101,7 @@ final class FetchResponseBuilder implements AutoCloseable {
   void add(FetchPart part, PartitionLog log, LogRead read) {
     PartitionData answer =
         switch (read) {
-          case LogRead.Batches(LogSlice slice, var _) -> success(part, log, take(part, slice));
+          case LogRead.Batches(LogSlice slice, var _) -> success(part, log, take(part, log, slice));
           case LogRead.AtEnd(long end) ->
               success(part, log, emptyBatches(part.offset(), end, log.epoch()));
           case LogRead.OutOfRange _ -> failure(part, Errors.OFFSET_OUT_OF_RANGE);
@@ -161,13 +161,14 @@ final class FetchResponseBuilder implements AutoCloseable {
     topic.partitions().add(answer);
   }
 
-  private BaseRecords take(FetchPart part, LogSlice slice) {
+  private BaseRecords take(FetchPart part, PartitionLog log, LogSlice slice) {
     if (slice.sizeBytes() > limitBytes(part) && !isEmpty()) {
       // The slice's first batch does not fit. A later response will start with it.
       slice.close();
       return MemoryRecords.EMPTY;
     }
     slices.add(slice);
+    log.countDelivered(slice.sizeBytes());
     if (slice.sizeBytes() <= GATHER_BYTES_MAX) {
       try {
         return MemoryRecords.readableRecords(slice.asBuffer());

@@ -197,6 +197,7 @@ public final class ProduceRequests {
     ByteBuffer batch = bytes(pending.items.get(i).records());
     return switch (admission.check(served.topic(), batch)) {
       case Admission.Refused refused -> {
+        served.log().countInvalid();
         Outcome.Failed failed = failed(refused);
         BatchInfo first = firstToComeAgain(batch, failed.error());
         if (first == null) {
@@ -211,6 +212,7 @@ public final class ProduceRequests {
         if (version < ZSTD_SINCE
             && Compression.of(BatchHeader.attributes(batch, batch.position()))
                 == Compression.ZSTD) {
+          served.log().countInvalid();
           pending.fail(
               i,
               Errors.UNSUPPORTED_COMPRESSION_TYPE,

@@ -107,6 +107,7 @@ public final class InNodeLog implements LogClient {
     if (partition != null && topic != null) {
       Admission.Result checked = admission.checkRetained(topic, batch);
       if (checked instanceof Admission.Refused refused) {
+        partition.countInvalid();
         onAnswer.accept(new AppendOutcome.Invalid(refused.message()));
       } else if (checked instanceof Admission.Admitted admitted) {
         admitted.appendTo(partition, result -> onAnswer.accept(new AppendOutcome.Of(result)));

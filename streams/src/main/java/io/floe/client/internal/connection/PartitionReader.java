@@ -125,6 +125,7 @@ public final class PartitionReader {
       return new EpochEnded(offset, kept);
     }
     if (read instanceof LogRead.Batches found) {
+      partition.countDelivered(found.slice().sizeBytes());
       return take(assigned.name(), offset, found);
     } else if (read instanceof LogRead.AtEnd) {
       return new AtEnd(place);

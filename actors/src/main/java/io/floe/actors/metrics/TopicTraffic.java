@@ -1,0 +1,44 @@
+package io.floe.actors.metrics;
+
+import io.floe.api.log.AppendResult;
+import java.util.concurrent.atomic.LongAdder;
+
+/// The counters of one topic on this node. Its partitions keep a reference to them.
+///
+/// Thread-safety: any thread. No method blocks, or allocates for each call.
+public final class TopicTraffic {
+  private final TrafficMetrics node;
+  final String name;
+  final LongAdder inBytes = new LongAdder();
+  final LongAdder inRecords = new LongAdder();
+  final LongAdder outBytes = new LongAdder();
+
+  TopicTraffic(TrafficMetrics node, String name) {
+    this.node = node;
+    this.name = name;
+  }
+
+  /// Counts the result of an append. A duplicate adds no records: its original did.
+  public void appendAnswered(AppendResult result, int sizeBytes, int records, long durationNanos) {
+    switch (result) {
+      case AppendResult.Acked acked -> {
+        if (!acked.isDuplicate()) {
+          inBytes.add(sizeBytes);
+          inRecords.add(records);
+        }
+        node.appendDurations.record(durationNanos);
+      }
+      case AppendResult.Refused refused ->
+          node.refusals.incrementAndGet(refused.reason().ordinal());
+      case AppendResult.Unknown _ -> {}
+    }
+  }
+
+  public void invalidBatch() {
+    node.invalidBatches.increment();
+  }
+
+  public void delivered(int sizeBytes) {
+    outBytes.add(sizeBytes);
+  }
+}

@@ -1,0 +1,69 @@
+package io.floe.actors.metrics;
+
+import io.floe.api.log.AppendResult;
+import io.floe.api.metrics.Metric;
+import io.floe.api.metrics.MetricSink;
+import io.floe.api.metrics.MetricSource;
+import io.floe.model.TopicId;
+import io.floe.model.metrics.DurationHistogram;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
+
+/// What clients append to and read from this node, by topic.
+///
+/// Thread-safety: any thread. The data path uses [TopicTraffic] and never takes this lock.
+public final class TrafficMetrics implements MetricSource {
+  final DurationHistogram appendDurations = new DurationHistogram();
+  final AtomicLongArray refusals = new AtomicLongArray(AppendResult.Reason.values().length);
+  final LongAdder invalidBatches = new LongAdder();
+
+  private final Map<TopicId, TopicTraffic> topics = new HashMap<>();
+
+  /// Keeps the sums over all topics from falling when a topic is deleted.
+  private final TopicTraffic deleted = new TopicTraffic(this, Metric.DELETED_TOPICS);
+
+  /// Starts the counters of a topic, unless it has them.
+  public synchronized void created(TopicId id, String name) {
+    topics.computeIfAbsent(id, _ -> new TopicTraffic(this, name));
+  }
+
+  public synchronized void deleted(TopicId id) {
+    TopicTraffic topic = topics.remove(id);
+    if (topic != null) {
+      deleted.inBytes.add(topic.inBytes.sum());
+      deleted.inRecords.add(topic.inRecords.sum());
+      deleted.outBytes.add(topic.outBytes.sum());
+    }
+  }
+
+  /// The counters of a topic; those of the deleted topics if it does not exist.
+  public synchronized TopicTraffic of(TopicId id) {
+    return Objects.requireNonNullElse(topics.get(id), deleted);
+  }
+
+  @Override
+  public void collect(MetricSink sink) {
+    synchronized (this) {
+      topics.values().forEach(topic -> report(topic, sink));
+      report(deleted, sink);
+    }
+    sink.histogram(Metric.APPEND_DURATION_SECONDS, appendDurations);
+    for (AppendResult.Reason reason : AppendResult.Reason.values()) {
+      sink.value(
+          Metric.APPENDS_REFUSED_TOTAL,
+          (double) refusals.get(reason.ordinal()),
+          reason.name().toLowerCase(Locale.ROOT));
+    }
+    sink.value(Metric.APPENDS_REFUSED_TOTAL, invalidBatches.doubleValue(), "invalid");
+  }
+
+  private static void report(TopicTraffic topic, MetricSink sink) {
+    sink.value(Metric.TOPIC_IN_BYTES_TOTAL, topic.inBytes.doubleValue(), topic.name);
+    sink.value(Metric.TOPIC_IN_RECORDS_TOTAL, topic.inRecords.doubleValue(), topic.name);
+    sink.value(Metric.TOPIC_OUT_BYTES_TOTAL, topic.outBytes.doubleValue(), topic.name);
+  }
+}

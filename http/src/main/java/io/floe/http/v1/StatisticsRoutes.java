@@ -1,0 +1,93 @@
+package io.floe.http.v1;
+
+import io.floe.http.rest.ApiResponse;
+import io.floe.http.rest.Call;
+import io.floe.http.rest.PeerOperation;
+import io.floe.http.rest.Problem;
+import io.floe.http.rest.Route;
+import io.floe.model.NodeId;
+import io.floe.model.metadata.NodeRecord;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/// `/v1/statistics`: the counters of all nodes, from which a client computes rates.
+final class StatisticsRoutes {
+  private static final int TOPICS_MAX = 100;
+
+  /// Shorter than the interval at which the console asks.
+  private static final Duration TIMEOUT = Duration.ofMillis(1_500);
+
+  private final long startTime = System.currentTimeMillis();
+  private final long startNanos = System.nanoTime();
+  private final PeerOperation<Query, NodeStatistics> ofNode =
+      new PeerOperation<>("statistics", Query.class, NodeStatistics.class, this::measure);
+
+  record Query(List<String> topics) {}
+
+  record Statistics(List<NodeStatistics> nodes) {}
+
+  private StatisticsRoutes() {}
+
+  static List<Route> all() {
+    StatisticsRoutes routes = new StatisticsRoutes();
+    return List.of(
+        Route.of("GET", "/v1/statistics", routes::get, "topics", "node"), routes.ofNode.route());
+  }
+
+  private ApiResponse get(Call call) {
+    Query query = new Query(topics(call));
+    List<NodeId> nodes = nodes(call);
+    List<CompletableFuture<NodeStatistics>> answers =
+        nodes.stream().map(node -> ask(call, node, query)).toList();
+    return ApiResponse.ok(new Statistics(answers.stream().map(CompletableFuture::join).toList()));
+  }
+
+  private static List<String> topics(Call call) {
+    List<String> topics =
+        Arrays.stream(Objects.requireNonNullElse(call.query("topics"), "").split(",", -1))
+            .filter(name -> !name.isEmpty())
+            .distinct()
+            .toList();
+    if (topics.size() > TOPICS_MAX) {
+      throw Problem.invalid("topics", "has " + topics.size() + " names; the limit is " + TOPICS_MAX)
+          .with("limit", TOPICS_MAX);
+    }
+    return topics;
+  }
+
+  private static List<NodeId> nodes(Call call) {
+    long only = call.queryNumber("node", 0, Integer.MAX_VALUE, -1);
+    List<NodeId> nodes =
+        call.metadata().nodes().stream()
+            .map(NodeRecord::id)
+            .filter(node -> only < 0 || node.value() == only)
+            .sorted(Comparator.comparingInt(NodeId::value))
+            .toList();
+    if (only >= 0 && nodes.isEmpty()) {
+      throw Problem.unknown("node", only);
+    }
+    return nodes;
+  }
+
+  private CompletableFuture<NodeStatistics> ask(Call call, NodeId node, Query query) {
+    if (node.equals(call.self())) {
+      return CompletableFuture.supplyAsync(() -> measure(call, query), Thread::startVirtualThread);
+    }
+    if (!call.node().log().isLive(node)) {
+      return CompletableFuture.completedFuture(NodeStatistics.unavailable(node));
+    }
+    return ofNode
+        .send(call, node, query, TIMEOUT)
+        .exceptionally(_ -> NodeStatistics.unavailable(node));
+  }
+
+  private NodeStatistics measure(Call call, Query query) {
+    // A step of the system clock must not distort a rate.
+    long timestamp = startTime + (System.nanoTime() - startNanos) / 1_000_000;
+    return NodeStatistics.measure(call.node(), query.topics(), startTime, timestamp);
+  }
+}
