@@ -1,9 +1,8 @@
 package io.floe.actors.metadata;
 
-import io.floe.actors.metrics.QuorumMetrics;
-import io.floe.consensus.raft.core.RaftRole;
 import io.floe.actors.metadata.MetadataProtocol.LogCommand;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
+import io.floe.actors.metrics.QuorumMetrics;
 import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -30,6 +29,7 @@ import io.floe.consensus.raft.core.Payload;
 import io.floe.consensus.raft.core.RaftCore;
 import io.floe.consensus.raft.core.RaftEffect;
 import io.floe.consensus.raft.core.RaftEvent;
+import io.floe.consensus.raft.core.RaftRole;
 import io.floe.consensus.raft.core.RaftTrace;
 import io.floe.consensus.raft.core.Snapshot;
 import io.floe.consensus.raft.sessions.SessionResult;
@@ -112,7 +112,8 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
       ClusterIdentity identity,
       ActorRef<Notice> node,
       Consumer<Boolean> isAnswering,
-      Supplier<@Nullable LivenessView> livenessView, QuorumMetrics metrics) {
+      Supplier<@Nullable LivenessView> livenessView,
+      QuorumMetrics metrics) {
     super(context);
     this.metrics = metrics;
     this.settings = settings;
@@ -155,13 +156,21 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
       ClusterIdentity identity,
       ActorRef<Notice> node,
       Consumer<Boolean> isAnswering,
-      Supplier<@Nullable LivenessView> livenessView, QuorumMetrics metrics) {
+      Supplier<@Nullable LivenessView> livenessView,
+      QuorumMetrics metrics) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     new RaftActor(
-                        context, timers, settings, identity, node, isAnswering, livenessView, metrics)));
+                        context,
+                        timers,
+                        settings,
+                        identity,
+                        node,
+                        isAnswering,
+                        livenessView,
+                        metrics)));
   }
 
   /// The name under which other nodes address the actor.
@@ -234,7 +243,8 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
       return;
     }
     Payload command = Payload.of(CommandCodec.encode(submit.command()));
-    String problem = member.proposals().submit(command, new Proposer(submit.replyTo(), nowNanos), nowNanos);
+    String problem =
+        member.proposals().submit(command, new Proposer(submit.replyTo(), nowNanos), nowNanos);
     if (problem != null) {
       refuse(submit.replyTo(), new Refusal(Refusal.Reason.LIMIT_REACHED, problem));
     }

@@ -1,15 +1,13 @@
 package io.floe.actors.node;
 
-import io.floe.actors.metrics.TrafficMetrics;
-import io.floe.actors.metrics.ReplicationMetrics;
-import io.floe.actors.metrics.StoreMetrics;
-import io.floe.actors.metrics.HealthMetrics;
-import io.floe.actors.metrics.TransportMetrics;
-import io.floe.api.Caller;
-import io.floe.api.metrics.Metric;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.actors.metrics.HealthMetrics;
+import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.actors.metrics.StoreMetrics;
+import io.floe.actors.metrics.TrafficMetrics;
+import io.floe.actors.metrics.TransportMetrics;
 import io.floe.actors.partition.Footers;
 import io.floe.actors.partition.PartitionShared;
 import io.floe.actors.partition.Partitions;
@@ -19,6 +17,8 @@ import io.floe.actors.partition.StatusExchange;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ReadableEnds;
 import io.floe.actors.replication.Replication;
+import io.floe.api.Caller;
+import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.Metrics;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.LivenessView;
@@ -130,7 +130,9 @@ final class NodeComponents {
             isMetadataAnswering,
             mayBlock,
             (partition, segment) -> guardian.tell(new WriterFenced(partition, segment)),
-            segment -> guardian.tell(new DamageFound(segment)), traffic, replicationMetrics);
+            segment -> guardian.tell(new DamageFound(segment)),
+            traffic,
+            replicationMetrics);
     ReadableEnds readable = new ReadableEnds();
     ReplicaPartitions replicas = new ReplicaPartitions(shared, readable);
     partitions = new Partitions(shared, parts.directory(), replicas, this::spawnWatched, metadata);
@@ -149,7 +151,8 @@ final class NodeComponents {
                 parts.goneAfter(),
                 parts.repairBytesPerSecond(),
                 parts.scrub(),
-                onFailed, replicationMetrics),
+                onFailed,
+                replicationMetrics),
             writers,
             metadata,
             reachable,

@@ -1,6 +1,5 @@
 package io.floe.actors.node;
 
-import io.floe.actors.metrics.QuorumMetrics;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
@@ -8,6 +7,7 @@ import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.actors.metadata.MetadataSettings;
 import io.floe.actors.metadata.RaftActor;
+import io.floe.actors.metrics.QuorumMetrics;
 import io.floe.actors.partition.PartitionDirectory;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ScrubSettings;
@@ -152,7 +152,8 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
                 parts.identity(),
                 context.messageAdapter(Notice.class, Noticed::new),
                 isMetadataAnswering::set,
-                livenessView::get, quorumMetrics),
+                livenessView::get,
+                quorumMetrics),
             RaftActor.actorName());
     context.watch(metadataLog);
     this.shutdown = new NodeShutdown(context, metadataLog);

@@ -51,7 +51,12 @@ final class AppendLimiter {
     send(router, EMPTY, info, 0, new Answer(info, false, () -> {}, _ -> onRecorded.run()));
   }
 
-  private void send(ActorRef<PartitionCommand> router, ByteBuffer batch, BatchInfo info, long connection, Answer answer) {
+  private void send(
+      ActorRef<PartitionCommand> router,
+      ByteBuffer batch,
+      BatchInfo info,
+      long connection,
+      Answer answer) {
     int sizeBytes = info.sizeBytes();
     long pending = pendingBytes.addAndGet(sizeBytes);
     // A single batch is always admitted, however large.
@@ -114,7 +119,8 @@ final class AppendLimiter {
       if (unanswered.remove(this)) {
         pendingBytes.addAndGet(-info.sizeBytes());
         if (isCounted) {
-          traffic.appendAnswered(result, info.sizeBytes(), info.recordCount(), System.nanoTime() - startNanos);
+          traffic.appendAnswered(
+              result, info.sizeBytes(), info.recordCount(), System.nanoTime() - startNanos);
         }
         taken();
         ListenerCallback.run(() -> onResult.accept(result));

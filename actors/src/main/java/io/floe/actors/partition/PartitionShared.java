@@ -1,8 +1,8 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.metrics.TrafficMetrics;
-import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.replication.DataPlane;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.WriterSettings;
@@ -52,8 +52,8 @@ public record PartitionShared(
     Executor mayBlock,
     BiConsumer<PartitionId, SegmentId> onWriterFenced,
     Consumer<SegmentId> onDamaged,
- TrafficMetrics traffic,
- ReplicationMetrics replicationMetrics) {
+    TrafficMetrics traffic,
+    ReplicationMetrics replicationMetrics) {
 
   ProducerStates tables() {
     return footers.tables();

@@ -1,8 +1,8 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.metrics.ReplicationMetrics.SealCause;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
+import io.floe.actors.metrics.ReplicationMetrics.SealCause;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.WriterInbox;
 import io.floe.api.log.AppendResult;

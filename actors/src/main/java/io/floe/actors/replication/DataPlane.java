@@ -1,6 +1,5 @@
 package io.floe.actors.replication;
 
-import io.floe.transport.TransportStatistics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
 import io.floe.consensus.placement.DeprioritizedNodes;
@@ -19,6 +18,7 @@ import io.floe.transport.Transport;
 import io.floe.transport.TransportException;
 import io.floe.transport.TransportListener;
 import io.floe.transport.TransportSettings;
+import io.floe.transport.TransportStatistics;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package io.floe.actors.replication;
 
-import io.floe.actors.metrics.ReplicationMetrics;
-import io.floe.actors.metrics.FailoverSeals;
 import io.floe.actors.admin.ReplicationOperations;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.actors.metrics.FailoverSeals;
+import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.node.SealEvent;
 import io.floe.consensus.placement.LivenessView;
@@ -62,7 +62,7 @@ public final class Replication {
       long repairBytesPerSecond,
       ScrubSettings scrub,
       Consumer<Throwable> onFatal,
- ReplicationMetrics metrics) {}
+      ReplicationMetrics metrics) {}
 
   /// What it wants of the node's partitions.
   public interface Writers {

@@ -1,9 +1,9 @@
 package io.floe.actors.metadata;
 
-import io.floe.actors.metrics.QuorumMetrics;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
+import io.floe.actors.metrics.QuorumMetrics;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeConfig;
 import io.floe.api.admin.ClusterView;
@@ -52,7 +52,13 @@ final class MetadataRig implements AutoCloseable {
     proposer = kit.createTestProbe();
     metadata =
         kit.spawn(
-            RaftActor.create(settings, identity, node.getRef(), isAnswering -> {}, () -> null, new QuorumMetrics()),
+            RaftActor.create(
+                settings,
+                identity,
+                node.getRef(),
+                isAnswering -> {},
+                () -> null,
+                new QuorumMetrics()),
             RaftActor.actorName());
   }
 

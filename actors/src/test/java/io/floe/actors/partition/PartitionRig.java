@@ -1,10 +1,10 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.metrics.TrafficMetrics;
-import io.floe.actors.metrics.ReplicationMetrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.api.log.AppendResult;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
@@ -101,7 +101,9 @@ final class PartitionRig {
             () -> isMetadataAnswering,
             mayBlock,
             (partition, segment) -> {},
-            segment -> {}, new TrafficMetrics(), new ReplicationMetrics());
+            segment -> {},
+            new TrafficMetrics(),
+            new ReplicationMetrics());
     PartitionState state = new PartitionState(id, record());
     router =
         kit.spawn(

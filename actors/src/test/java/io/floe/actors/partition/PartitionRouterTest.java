@@ -1,12 +1,12 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.metrics.TrafficMetrics;
-import io.floe.actors.metrics.ReplicationMetrics;
 import static io.floe.actors.partition.PartitionRig.acked;
 import static io.floe.actors.partition.PartitionRig.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.api.log.AppendResult;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.Refusal;
@@ -209,7 +209,9 @@ class PartitionRouterTest {
             mine.isMetadataAnswering(),
             mine.mayBlock(),
             mine.onWriterFenced(),
-            mine.onDamaged(), new TrafficMetrics(), new ReplicationMetrics());
+            mine.onDamaged(),
+            new TrafficMetrics(),
+            new ReplicationMetrics());
     rig.served =
         ServedPartition.of(
             others,

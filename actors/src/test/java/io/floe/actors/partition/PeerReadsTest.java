@@ -1,9 +1,9 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.metrics.TrafficMetrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.replication.DataPlane;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.LogReadException;
@@ -139,7 +139,8 @@ class PeerReadsTest {
         new LocalSegmentSource(store, SELF, peers, _ -> {}),
         null,
         0,
-        Runnable::run, new TrafficMetrics().of(new TopicId(UUID.randomUUID())));
+        Runnable::run,
+        new TrafficMetrics().of(new TopicId(UUID.randomUUID())));
   }
 
   private Request next(int node) throws InterruptedException {

@@ -1,9 +1,9 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.metrics.TrafficMetrics;
 import static io.floe.actors.partition.PartitionRig.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
@@ -84,7 +84,8 @@ class ServedPartitionTest {
         new LocalSegmentSource(reads, REPLICA, peers, onDamaged),
         actor.getRef(),
         1_000,
-        Runnable::run, new TrafficMetrics().of(new TopicId(UUID.randomUUID())));
+        Runnable::run,
+        new TrafficMetrics().of(new TopicId(UUID.randomUUID())));
   }
 
   private static CompletableFuture<AppendResult> append(ServedPartition served, int padding) {

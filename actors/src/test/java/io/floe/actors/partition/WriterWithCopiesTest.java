@@ -1,13 +1,13 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.metrics.TrafficMetrics;
-import io.floe.actors.metrics.ReplicationMetrics;
 import static io.floe.actors.replication.ReplicationRig.SELF;
 import static io.floe.actors.replication.ReplicationRig.after;
 import static io.floe.actors.replication.ReplicationRig.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ReplicationRig;
 import io.floe.api.log.AppendResult;
@@ -143,7 +143,9 @@ class WriterWithCopiesTest {
         () -> true,
         Runnable::run,
         (partition, ended) -> {},
-        damaged -> {}, new TrafficMetrics(), new ReplicationMetrics());
+        damaged -> {},
+        new TrafficMetrics(),
+        new ReplicationMetrics());
   }
 
   private ActorRef<SegmentWriterCommand> writer(

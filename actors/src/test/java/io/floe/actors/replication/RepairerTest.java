@@ -1,6 +1,5 @@
 package io.floe.actors.replication;
 
-import io.floe.actors.metrics.ReplicationMetrics;
 import static io.floe.actors.replication.ReplicationRig.OTHER;
 import static io.floe.actors.replication.ReplicationRig.SELF;
 import static io.floe.actors.replication.ReplicationRig.after;
@@ -9,6 +8,7 @@ import static io.floe.actors.replication.ReplicationRig.sealedOn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.model.PartitionId;
@@ -114,7 +114,8 @@ class RepairerTest {
             Duration.ofHours(1),
             1 << 20,
             new ScrubSettings(Duration.ZERO, 1, 1, dir),
-            cause -> {}, new ReplicationMetrics());
+            cause -> {},
+            new ReplicationMetrics());
     return kit.spawn(
         Repairer.create(
             parts,

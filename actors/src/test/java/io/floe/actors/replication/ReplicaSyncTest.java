@@ -1,12 +1,12 @@
 package io.floe.actors.replication;
 
-import io.floe.actors.metrics.ReplicationMetrics;
 import static io.floe.actors.replication.ReplicationRig.OTHER;
 import static io.floe.actors.replication.ReplicationRig.SELF;
 import static io.floe.actors.replication.ReplicationRig.fake;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.partition.Footers;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
@@ -280,7 +280,8 @@ class ReplicaSyncTest {
         Duration.ofHours(1),
         1 << 20,
         new ScrubSettings(Duration.ZERO, 1, 1, dir.resolve("scrubbed")),
-        FATAL::add, new ReplicationMetrics());
+        FATAL::add,
+        new ReplicationMetrics());
   }
 
   /// Starts the replica with what the store holds, and waits until it hears the other node.

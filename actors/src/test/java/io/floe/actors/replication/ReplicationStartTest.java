@@ -1,12 +1,12 @@
 package io.floe.actors.replication;
 
-import io.floe.actors.metrics.ReplicationMetrics;
 import static io.floe.actors.replication.ReplicationRig.SELF;
 import static io.floe.actors.replication.ReplicationRig.fake;
 import static io.floe.actors.replication.ReplicationRig.sealedOn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.api.admin.VerificationReport;
 import io.floe.model.TopicId;
 import io.floe.storage.SegmentStore;
@@ -58,7 +58,8 @@ class ReplicationStartTest {
                   Duration.ofHours(1),
                   1 << 20,
                   new ScrubSettings(Duration.ZERO, 1, 1, dir.resolve("scrubbed")),
-                  cause -> {}, new ReplicationMetrics()),
+                  cause -> {},
+                  new ReplicationMetrics()),
               fake(Replication.Writers.class, (method, arguments) -> null),
               sealedOn(SELF, new TopicId(UUID.randomUUID()), 2, 1),
               Set.of(SELF.id()),

@@ -1,12 +1,12 @@
 package io.floe.actors.replication;
 
-import io.floe.actors.metrics.ReplicationMetrics;
 import static io.floe.actors.replication.ReplicationRig.SELF;
 import static io.floe.actors.replication.ReplicationRig.after;
 import static io.floe.actors.replication.ReplicationRig.fake;
 import static io.floe.actors.replication.ReplicationRig.sealedOn;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.model.PartitionId;
@@ -81,7 +81,8 @@ class ScrubbingTest {
             Duration.ofHours(1),
             1 << 20,
             new ScrubSettings(Duration.ZERO, 1, 1, dir.resolve("scrubbed")),
-            cause -> {}, new ReplicationMetrics());
+            cause -> {},
+            new ReplicationMetrics());
     ActorRef<Scrubbing.Command> scrubbing =
         kit.spawn(
             Scrubbing.create(parts, livenessView, segment -> {}, (id, segment, reason) -> {}));

@@ -44,7 +44,20 @@ record NodeStatistics(
 
   static NodeStatistics unavailable(NodeId node) {
     return new NodeStatistics(
-        node.value(), false, null, null, null, null, null, null, null, null, null, null, null, null,
+        node.value(),
+        false,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
         List.of());
   }
 
@@ -111,7 +124,10 @@ record NodeStatistics(
     @Override
     public void value(Metric metric, double value, String... labels) {
       switch (metric) {
-        case TOPIC_IN_BYTES_TOTAL, TOPIC_IN_RECORDS_TOTAL, TOPIC_OUT_BYTES_TOTAL, TOPIC_SIZE_BYTES -> {
+        case TOPIC_IN_BYTES_TOTAL,
+            TOPIC_IN_RECORDS_TOTAL,
+            TOPIC_OUT_BYTES_TOTAL,
+            TOPIC_SIZE_BYTES -> {
           ofNode.merge(metric, (long) value, Long::sum);
           Map<Metric, Long> topic = ofTopics.get(labels[0]);
           if (topic != null) {
@@ -119,7 +135,8 @@ record NodeStatistics(
           }
         }
         // The console's own connections are not of interest.
-        case CONNECTIONS -> ofNode.merge(metric, labels[0].equals("http") ? 0 : (long) value, Long::sum);
+        case CONNECTIONS ->
+            ofNode.merge(metric, labels[0].equals("http") ? 0 : (long) value, Long::sum);
         case DISK_FREE_BYTES, DISK_SIZE_BYTES, PARTITIONS_LED -> ofNode.put(metric, (long) value);
         case BUILD_INFO -> version = labels[0];
         default -> {}

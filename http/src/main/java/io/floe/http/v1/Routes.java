@@ -17,6 +17,7 @@ public final class Routes {
   public static List<Route> all() {
     List<Route> routes = new ArrayList<>();
     routes.add(Route.of("GET", "/v1/openapi.yaml", _ -> openApi()));
+    routes.addAll(StatisticsRoutes.all());
     return routes;
   }
 
