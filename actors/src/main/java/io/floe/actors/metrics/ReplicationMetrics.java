@@ -4,8 +4,6 @@ import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
 import io.floe.model.metrics.DurationHistogram;
-import java.util.Locale;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /// The seals, repairs and verifications of this node.
@@ -24,19 +22,19 @@ public final class ReplicationMetrics implements MetricSource {
     FORCED
   }
 
-  private final AtomicLongArray seals = new AtomicLongArray(SealCause.values().length);
+  private final EnumCounters<SealCause> seals = new EnumCounters<>(SealCause.class);
   private final DurationHistogram sealDurations = new DurationHistogram();
   private final LongAdder repairBytes = new LongAdder();
   private final LongAdder damagedReplicas = new LongAdder();
 
   public void sealed(SealCause cause, long durationNanos) {
-    seals.incrementAndGet(cause.ordinal());
+    seals.add(cause, 1);
     sealDurations.record(durationNanos);
   }
 
   /// Counts the seals of the startup recovery, which have no duration of their own.
   public void sealedAtStart(int segments) {
-    seals.addAndGet(SealCause.RESTART.ordinal(), segments);
+    seals.add(SealCause.RESTART, segments);
   }
 
   public void copiedForRepair(int sizeBytes) {
@@ -49,12 +47,7 @@ public final class ReplicationMetrics implements MetricSource {
 
   @Override
   public void collect(MetricSink sink) {
-    for (SealCause cause : SealCause.values()) {
-      sink.value(
-          Metric.SEALS_TOTAL,
-          (double) seals.get(cause.ordinal()),
-          cause.name().toLowerCase(Locale.ROOT));
-    }
+    seals.report(Metric.SEALS_TOTAL, sink);
     sink.histogram(Metric.SEAL_DURATION_SECONDS, sealDurations);
     sink.value(Metric.REPAIR_BYTES_TOTAL, repairBytes.doubleValue());
     sink.value(Metric.SCRUB_DAMAGED_TOTAL, damagedReplicas.doubleValue());

@@ -28,8 +28,7 @@ public final class TopicTraffic {
         }
         node.appendDurations.record(durationNanos);
       }
-      case AppendResult.Refused refused ->
-          node.refusals.incrementAndGet(refused.reason().ordinal());
+      case AppendResult.Refused refused -> node.refusals.add(refused.reason(), 1);
       case AppendResult.Unknown _ -> {}
     }
   }

@@ -7,10 +7,8 @@ import io.floe.api.metrics.MetricSource;
 import io.floe.model.TopicId;
 import io.floe.model.metrics.DurationHistogram;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /// What clients append to and read from this node, by topic.
@@ -18,7 +16,7 @@ import java.util.concurrent.atomic.LongAdder;
 /// Thread-safety: any thread. The data path uses [TopicTraffic] and never takes this lock.
 public final class TrafficMetrics implements MetricSource {
   final DurationHistogram appendDurations = new DurationHistogram();
-  final AtomicLongArray refusals = new AtomicLongArray(AppendResult.Reason.values().length);
+  final EnumCounters<AppendResult.Reason> refusals = new EnumCounters<>(AppendResult.Reason.class);
   final LongAdder invalidBatches = new LongAdder();
 
   private final Map<TopicId, TopicTraffic> topics = new HashMap<>();
@@ -52,12 +50,7 @@ public final class TrafficMetrics implements MetricSource {
       report(deleted, sink);
     }
     sink.histogram(Metric.APPEND_DURATION_SECONDS, appendDurations);
-    for (AppendResult.Reason reason : AppendResult.Reason.values()) {
-      sink.value(
-          Metric.APPENDS_REFUSED_TOTAL,
-          (double) refusals.get(reason.ordinal()),
-          reason.name().toLowerCase(Locale.ROOT));
-    }
+    refusals.report(Metric.APPENDS_REFUSED_TOTAL, sink);
     sink.value(Metric.APPENDS_REFUSED_TOTAL, invalidBatches.doubleValue(), "invalid");
   }
 
