@@ -2,82 +2,140 @@ package io.floe.http;
 
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
-import io.floe.api.Caller;
-import io.floe.http.metrics.MetricsEndpoint;
-import io.floe.http.rest.Api;
-import io.floe.http.rest.ApiRequest;
-import io.floe.http.rest.ApiResponse;
-import io.floe.http.rest.Problem;
-import io.floe.http.v1.Routes;
-import io.helidon.http.HeaderNames;
-import io.helidon.webserver.WebServer;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
+import io.floe.api.spi.ListenException;
+import io.floe.http.listener.Listener;
 import java.io.IOException;
-import java.util.Locale;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.channels.ServerSocketChannel;
+import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// The HTTP listener of a process. It outlives the node, which is replaced when it rejoins.
+/// The HTTP side of a process. It outlives the node, which is replaced when it rejoins:
+///
+/// ```
+///   start ─▶ attach ─▶ drain ─▶ close
+///             ▲  ▼
+///            detach
+/// ```
+///
+/// If the listener is off, an attached node still answers the requests that other nodes forward.
 ///
 /// Thread-safety: any thread.
 public final class HttpServer implements AutoCloseable {
-  private final WebServer server;
-  private final String host;
-  private final MetricsEndpoint metrics = new MetricsEndpoint();
-  private volatile @Nullable Api api;
+  private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
+  private static final int BACKLOG = 512;
 
-  private HttpServer(HostPort address) {
-    this.host = address.host();
-    this.server =
-        WebServer.builder()
-            .host(address.host())
-            .port(address.port())
-            .shutdownHook(false)
-            .routing(routing -> routing.any(this::handle))
-            .build();
+  private final NodeEndpoints endpoints;
+  private final @Nullable HostPort address;
+  private final @Nullable CompletableFuture<Listener> listener;
+
+  private HttpServer(
+      NodeEndpoints endpoints,
+      @Nullable HostPort address,
+      @Nullable CompletableFuture<Listener> listener) {
+    this.endpoints = endpoints;
+    this.address = address;
+    this.listener = listener;
   }
 
-  public static HttpServer start(HostPort address) {
-    HttpServer http = new HttpServer(address);
-    http.server.start();
-    return http;
+  /// Binds the address. The listener starts in the background, so that it does not delay the node.
+  public static HttpServer start(HttpSettings settings) throws ListenException {
+    NodeEndpoints endpoints = new NodeEndpoints();
+    for (Iterator<HostPort> each = settings.addresses().iterator(); each.hasNext(); ) {
+      HostPort wanted = each.next();
+      try {
+        return listen(bind(wanted), wanted.host(), settings, endpoints);
+      } catch (IOException e) {
+        if (!each.hasNext()) {
+          throw new ListenException(
+              "--http HOST:PORT", "cannot listen for HTTP on " + wanted + ": " + e.getMessage(), e);
+        }
+      }
+    }
+    return new HttpServer(endpoints, null, null);
   }
 
-  public HostPort address() {
-    return new HostPort(host, server.port());
+  private static ServerSocketChannel bind(HostPort address) throws IOException {
+    ServerSocketChannel channel = ServerSocketChannel.open();
+    try {
+      channel.socket().setReuseAddress(true);
+      channel.socket().bind(new InetSocketAddress(address.host(), address.port()), BACKLOG);
+      return channel;
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
   }
 
-  /// Serves the API of this node from now on.
-  public void attach(LogService node) {
-    metrics.attach(node);
-    api = Api.serve(node, Routes.all());
+  private static HttpServer listen(
+      ServerSocketChannel channel, String host, HttpSettings settings, NodeEndpoints endpoints) {
+    ServerSocket socket = channel.socket();
+    HostPort address = new HostPort(host, socket.getLocalPort());
+    if (!socket.getInetAddress().isLoopbackAddress()) {
+      LOG.warn(
+          "The HTTP listener on {} has no authentication: whoever can connect to it can read and"
+              + " delete all data",
+          address);
+    }
+    CompletableFuture<Listener> listener =
+        CompletableFuture.supplyAsync(
+            () -> {
+              try {
+                return Listener.start(
+                    channel, settings.limits(), settings.allowedHosts(), endpoints);
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            },
+            task -> Thread.ofPlatform().daemon().name("floe-http-start").start(task));
+    return new HttpServer(endpoints, address, listener);
   }
 
-  private void handle(ServerRequest in, ServerResponse out) throws IOException {
-    String query = in.prologue().query().rawValue();
-    ApiRequest request =
-        new ApiRequest(
-            Caller.ANONYMOUS,
-            in.prologue().method().text(),
-            in.prologue().uriPath().rawPath() + (query.isEmpty() ? "" : "?" + query),
-            in.headers()
-                .contentType()
-                .map(type -> type.mediaType().text().toLowerCase(Locale.ROOT))
-                .orElse(""),
-            in.content().hasEntity() ? in.content().inputStream().readAllBytes() : new byte[0]);
-    Api serving = api;
-    ApiResponse response =
-        request.method().equals("GET") && request.target().equals("/metrics")
-            ? metrics.scrape(in.headers().value(HeaderNames.ACCEPT).orElse(""))
-            : serving == null
-                ? Problem.unavailable("the node is starting").response()
-                : serving.handle(request);
-    response.headers().forEach(out::header);
-    out.status(response.status()).send(response.body());
+  /// Where the listener is bound; null if it is off.
+  public @Nullable HostPort address() {
+    return address;
+  }
+
+  /// Serves this node from now on. Fails if the listener did not start.
+  ///
+  /// @param isMember whether the other nodes count this one as a member; must not block
+  public void attach(LogService node, BooleanSupplier isMember) {
+    if (listener == null) {
+      NodeEndpoints.serveOtherNodes(node);
+    } else {
+      node.metrics().register(listener.join());
+      endpoints.attach(node, isMember);
+    }
+  }
+
+  /// The node has ended, and another will be attached.
+  public void detach() {
+    endpoints.detach();
+  }
+
+  /// Prepares for the node's stop: `/readyz` and new API requests get 503, and the requests in
+  /// progress are answered. Takes half a second at most.
+  public void drain() {
+    endpoints.stop();
+    ifListening(Listener::finishRequests);
   }
 
   @Override
   public void close() {
-    server.stop();
+    endpoints.stop();
+    ifListening(Listener::close);
+  }
+
+  private void ifListening(Consumer<Listener> action) {
+    if (listener != null && listener.handle((_, failure) -> failure == null).join()) {
+      action.accept(listener.join());
+    }
   }
 }

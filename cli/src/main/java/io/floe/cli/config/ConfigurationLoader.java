@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import io.floe.actors.node.NodeConfig;
 import io.floe.cli.config.Setting.Source;
+import io.floe.http.HttpSettings;
 import io.floe.model.InvalidSettingsException;
 import io.floe.model.Spelling;
 import io.floe.server.Server;
@@ -271,6 +272,7 @@ final class ConfigurationLoader {
     mistakes.addAll(
         InvalidSettingsException.collect(
             () -> mistakes.addAll(Server.check(StartSettings.read(config)))));
+    mistakes.addAll(InvalidSettingsException.collect(() -> HttpSettings.of(config)));
     mistakes.addAll(StartSettings.portConflicts(config));
     return mistakes;
   }

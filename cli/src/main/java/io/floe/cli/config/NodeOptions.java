@@ -5,6 +5,7 @@ import io.floe.actors.node.HostPort;
 import io.floe.cli.config.Setting.Source;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Terminal;
+import io.floe.http.HttpSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -57,6 +58,14 @@ public final class NodeOptions {
               + " nodes, or 'off' (default: floe.native.listen, or a free port on the host of"
               + " --cluster).")
   @Nullable String nativeClients;
+
+  @Option(
+      names = "--http",
+      paramLabel = "HOST:PORT",
+      description =
+          "The HTTP listener, for the console, the admin API, metrics and probes, or 'off'"
+              + " (default: floe.http.listen, or 127.0.0.1:9640, or a free port if that is taken).")
+  @Nullable String http;
 
   @Option(
       names = "--cluster",
@@ -146,6 +155,7 @@ public final class NodeOptions {
     }
     add(all, "--walrus", StartSettings.WALRUS, walrus);
     add(all, "--native", StartSettings.NATIVE, nativeClients);
+    add(all, "--http", HttpSettings.LISTEN, http);
     add(all, "--cluster", StartSettings.CLUSTER, cluster);
     add(all, "--data", StartSettings.DATA, data);
     if (!seedLists.isEmpty()) {

@@ -3,6 +3,7 @@ package io.floe.cli.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import io.floe.actors.node.HostPort;
+import io.floe.http.HttpSettings;
 import io.floe.server.ServerSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ final class StartSettings {
         }
       }
       case KAFKA_HOST -> HostPort.requireHost(new HostPort(one.getString("it"), 0).host());
-      case NATIVE, WALRUS -> requireAddressOrOff(one.getString("it"));
+      case NATIVE, WALRUS, HttpSettings.LISTEN -> requireAddressOrOff(one.getString("it"));
       default -> {}
     }
   }
@@ -83,7 +84,7 @@ final class StartSettings {
     Map<String, HostPort> earlier = new LinkedHashMap<>();
     earlier.put(KAFKA_PORT, new HostPort(config.getString(KAFKA_HOST), config.getInt(KAFKA_PORT)));
     List<String> conflicts = new ArrayList<>();
-    for (String key : List.of(CLUSTER, NATIVE, WALRUS)) {
+    for (String key : List.of(CLUSTER, NATIVE, WALRUS, HttpSettings.LISTEN)) {
       if (OFF.contains(config.getString(key))) {
         continue;
       }

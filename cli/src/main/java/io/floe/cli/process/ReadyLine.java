@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param nativeClients `host:port` of the native listener, `native` in the line; null when that is
 ///   off
 /// @param advertised null in the line of a release that did not print it
+/// @param http `host:port` of the HTTP listener; null when that is off
 public record ReadyLine(
     int nodeId,
     String kafka,
@@ -29,7 +30,8 @@ public record ReadyLine(
     String io,
     @Nullable String walrus,
     @Nullable String nativeClients,
-    @Nullable Advertised advertised) {
+    @Nullable Advertised advertised,
+    @Nullable String http) {
 
   /// What the node tells others; the other addresses are those that it binds. The fields are flat
   /// and have names of their own, so that a script that searches the line for `"kafka"` finds one.
@@ -60,13 +62,19 @@ public record ReadyLine(
       String io,
       @Nullable String walrus,
       @Nullable String nativeClients) {
-    this(nodeId, kafka, cluster, data, dataDir, io, walrus, nativeClients, null);
+    this(nodeId, kafka, cluster, data, dataDir, io, walrus, nativeClients, null, null);
   }
 
   /// Of a node without other listeners.
   public ReadyLine(
       int nodeId, String kafka, String cluster, String data, String dataDir, String io) {
     this(nodeId, kafka, cluster, data, dataDir, io, null, null);
+  }
+
+  /// This line with the address of the HTTP listener, which belongs to the process.
+  public ReadyLine withHttp(@Nullable String address) {
+    return new ReadyLine(
+        nodeId, kafka, cluster, data, dataDir, io, walrus, nativeClients, advertised, address);
   }
 
   /// Whether a line claims to be one.
@@ -105,7 +113,8 @@ public record ReadyLine(
           field(fields, "io", line),
           fields.get("walrus"),
           fields.get("native"),
-          fields.containsKey("listeners") ? advertised(fields, line) : null);
+          fields.containsKey("listeners") ? advertised(fields, line) : null,
+          fields.get("http"));
     } catch (IOException | NumberFormatException e) {
       throw new IllegalArgumentException("READY line cannot be read: " + line, e);
     }
@@ -144,6 +153,9 @@ public record ReadyLine(
       }
       if (nativeClients != null) {
         json.writeStringField("native", nativeClients);
+      }
+      if (http != null) {
+        json.writeStringField("http", http);
       }
       if (advertised != null) {
         json.writeStringField("listeners", advertised.listeners());

@@ -2,6 +2,7 @@ package io.floe.cli.start;
 
 import io.floe.cli.logging.NodeLogging;
 import io.floe.cli.output.ExitCodes;
+import io.floe.http.HttpServer;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -13,17 +14,19 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: any thread.
 final class ProcessEnd {
   private final AtomicReference<@Nullable RunningNode> node = new AtomicReference<>();
+  private final HttpServer http;
   private final Duration stopLimit;
   private final NodeLogging logging;
   private volatile int exitCode = ExitCodes.OK;
 
-  private ProcessEnd(Duration stopLimit, NodeLogging logging) {
+  private ProcessEnd(HttpServer http, Duration stopLimit, NodeLogging logging) {
+    this.http = http;
     this.logging = logging;
     this.stopLimit = stopLimit;
   }
 
-  static ProcessEnd install(Duration stopLimit, NodeLogging logging) {
-    ProcessEnd end = new ProcessEnd(stopLimit, logging);
+  static ProcessEnd install(HttpServer http, Duration stopLimit, NodeLogging logging) {
+    ProcessEnd end = new ProcessEnd(http, stopLimit, logging);
     Runtime.getRuntime().addShutdownHook(new Thread(end::run, "floe-stop"));
     return end;
   }
@@ -36,23 +39,30 @@ final class ProcessEnd {
     exitCode = code;
   }
 
-  private void run() {
+  /// The probes are answered until the node has stopped.
+  private void close() {
+    http.drain();
     RunningNode running = node.get();
     if (running != null) {
-      Thread closing = Thread.ofPlatform().daemon().name("floe-close").start(running::close);
-      try {
-        if (!closing.join(stopLimit)) {
-          logging.fatal(
-              "the node did not stop within "
-                  + stopLimit.toSeconds()
-                  + " s and is cut short; nothing acknowledged is lost",
-              null);
-          exitCode = ExitCodes.FAILURE;
-        }
-      } catch (InterruptedException e) {
-        // Nobody interrupts a shutdown hook; if someone does, end now.
+      running.close();
+    }
+    http.close();
+  }
+
+  private void run() {
+    Thread closing = Thread.ofPlatform().daemon().name("floe-close").start(this::close);
+    try {
+      if (!closing.join(stopLimit)) {
+        logging.fatal(
+            "the node did not stop within "
+                + stopLimit.toSeconds()
+                + " s and is cut short; nothing acknowledged is lost",
+            null);
         exitCode = ExitCodes.FAILURE;
       }
+    } catch (InterruptedException e) {
+      // Nobody interrupts a shutdown hook; if someone does, end now.
+      exitCode = ExitCodes.FAILURE;
     }
     logging.flush();
     System.out.flush();

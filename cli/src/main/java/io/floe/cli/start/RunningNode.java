@@ -54,8 +54,7 @@ public final class RunningNode implements AutoCloseable {
     } catch (NodeStartException e) {
       throw new CommandFailure(String.valueOf(e.getMessage()), e);
     } catch (ListenException e) {
-      throw new CommandFailure(
-          "%s (choose another by %s)".formatted(e.getMessage(), e.setting()), e);
+      throw cannotListen(e);
     }
     try {
       return new RunningNode(server, readyLine(server));
@@ -76,7 +75,8 @@ public final class RunningNode implements AutoCloseable {
         node.ioName(),
         Objects.toString(server.listeners().walrus(), null),
         Objects.toString(server.listeners().nativeClients(), null),
-        advertised(server));
+        advertised(server),
+        null);
   }
 
   private static ReadyLine.Advertised advertised(Server server) {
@@ -105,6 +105,11 @@ public final class RunningNode implements AutoCloseable {
     } catch (IOException e) {
       throw cannotListen("--data", data, e);
     }
+  }
+
+  static CommandFailure cannotListen(ListenException e) {
+    return new CommandFailure(
+        "%s (choose another by %s)".formatted(e.getMessage(), e.setting()), e);
   }
 
   private static CommandFailure cannotListen(String option, HostPort address, IOException cause) {

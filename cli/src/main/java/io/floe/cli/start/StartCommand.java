@@ -2,6 +2,7 @@ package io.floe.cli.start;
 
 import io.floe.actors.node.NodeRejoinException;
 import io.floe.actors.node.NodeStartException;
+import io.floe.api.spi.ListenException;
 import io.floe.cli.config.NodeConfiguration;
 import io.floe.cli.config.NodeOptions;
 import io.floe.cli.logging.NodeLogging;
@@ -11,10 +12,13 @@ import io.floe.cli.output.ExitCodes;
 import io.floe.cli.output.OutputClosedException;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
+import io.floe.http.HttpServer;
+import io.floe.http.HttpSettings;
 import io.floe.server.ServerSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +37,7 @@ import picocli.CommandLine.Mixin;
       "  floe start",
       "  floe start --config /etc/floe/floe.conf",
       "  floe start --data-dir /var/lib/floe --kafka 0.0.0.0:9092",
+      "  floe start --http 127.0.0.1:8080",
       "  floe start --native 0.0.0.0:9094",
       "  floe start --kafka 127.0.0.1:0 --set floe.store.io=file_channel",
       "  floe start --log-format json",
@@ -42,8 +47,8 @@ import picocli.CommandLine.Mixin;
       "'floe config check' shows the result. A mistake in it gives exit code 2.",
       "",
       "The READY line on standard output holds a JSON object: nodeId, kafka, cluster,",
-      "data, dataDir, io (io_uring or file_channel), native unless that is off, and",
-      "walrus where that is on. These are bound addresses; listeners,",
+      "data, dataDir, io (io_uring or file_channel), native and http unless they are",
+      "off, and walrus where that is on. These are bound addresses; listeners,",
       "advertisedListeners, advertisedCluster, advertisedData and advertisedNative",
       "add the named and advertised ones. Logs go to standard error.",
       "SIGTERM and Ctrl-C stop the node cleanly with exit code 0, or 1 when that took",
@@ -90,21 +95,31 @@ public final class StartCommand implements Callable<Integer> {
   private int run(NodeConfiguration configuration, NodeLogging logging)
       throws InterruptedException {
     ServerSettings settings = configuration.server();
-    ProcessEnd end = ProcessEnd.install(STOP_LIMIT, logging);
+    HttpServer http = startHttp(settings);
+    ProcessEnd end = ProcessEnd.install(http, STOP_LIMIT, logging);
     try {
       RunningNode node = start(settings);
       logging.setNodeId(node.ready().nodeId());
       end.owns(node);
+      http.attach(node.node().log(), node.node()::isMember);
       node.awaitMembership(MEMBERSHIP_TIMEOUT);
       try (StandardOutput out = StandardOutput.open()) {
-        out.line(node.ready().format());
+        out.line(node.ready().withHttp(Objects.toString(http.address(), null)).format());
       }
-      int code = awaitEnd(node, end);
+      int code = awaitEnd(node, http, end);
       end.exitCode(code);
       return code;
     } catch (RuntimeException e) {
       end.exitCode(ExitCodes.FAILURE);
       throw e;
+    }
+  }
+
+  private static HttpServer startHttp(ServerSettings settings) {
+    try {
+      return HttpServer.start(HttpSettings.of(settings.config()));
+    } catch (ListenException e) {
+      throw RunningNode.cannotListen(e);
     }
   }
 
@@ -114,16 +129,19 @@ public final class StartCommand implements Callable<Integer> {
 
   /// A node that the cluster removed, after a long pause say, comes back in the same process, on
   /// the same ports.
-  private int awaitEnd(RunningNode first, ProcessEnd end) throws InterruptedException {
+  private int awaitEnd(RunningNode first, HttpServer http, ProcessEnd end)
+      throws InterruptedException {
     RunningNode node = first;
     while (true) {
       try {
         return node.awaitEnd();
       } catch (NodeRejoinException removed) {
         LOG.warn("{}: it starts again", removed.getMessage());
+        http.detach();
         node.close();
         node = start(first.restartSettings());
         end.owns(node);
+        http.attach(node.node().log(), node.node()::isMember);
         LOG.info("the node is back");
       }
     }

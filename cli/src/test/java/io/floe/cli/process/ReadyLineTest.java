@@ -38,6 +38,15 @@ final class ReadyLineTest {
   }
 
   @Test
+  void hasTheHttpAddressUnlessThatListenerIsOff() {
+    ReadyLine ready = new ReadyLine(7, "h:2", "h:1", "h:3", "/d", "io_uring");
+
+    assertThat(ready.withHttp(null).format()).doesNotContain("http");
+    assertThat(ready.withHttp("h:9640").format()).endsWith(",\"http\":\"h:9640\"}");
+    assertThat(ReadyLine.parse(ready.withHttp("h:9640").format()).http()).isEqualTo("h:9640");
+  }
+
+  @Test
   void tellsTheWalrusListenerOnlyWhenThereIsOne() {
     ReadyLine ready = new ReadyLine(7, "h:2", "h:1", "h:3", "/d", "io_uring", "h:9091", null);
 

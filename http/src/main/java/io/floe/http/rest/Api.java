@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,21 @@ public final class Api {
   /// Answers a client. Errors are responses.
   public ApiResponse handle(ApiRequest request) {
     return handle(request, false);
+  }
+
+  /// The template of the route that would answer a client's request; null if there is none.
+  public @Nullable String template(String method, String target) {
+    List<String> path;
+    try {
+      path = Target.parse(target).path();
+    } catch (Problem _) {
+      return null;
+    }
+    return routes.stream()
+        .filter(route -> route.method().equals(method) && route.match(path) != null)
+        .map(Route::template)
+        .findFirst()
+        .orElse(null);
   }
 
   private ApiResponse handleForwarded(ByteBuffer bytes) {

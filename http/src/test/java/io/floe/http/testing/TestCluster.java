@@ -13,6 +13,7 @@ import io.floe.api.Caller;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterView;
 import io.floe.http.HttpServer;
+import io.floe.http.HttpSettings;
 import io.floe.server.Server;
 import io.floe.server.ServerSettings;
 import java.io.IOException;
@@ -48,7 +49,8 @@ public final class TestCluster implements AutoCloseable {
 
   private TestCluster(int size, String settings) throws IOException {
     directory = Files.createTempDirectory("floe-http-test");
-    config = NodeConfig.of(ConfigFactory.parseString(settings));
+    config =
+        NodeConfig.of(ConfigFactory.parseString("floe.http.listen = \"127.0.0.1:0\"\n" + settings));
     seeds = FreePorts.addresses(size);
   }
 
@@ -96,8 +98,8 @@ public final class TestCluster implements AutoCloseable {
             config);
     try {
       Server server = Server.start(settings.withKafka(any));
-      HttpServer http = HttpServer.start(any);
-      http.attach(server.node().log());
+      HttpServer http = HttpServer.start(HttpSettings.of(config));
+      http.attach(server.node().log(), server.node()::isMember);
       nodes.put(id, new Node(server, http));
     } catch (NodeStartException | IOException e) {
       throw new IllegalStateException("node " + id + " did not start", e);
@@ -106,8 +108,9 @@ public final class TestCluster implements AutoCloseable {
 
   public void stop(int id) {
     Node node = nodes.remove(id);
-    node.http().close();
+    node.http().drain();
     node.server().close();
+    node.http().close();
   }
 
   /// The ids of the nodes that are not stopped.
@@ -117,6 +120,10 @@ public final class TestCluster implements AutoCloseable {
 
   public Client client(int id) {
     return new Client(nodes.get(id).http().address());
+  }
+
+  public HttpServer http(int id) {
+    return nodes.get(id).http();
   }
 
   public Server server(int id) {

@@ -1,0 +1,122 @@
+package io.floe.http;
+
+import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
+import io.floe.api.admin.PartitionName;
+import io.floe.api.admin.Reassignment;
+import io.floe.http.rest.Await;
+import io.floe.http.rest.Problem;
+import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.TopicRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// What a node that serves still lacks to be ready. Each condition has to hold only once, so the
+/// failure of another node cannot take this one out of service.
+///
+/// Thread-safety: any thread.
+final class Readiness implements AutoCloseable {
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  /// Successive checks that must find nothing. A leader calls a replica lagging after 3 s, and
+  /// reports that within another second.
+  private static final int CLEAN_CHECKS = 5;
+
+  private static final String UNCONFIRMED = "the node is confirming that its replicas keep up";
+
+  private final LogService node;
+  private final BooleanSupplier isMember;
+  private volatile boolean wasMember;
+  private volatile @Nullable String behind;
+  private volatile boolean isClosed;
+
+  private Readiness(LogService node, BooleanSupplier isMember) {
+    this.node = node;
+    this.isMember = isMember;
+  }
+
+  /// Checks the node in the background until it is ready.
+  static Readiness watch(LogService node, BooleanSupplier isMember) {
+    Readiness readiness = new Readiness(node, isMember);
+    if (node.log().metadata().nodes().size() > 1) {
+      readiness.behind = UNCONFIRMED;
+    }
+    Thread.ofVirtual().name("floe-readiness").start(readiness::awaitReady);
+    return readiness;
+  }
+
+  /// Empty if the node is ready. Does not block.
+  List<String> missing() {
+    List<String> missing = new ArrayList<>();
+    if (!hasJoined()) {
+      missing.add("the other nodes do not count this one as a member yet");
+    }
+    String lacking = behind;
+    if (lacking != null) {
+      missing.add(lacking);
+    }
+    return missing;
+  }
+
+  private boolean hasJoined() {
+    if (!wasMember && isMember.getAsBoolean()) {
+      wasMember = true;
+    }
+    return wasMember;
+  }
+
+  private void awaitReady() {
+    int clean = 0;
+    while (!isClosed && !missing().isEmpty()) {
+      if (behind != null) {
+        String found = check();
+        clean = found == null ? clean + 1 : 0;
+        behind = found == null && clean < CLEAN_CHECKS ? UNCONFIRMED : found;
+      }
+      try {
+        Thread.sleep(CHECK_INTERVAL);
+      } catch (InterruptedException _) {
+        return;
+      }
+    }
+  }
+
+  private @Nullable String check() {
+    try {
+      return CatchUp.missing(
+          node.log().nodeId(), Await.read(node.admin().health(Caller.NODE)), this::gaining);
+    } catch (Problem problem) {
+      return "the node cannot tell the state of its replicas: " + problem.getMessage();
+    }
+  }
+
+  /// Leaves out an operator's reassignments, which are listed even when they cannot proceed.
+  private Set<PartitionName> gaining() {
+    NodeId self = node.log().nodeId();
+    MetadataState metadata = node.log().metadata();
+    Set<PartitionName> names = new HashSet<>();
+    for (Reassignment each : Await.read(node.admin().reassignments(Caller.NODE))) {
+      TopicRecord topic = metadata.topic(each.partition().topic());
+      PartitionRecord partition = metadata.partition(each.partition());
+      if (each.adding().contains(self)
+          && topic != null
+          && partition != null
+          && !partition.assignment().isReassigning()) {
+        names.add(new PartitionName(topic.name(), partition.index()));
+      }
+    }
+    return names;
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+  }
+}

@@ -1,0 +1,239 @@
+package io.floe.http.listener;
+
+import io.floe.api.Caller;
+import io.floe.api.metrics.MetricSink;
+import io.floe.api.metrics.MetricSource;
+import io.floe.http.rest.ApiRequest;
+import io.floe.http.rest.ApiResponse;
+import io.floe.http.rest.Problem;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.handler.ErrorHandler;
+import org.eclipse.jetty.util.Callback;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Checks and admits requests, and passes them to their endpoints.
+///
+/// Probes are answered on Jetty's platform threads, which never block. Everything else runs on a
+/// virtual thread, so neither waiting nor computing handlers delay a probe.
+final class Dispatcher extends Handler.Abstract implements MetricSource {
+  private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
+
+  private final Endpoints endpoints;
+  private final Limits limits;
+  private final AllowedHosts hosts;
+  private final boolean isLoopback;
+  private final Connections connections;
+  private final RequestBodies bodies;
+  private final RequestCounts counts = new RequestCounts();
+  private final ConsoleFiles files = new ConsoleFiles();
+  private final Semaphore requests;
+  private final Semaphore scrapes = new Semaphore(Limits.SCRAPES_MAX);
+  private final Set<Exchange> inProgress = ConcurrentHashMap.newKeySet();
+
+  Dispatcher(
+      Endpoints endpoints,
+      Limits limits,
+      AllowedHosts hosts,
+      boolean isLoopback,
+      Connections connections) {
+    this.endpoints = endpoints;
+    this.limits = limits;
+    this.hosts = hosts;
+    this.isLoopback = isLoopback;
+    this.connections = connections;
+    this.bodies = new RequestBodies(limits);
+    this.requests = new Semaphore(limits.requestsMax());
+  }
+
+  private enum Area {
+    LIVENESS,
+    READINESS,
+    METRICS,
+    API,
+    CONSOLE;
+
+    static Area of(String path) {
+      return switch (path) {
+        case "/livez" -> LIVENESS;
+        case "/readyz" -> READINESS;
+        case "/metrics" -> METRICS;
+        default -> path.equals("/v1") || path.startsWith("/v1/") ? API : CONSOLE;
+      };
+    }
+  }
+
+  @Override
+  public boolean handle(Request request, Response response, Callback callback) {
+    String method = Exchange.method(request);
+    String path = Objects.toString(request.getHttpURI().getPath(), "");
+    Area area = Area.of(path);
+    String route =
+        switch (area) {
+          case API -> endpoints.routeName(method, path);
+          case CONSOLE -> method.equals("GET") ? "GET /" : "unknown";
+          case LIVENESS, READINESS, METRICS -> method.equals("GET") ? "GET " + path : "unknown";
+        };
+    Exchange exchange = new Exchange(request, response, callback, route, connections, counts);
+    try {
+      checkSender(area, method, request);
+      if (area == Area.API || exchange.isGet()) {
+        dispatch(area, path, request, exchange);
+      } else {
+        exchange.answer(
+            new Problem(
+                    405,
+                    "method-not-allowed",
+                    "only the API, under /v1, has other methods than GET and HEAD")
+                .response()
+                .withHeader("Allow", "GET, HEAD"));
+      }
+    } catch (Problem problem) {
+      exchange.answer(problem.response());
+    }
+    return true;
+  }
+
+  /// Probes reveal nothing, so a load balancer may use any name. So may Prometheus, unless the
+  /// listener is on loopback, where only DNS rebinding brings other names.
+  private void checkSender(Area area, String method, Request request) {
+    if (area == Area.LIVENESS || area == Area.READINESS) {
+      return;
+    }
+    if (area != Area.METRICS || isLoopback) {
+      hosts.check(Request.getServerName(request));
+    }
+    BrowserPolicy.requireSameOrigin(method, request.getHeaders());
+  }
+
+  private void dispatch(Area area, String path, Request request, Exchange exchange) {
+    switch (area) {
+      case LIVENESS -> exchange.answer(ApiResponse.ok(Map.of("status", "live")));
+      case READINESS -> exchange.answer(endpoints.readiness());
+      case METRICS -> {
+        String accept = Objects.toString(request.getHeaders().get(HttpHeader.ACCEPT), "");
+        admit(exchange, scrapes, () -> endpoints.metrics(accept));
+      }
+      case API -> admit(exchange, requests, () -> api(request));
+      case CONSOLE -> {
+        String cached = request.getHeaders().get(HttpHeader.IF_NONE_MATCH);
+        admit(exchange, requests, () -> files.get(path, cached));
+      }
+    }
+  }
+
+  private ApiResponse api(Request request) {
+    String method = Exchange.method(request);
+    String target = request.getHttpURI().getPathQuery();
+    String contentType = Objects.toString(request.getHeaders().get(HttpHeader.CONTENT_TYPE), "");
+    String mediaType = contentType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+    return bodies.withBody(
+        request,
+        body -> endpoints.api(new ApiRequest(Caller.ANONYMOUS, method, target, mediaType, body)));
+  }
+
+  /// The permit is held until the response is written, which bounds the memory of responses.
+  private void admit(Exchange exchange, Semaphore permits, Supplier<ApiResponse> handler) {
+    if (!permits.tryAcquire()) {
+      String detail =
+          permits.equals(scrapes)
+              ? Limits.SCRAPES_MAX + " scrapes are in progress; try again"
+              : "floe.http.requests-max (%d) requests are in progress; try again"
+                  .formatted(limits.requestsMax());
+      exchange.answer(Problem.unavailable(detail).response().withHeader("Retry-After", "1"));
+      return;
+    }
+    inProgress.add(exchange);
+    var _ =
+        exchange
+            .ended()
+            .thenRun(
+                () -> {
+                  inProgress.remove(exchange);
+                  permits.release();
+                });
+    Thread.ofVirtual().name("floe-http-request").start(() -> run(exchange, handler));
+  }
+
+  private static void run(Exchange exchange, Supplier<ApiResponse> handler) {
+    try {
+      exchange.answer(handler.get());
+    } catch (Problem problem) {
+      exchange.answer(problem.response());
+    } catch (RuntimeException e) {
+      LOG.atError().setCause(e).log("An HTTP request failed");
+    } finally {
+      // Also after an Error, which would otherwise keep the connection and its permit for ever.
+      if (!exchange.isAnswered()) {
+        exchange.answer(internalError().response());
+      }
+    }
+  }
+
+  private static Problem internalError() {
+    return new Problem(500, "internal-error", "the request failed; see the log of the node")
+        .with("outcome", "unknown");
+  }
+
+  /// Answers a request that Jetty could not parse, or whose handler threw.
+  boolean handleError(Request request, Response response, Callback callback) {
+    int status = response.getStatus();
+    Problem problem =
+        switch (status) {
+          case 414, 431 ->
+              new Problem(
+                      status,
+                      "headers-too-large",
+                      "the URL and headers are larger than floe.http.header-bytes-max (%d bytes)"
+                          .formatted(limits.headerBytesMax()))
+                  .with("limit", limits.headerBytesMax());
+          case 500 -> internalError();
+          default ->
+              new Problem(
+                  status,
+                  "malformed-request",
+                  "the request is not valid HTTP/1.1: "
+                      + Problem.quote(
+                          String.valueOf(request.getAttribute(ErrorHandler.ERROR_MESSAGE))));
+        };
+    new Exchange(request, response, callback, "unknown", connections, counts)
+        .answer(problem.response());
+    return true;
+  }
+
+  /// Waits for the requests in progress, and then answers those that are left in their handlers'
+  /// place. An interrupt would be simpler, but closes any file that the handler is reading.
+  void finishRequests(Duration timeout) {
+    var _ =
+        CompletableFuture.allOf(
+                inProgress.stream().map(Exchange::ended).toArray(CompletableFuture<?>[]::new))
+            .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
+            .join();
+    for (Exchange exchange : inProgress) {
+      String detail = "the node is stopping";
+      Problem problem =
+          exchange.isGet() ? Problem.unavailable(detail) : Problem.outcomeUnknown(detail);
+      exchange.answer(problem.response());
+    }
+  }
+
+  @Override
+  public void collect(MetricSink sink) {
+    counts.collect(sink);
+    bodies.collect(sink);
+    connections.collect(sink);
+  }
+}

@@ -1,0 +1,134 @@
+package io.floe.http.listener;
+
+import io.floe.http.rest.ApiResponse;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/// One request, from its headers until its response is written.
+///
+/// Thread-safety: any thread. The first answer counts, so a stop can answer for a handler.
+final class Exchange {
+  /// A smaller response fits one packet anyway.
+  private static final int COMPRESSED_BYTES_MIN = 1400;
+
+  private final Request request;
+  private final Response response;
+  private final Callback callback;
+  private final String method;
+  private final String route;
+  private final Connection connection;
+  private final Connections connections;
+  private final RequestCounts counts;
+  private final long startNanos = System.nanoTime();
+  private final AtomicBoolean isAnswered = new AtomicBoolean();
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+  /// @param route the request's name in metrics
+  Exchange(
+      Request request,
+      Response response,
+      Callback callback,
+      String route,
+      Connections connections,
+      RequestCounts counts) {
+    this.request = request;
+    this.response = response;
+    this.callback = callback;
+    this.method = method(request);
+    this.route = route;
+    this.connection = request.getConnectionMetaData().getConnection();
+    this.connections = connections;
+    this.counts = counts;
+    connections.handling(connection);
+  }
+
+  /// HEAD is answered as GET, and Jetty leaves out the body.
+  static String method(Request request) {
+    return request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
+  }
+
+  boolean isGet() {
+    return method.equals("GET");
+  }
+
+  boolean isAnswered() {
+    return isAnswered.get();
+  }
+
+  /// Completes when the response is written, or the client is gone.
+  CompletableFuture<?> ended() {
+    return ended;
+  }
+
+  /// Starts to write the response.
+  void answer(ApiResponse answer) {
+    if (isAnswered.getAndSet(true)) {
+      return;
+    }
+    counts.record(route, answer.status(), System.nanoTime() - startNanos);
+    try {
+      ByteBuffer body = ByteBuffer.wrap(prepare(answer));
+      connections.sending(connection);
+      response.write(true, body, Callback.from(this::end, callback));
+    } catch (RuntimeException e) {
+      end();
+      callback.failed(e);
+    }
+  }
+
+  /// Sets the status and headers, and returns the body as it is to be sent.
+  private byte[] prepare(ApiResponse answer) {
+    response.setStatus(answer.status());
+    HttpFields.Mutable headers = response.getHeaders();
+    BrowserPolicy.HEADERS.forEach(headers::put);
+    answer.headers().forEach(headers::put);
+    if (!request.consumeAvailable()) {
+      // The rest of a refused body may be endless.
+      headers.put(HttpHeader.CONNECTION, "close");
+    }
+    byte[] body = answer.body();
+    if (body.length >= COMPRESSED_BYTES_MIN) {
+      headers.add(HttpHeader.VARY, "Accept-Encoding");
+      if (request.getHeaders().getQualityCSV(HttpHeader.ACCEPT_ENCODING).contains("gzip")) {
+        headers.put(HttpHeader.CONTENT_ENCODING, "gzip");
+        return gzip(body);
+      }
+    }
+    return body;
+  }
+
+  private void end() {
+    connections.idle(connection);
+    ended.complete(true);
+  }
+
+  private static byte[] gzip(byte[] bytes) {
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    try (OutputStream out = new FastGzip(compressed)) {
+      out.write(bytes);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return compressed.toByteArray();
+  }
+
+  private static final class FastGzip extends GZIPOutputStream {
+    FastGzip(OutputStream out) throws IOException {
+      super(out, 8192);
+      def.setLevel(Deflater.BEST_SPEED);
+    }
+  }
+}
