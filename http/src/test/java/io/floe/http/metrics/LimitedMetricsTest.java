@@ -88,7 +88,9 @@ class LimitedMetricsTest {
       create("a" + i, 50);
     }
     Samples samples = limited.collect();
-    assertThat(series(samples, TOPIC_IN_RECORDS_TOTAL)).hasSize(1_001).containsEntry(OVERFLOW, 150.0);
+    assertThat(series(samples, TOPIC_IN_RECORDS_TOTAL))
+        .hasSize(1_001)
+        .containsEntry(OVERFLOW, 150.0);
     assertThat(series(samples, TOPIC_SIZE_BYTES)).hasSize(1_001).containsEntry(OVERFLOW, 30.0);
   }
 
@@ -229,7 +231,8 @@ class LimitedMetricsTest {
         .doesNotHaveDuplicates()
         .containsAll(plain)
         .doesNotContain(OVERFLOW, "")
-        .allSatisfy(label -> assertThat(label).hasSizeLessThan(256).doesNotContainPattern("\\p{Cc}"));
+        .allSatisfy(
+            label -> assertThat(label).hasSizeLessThan(256).doesNotContainPattern("\\p{Cc}"));
   }
 
   @Test

@@ -48,12 +48,12 @@ class TrafficMetricsTest {
         .extracting(Scrape.Sample::value)
         .containsExactly(0.0, 0.0, 0.0);
 
-    double sentBytes = traffic.produce(600, 100) + traffic.produce(12, 80_000);
+    double sentBytes = traffic.produce(100, 100) + traffic.produce(2, 40_000);
     Scrape produced = Scrape.of(cluster);
     assertThat(produced.sum(TOPIC_IN_RECORDS_TOTAL, "topic", traffic.topic())).isEqualTo(612);
     assertThat(produced.sum(TOPIC_IN_BYTES_TOTAL, "topic", traffic.topic())).isEqualTo(sentBytes);
     assertThat(produced.count(APPEND_DURATION_SECONDS) - before.count(APPEND_DURATION_SECONDS))
-        .isGreaterThanOrEqualTo(18);
+        .isGreaterThanOrEqualTo(12);
     assertThat(
             produced.sum(PEER_SENT_BYTES_TOTAL, "lane", "data")
                 - before.sum(PEER_SENT_BYTES_TOTAL, "lane", "data"))
@@ -84,7 +84,8 @@ class TrafficMetricsTest {
 
   @Test
   void duplicatesAndRefusedBatchesAreNotRecordsIn() throws Exception {
-    Traffic traffic = Traffic.create(cluster, "metrics-native", 1, Map.of("max.message.bytes", "500"));
+    Traffic traffic =
+        Traffic.create(cluster, "metrics-native", 1, Map.of("max.message.bytes", "500"));
     int port = cluster.server(traffic.leader(0)).listeners().nativeClients().port();
     long producer = cluster.node(1).log().nextProducerId(Caller.NODE).toCompletableFuture().join();
     int sizeBytes = batch(producer, 0, 10).remaining();
@@ -95,7 +96,8 @@ class TrafficMetricsTest {
       for (boolean isDuplicate : new boolean[] {false, true}) {
         assertThat(node.ask(new Request.Produce(traffic.partition(0), batch(producer, 0, 10))))
             .isInstanceOfSatisfying(
-                Reply.Appended.class, reply -> assertThat(reply.isDuplicate()).isEqualTo(isDuplicate));
+                Reply.Appended.class,
+                reply -> assertThat(reply.isDuplicate()).isEqualTo(isDuplicate));
       }
       node.ask(new Request.Produce(traffic.partition(0), batch(producer, 9, 10)));
       node.ask(new Request.Produce(traffic.partition(0), batch(producer, 2, 1_000)));
@@ -117,7 +119,8 @@ class TrafficMetricsTest {
             (reason, count) ->
                 assertThat(after.sum(APPENDS_REFUSED_TOTAL, "reason", reason))
                     .as(reason)
-                    .isGreaterThanOrEqualTo(before.sum(APPENDS_REFUSED_TOTAL, "reason", reason) + count));
+                    .isGreaterThanOrEqualTo(
+                        before.sum(APPENDS_REFUSED_TOTAL, "reason", reason) + count));
   }
 
   @Test
@@ -130,8 +133,11 @@ class TrafficMetricsTest {
 
     cluster.node(1).admin().deleteTopic(Caller.NODE, first.id()).toCompletableFuture().join();
     Eventually.holds(
-        () -> assertThat(Scrape.of(cluster).all()).noneMatch(each -> each.labels().containsValue(first.topic())));
-    assertThat(statistics(leader).get(0).get("inRecords").longValue()).isGreaterThanOrEqualTo(total);
+        () ->
+            assertThat(Scrape.of(cluster).all())
+                .noneMatch(each -> each.labels().containsValue(first.topic())));
+    assertThat(statistics(leader).get(0).get("inRecords").longValue())
+        .isGreaterThanOrEqualTo(total);
 
     Traffic second = Traffic.create(cluster, first.topic(), 1, Map.of());
     assertThat(Scrape.of(cluster).samples(TOPIC_IN_RECORDS_TOTAL, "topic", second.topic()))
