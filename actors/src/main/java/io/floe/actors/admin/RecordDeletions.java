@@ -8,13 +8,11 @@ import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.OpenFact;
 import io.floe.consensus.metadata.core.MetadataCommand.TrimItem;
-import io.floe.consensus.retention.RetentionPolicy;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,15 +94,11 @@ final class RecordDeletions {
           }
           if (log == null || topic == null) {
             results.put(id, new TrimResult.NotWriter());
-          } else if (TopicNames.isInternal(topic.name()) && !caller.equals(Caller.NODE)) {
-            results.put(id, new TrimResult.NotAllowed("topic " + topic.name() + " is internal"));
-          } else if (!TopicNames.isInternal(topic.name()) && !RetentionPolicy.isDeleting(topic)) {
-            // The cleanup policy does not bind the node, which knows what its own topics still
-            // need.
-            results.put(
-                id,
-                new TrimResult.NotAllowed(
-                    "cleanup.policy of topic " + topic.name() + " does not have delete"));
+            return;
+          }
+          TrimResult.NotAllowed refusal = TrimResult.NotAllowed.check(caller, topic);
+          if (refusal != null) {
+            results.put(id, refusal);
           } else {
             long highWatermark = log.highWatermark();
             if (offset > highWatermark || offset < Admin.HIGH_WATERMARK) {

@@ -1,5 +1,10 @@
 package io.floe.api.admin;
 
+import io.floe.api.Caller;
+import io.floe.model.metadata.TopicNames;
+import io.floe.model.metadata.TopicRecord;
+import org.jspecify.annotations.Nullable;
+
 /// The outcome of deleting the records below an offset.
 public sealed interface TrimResult {
 
@@ -13,7 +18,20 @@ public sealed interface TrimResult {
   record NotWriter() implements TrimResult {}
 
   /// The topic is internal, or its `cleanup.policy` does not allow deletion.
-  record NotAllowed(String message) implements TrimResult {}
+  record NotAllowed(String message) implements TrimResult {
+    /// Why this caller may not delete records of the topic, or null if it may.
+    public static @Nullable NotAllowed check(Caller caller, TopicRecord topic) {
+      if (TopicNames.isInternal(topic.name())) {
+        // The cleanup policy does not bind the node, which knows what its own topics still need.
+        return caller.equals(Caller.NODE)
+            ? null
+            : new NotAllowed("topic " + topic.name() + " is internal");
+      }
+      return topic.allowsDeletion()
+          ? null
+          : new NotAllowed("cleanup.policy of topic " + topic.name() + " does not have delete");
+    }
+  }
 
   /// It did not happen, or nobody knows whether it did; asking again does no harm.
   record Failed(String message) implements TrimResult {}

@@ -2,7 +2,6 @@ package io.floe.consensus.retention;
 
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
-import java.util.List;
 
 /// How long a topic's records are kept, by Kafka's settings.
 ///
@@ -13,18 +12,11 @@ import java.util.List;
 public record RetentionPolicy(boolean isDeleting, long keptMillis, long keptBytes) {
   static final long FOR_EVER = -1;
 
-  private static final String DELETE = "delete";
-
   public static RetentionPolicy of(TopicRecord topic) {
     return new RetentionPolicy(
-        isDeleting(topic),
+        topic.allowsDeletion(),
         topic.number(TopicConfigs.RETENTION_MS),
         Math.max(FOR_EVER, topic.number(TopicConfigs.RETENTION_BYTES)));
-  }
-
-  /// Whether records of a topic may be deleted at all: its `cleanup.policy` has `delete`.
-  public static boolean isDeleting(TopicRecord topic) {
-    return List.of(topic.config(TopicConfigs.CLEANUP_POLICY).split(",", -1)).contains(DELETE);
   }
 
   boolean isByTime() {

@@ -2,6 +2,7 @@ package io.floe.http.v1;
 
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Route;
+import io.floe.http.v1.records.RecordRoutes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -18,6 +19,7 @@ public final class Routes {
     List<Route> routes = new ArrayList<>();
     routes.add(Route.of("GET", "/v1/openapi.yaml", _ -> openApi()));
     routes.addAll(StatisticsRoutes.all());
+    routes.addAll(RecordRoutes.all());
     return routes;
   }
 

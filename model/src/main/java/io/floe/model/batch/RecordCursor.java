@@ -220,7 +220,7 @@ public final class RecordCursor {
   }
 
   /// Bytes of the record, without its length field.
-  int recordSize() {
+  public int recordSize() {
     return recordSize;
   }
 
@@ -286,21 +286,43 @@ public final class RecordCursor {
     if (headerCount == 0) {
       return List.of();
     }
+    List<RecordHeader> headers = new ArrayList<>(headerCount);
+    visitHeaders(
+        (key, value) -> {
+          byte[] name = new byte[key.remaining()];
+          key.get(name);
+          return headers.add(new RecordHeader(new String(name, StandardCharsets.UTF_8), value));
+        });
+    return headers;
+  }
+
+  /// Receives the bytes of headers.
+  @FunctionalInterface
+  public interface HeaderVisitor {
+    /// Says whether to continue.
+    boolean visit(ByteBuffer key, @Nullable ByteBuffer value);
+  }
+
+  /// Visits the headers in order, and returns false if the visitor has stopped. Unlike
+  /// [#headers()], it keeps keys that are not UTF-8, and builds no list.
+  public boolean visitHeaders(HeaderVisitor visitor) {
     int resume = at;
     at = headersStart;
-    List<RecordHeader> headers = new ArrayList<>(headerCount);
-    for (int i = 0; i < headerCount; i++) {
-      int keyLength = varint("header key length", recordEnd);
-      byte[] key = new byte[keyLength];
-      buffer.get(at, key);
-      at += keyLength;
-      int valueLength = varint("header value length", recordEnd);
-      headers.add(
-          new RecordHeader(new String(key, StandardCharsets.UTF_8), slice(at, valueLength)));
-      at += Math.max(0, valueLength);
+    try {
+      for (int i = 0; i < headerCount; i++) {
+        int keyLength = varint("header key length", recordEnd);
+        ByteBuffer key = buffer.slice(at, keyLength);
+        at += keyLength;
+        int valueLength = varint("header value length", recordEnd);
+        if (!visitor.visit(key, slice(at, valueLength))) {
+          return false;
+        }
+        at += Math.max(0, valueLength);
+      }
+      return true;
+    } finally {
+      at = resume;
     }
-    at = resume;
-    return headers;
   }
 
   private void skipHeader() {

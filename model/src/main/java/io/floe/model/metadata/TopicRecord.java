@@ -1,6 +1,7 @@
 package io.floe.model.metadata;
 
 import io.floe.model.TopicId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.PVector;
@@ -41,6 +42,11 @@ public record TopicRecord(
   /// Bytes of the largest batch that it takes.
   public int batchBytesMax() {
     return (int) Math.min(number(TopicConfigs.MAX_MESSAGE_BYTES), TopicConfigs.BATCH_BYTES_MAX);
+  }
+
+  /// Whether records may be deleted at all: its `cleanup.policy` has `delete`.
+  public boolean allowsDeletion() {
+    return List.of(config(TopicConfigs.CLEANUP_POLICY).split(",", -1)).contains("delete");
   }
 
   /// Whether a record is acknowledged when the ack quorum has written it, and synced later.

@@ -17,6 +17,7 @@ import io.floe.client.internal.connection.TopicInfo;
 import io.floe.client.internal.connection.TopicsSnapshot;
 import io.floe.model.Exhaustive;
 import io.floe.model.PartitionId;
+import io.floe.model.Partitioner;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.RecordHeader;

@@ -1,4 +1,4 @@
-package io.floe.client.internal.producer;
+package io.floe.model;
 
 /// Chooses partitions as Kafka's own producers do by default, so that records with one key land
 /// together whoever writes them.

@@ -1,0 +1,267 @@
+package io.floe.http.v1.records;
+
+import io.floe.api.log.PartitionLog;
+import io.floe.http.rest.Await;
+import io.floe.http.rest.Call;
+import io.floe.http.rest.PeerOperation;
+import io.floe.http.rest.Problem;
+import io.floe.model.batch.Compression;
+import io.floe.model.batch.RecordCursor;
+import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.PartitionRecord;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// A leader's part of a read: it scans its partitions and returns only records that may be among
+/// those of the response.
+///
+/// Thread-safety: one thread.
+final class LeaderRead {
+  static final PeerOperation<Request, Response> OPERATION =
+      new PeerOperation<>("read", Request.class, Response.class, LeaderRead::answer);
+
+  static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+  /// A search is expected to run out of time, and its client shows progress.
+  private static final Duration SEARCH_TIME = Duration.ofSeconds(1);
+
+  private static final Duration READ_TIME = Duration.ofSeconds(10);
+  private static final int SKIPPED_MAX = 1_000;
+
+  /// The offsets that a backward read tries first. It quadruples them while it needs more.
+  private static final int WINDOW_MIN = 8;
+
+  private final ReadOptions options;
+  private final @Nullable TextSearch search;
+  private final Selection selection;
+  private final long deadlineNanos;
+  private long scannedBytes;
+  private int skippedCount;
+
+  /// The rank of the record that was offered last.
+  private long rank;
+
+  record Request(UUID topic, Map<Integer, Start> starts, ReadOptions options) {}
+
+  record Response(List<Result> partitions) {}
+
+  /// What was read from one partition.
+  record Result(
+      int partition,
+      @Nullable String failure,
+      long logStartOffset,
+      long highWatermark,
+      long nextOffset,
+      long scannedRecords,
+      long scannedBytes,
+      List<RecordCopy> records,
+      List<Skipped> skipped)
+      implements Leaders.Answer {
+
+    static Result failed(int partition, Problem cause) {
+      return new Result(partition, cause.getMessage(), 0, 0, 0, 0, 0, List.of(), List.of());
+    }
+
+    /// This result, reduced to what the selection has kept.
+    Result within(Selection selection, List<RecordCopy> kept) {
+      long next = selection.nextOffset(partition, nextOffset);
+      return new Result(
+          partition,
+          failure,
+          logStartOffset,
+          highWatermark,
+          next,
+          scannedRecords,
+          scannedBytes,
+          kept,
+          Skipped.before(next, skipped));
+    }
+  }
+
+  /// A partition with the offsets between which it is read.
+  record Range(PartitionLog log, long from, long end) {}
+
+  private LeaderRead(ReadOptions options, Duration time) {
+    this.options = options;
+    this.search = options.search() == null ? null : new TextSearch(options.search());
+    this.selection = new Selection(options);
+    this.deadlineNanos = System.nanoTime() + time.toNanos();
+  }
+
+  private static Response answer(Call call, Request request) {
+    List<Range> ranges = new ArrayList<>();
+    List<Result> results = new ArrayList<>();
+    request
+        .starts()
+        .forEach(
+            (partition, start) -> {
+              PartitionLog log = Leaders.local(call, request.topic(), partition);
+              PartitionRecord record = log == null ? null : call.metadata().partition(log.id());
+              if (log != null && record != null) {
+                try {
+                  ranges.add(range(log, record.gaps(), start, request.options()));
+                } catch (Problem problem) {
+                  results.add(Result.failed(partition, problem));
+                }
+              }
+            });
+    results.addAll(read(ranges, request.options()));
+    return new Response(results);
+  }
+
+  static Range range(PartitionLog log, List<ForcedGap> gaps, Start start, ReadOptions options) {
+    long logStart = log.logStartOffset();
+    long end = log.highWatermark();
+    if (options.isBackward()) {
+      long from = end - options.limit();
+      for (ForcedGap gap : gaps.reversed()) {
+        if (gap.toOffset() > from && gap.fromOffset() < end) {
+          from -= Math.min(end, gap.toOffset()) - gap.fromOffset();
+        }
+      }
+      return new Range(log, Math.max(logStart, from), end);
+    }
+    long from =
+        switch (start.kind()) {
+          case EARLIEST -> logStart;
+          case LATEST -> end;
+          case OFFSET -> start.value();
+          case TIMESTAMP ->
+              Await.read(log.firstAtOrAfter(start.value()))
+                  .map(PartitionLog.RecordPosition::offset)
+                  .orElse(end);
+        };
+    return new Range(log, from, log.highWatermark());
+  }
+
+  static List<Result> read(List<Range> ranges, ReadOptions options) {
+    LeaderRead read = new LeaderRead(options, options.search() == null ? READ_TIME : SEARCH_TIME);
+    // With a fixed order, a busy partition could use up the limits of every request.
+    List<Range> shuffled = new ArrayList<>(ranges);
+    Collections.shuffle(shuffled);
+    List<Result> results = new ArrayList<>();
+    for (Range range : shuffled) {
+      try {
+        results.add(read.read(range, results.isEmpty()));
+      } catch (Problem problem) {
+        results.add(Result.failed(range.log().id().index(), problem));
+      }
+    }
+    Map<Integer, List<RecordCopy>> kept =
+        read.selection.records().stream().collect(Collectors.groupingBy(RecordCopy::partition));
+    return results.stream()
+        .map(each -> each.within(read.selection, kept.getOrDefault(each.partition(), List.of())))
+        .toList();
+  }
+
+  private Result read(Range range, boolean isFirst) {
+    PartitionScanner scanner =
+        new PartitionScanner(
+            range.log(),
+            deadlineNanos,
+            options.scanBytes() - scannedBytes,
+            SKIPPED_MAX - skippedCount);
+    long next;
+    if (options.isBackward()) {
+      readBackward(scanner, range);
+      next = range.end();
+    } else {
+      next = isFirst || isWithinLimits() ? readForward(scanner, range) : range.from();
+    }
+    scannedBytes += scanner.scannedBytes();
+    skippedCount += scanner.skipped().size();
+    return new Result(
+        range.log().id().index(),
+        null,
+        range.log().logStartOffset(),
+        range.end(),
+        next,
+        scanner.scannedRecords(),
+        scanner.scannedBytes(),
+        List.of(),
+        scanner.skipped());
+  }
+
+  private boolean isWithinLimits() {
+    return scannedBytes < options.scanBytes()
+        && skippedCount < SKIPPED_MAX
+        && System.nanoTime() - deadlineNanos < 0;
+  }
+
+  private long readForward(PartitionScanner scanner, Range range) {
+    int partition = range.log().id().index();
+    rank = Long.MIN_VALUE;
+    try {
+      scanner.scan(
+          range.from(),
+          range.end(),
+          (record, compression) -> {
+            if (search != null && !search.matches(record)) {
+              return true;
+            }
+            rank = Math.max(rank, record.timestamp());
+            return selection.offer(
+                RecordCopy.of(partition, record, compression, options).withRank(rank));
+          });
+    } catch (Problem problem) {
+      // The records before the fault are returned, and the next request reports it.
+      if (scanner.nextOffset() == range.from()) {
+        throw problem;
+      }
+    }
+    return scanner.nextOffset();
+  }
+
+  /// A log can only be scanned forward, so this scans growing windows from the end.
+  private void readBackward(PartitionScanner scanner, Range range) {
+    rank = Long.MAX_VALUE;
+    long end = range.end();
+    for (long size = WINDOW_MIN; end > range.from(); size *= 4) {
+      long from = Math.max(range.from(), end - size);
+      Window window = new Window(range.log().id().index());
+      if (isWithinLimits()) {
+        scanner.scan(from, end, window);
+      }
+      if (scanner.nextOffset() < end || !isWithinLimits()) {
+        throw Problem.unavailable("its last records were not read in time");
+      }
+      for (RecordCopy record : window.records.reversed()) {
+        rank = Math.min(rank, record.timestamp());
+        if (!selection.offer(record.withRank(rank))) {
+          return;
+        }
+      }
+      end = from;
+    }
+  }
+
+  /// The last records of a scan: those that fit in a response, and the one before them, at which
+  /// the selection ends.
+  private final class Window implements PartitionScanner.Visitor {
+    private final int partition;
+    private final Deque<RecordCopy> records = new ArrayDeque<>();
+    private long weightBytes;
+
+    Window(int partition) {
+      this.partition = partition;
+    }
+
+    @Override
+    public boolean visit(RecordCursor record, Compression compression) {
+      records.add(RecordCopy.of(partition, record, compression, options));
+      weightBytes += records.getLast().weightBytes();
+      while (weightBytes - records.getFirst().weightBytes() > options.maxBytes()) {
+        weightBytes -= records.removeFirst().weightBytes();
+      }
+      return true;
+    }
+  }
+}

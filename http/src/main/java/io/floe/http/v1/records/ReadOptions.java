@@ -1,0 +1,92 @@
+package io.floe.http.v1.records;
+
+import io.floe.http.rest.Call;
+import io.floe.http.rest.Problem;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Which records a read returns, and its limits.
+///
+/// @param isBackward whether it returns the records before the end, not those after the start
+/// @param scanBytes a limit for searches only
+record ReadOptions(
+    boolean isBackward,
+    int limit,
+    int maxBytes,
+    int truncateBytes,
+    @Nullable String search,
+    long scanBytes) {
+
+  /// Records travel between nodes in base64, so a response stays below half of the transport's
+  /// message limit.
+  private static final int BYTES_MAX = 4 << 20;
+
+  /// More than the largest record that a topic accepts by default.
+  private static final int BYTES_DEFAULT = 2 << 20;
+
+  private static final int BYTES_MIN = 1_024;
+  private static final int LIMIT_DEFAULT = 100;
+  private static final int LIMIT_MAX = 1_000;
+  private static final int SEARCH_CHARS_MAX = 256;
+  private static final long SCAN_BYTES_DEFAULT = 64 << 20;
+  private static final long SCAN_BYTES_MAX = 1 << 30;
+
+  /// The query parameters that all reads have, and these.
+  static String[] parameters(String... more) {
+    return Stream.concat(
+            Stream.of(
+                "from",
+                "last",
+                "timestamp",
+                "limit",
+                "maxBytes",
+                "truncateBytes",
+                "waitMillis",
+                "search",
+                "scanBytes"),
+            Stream.of(more))
+        .toArray(String[]::new);
+  }
+
+  static ReadOptions of(Call call) {
+    requireAtMostOne(call, "from", "last", "timestamp", "cursor");
+    requireAtMostOne(call, "cursor", "partitions");
+    requireAtMostOne(call, "last", "limit");
+    requireAtMostOne(call, "last", "search");
+    String search = call.query("search");
+    if (search == null && call.query("scanBytes") != null) {
+      throw Problem.invalid("scanBytes", "applies only with search");
+    }
+    if (search != null
+        && (search.isEmpty() || search.codePointCount(0, search.length()) > SEARCH_CHARS_MAX)) {
+      throw Problem.invalid("search", "must have 1 to " + SEARCH_CHARS_MAX + " characters")
+          .with("limit", SEARCH_CHARS_MAX);
+    }
+    boolean isBackward = call.query("last") != null;
+    return new ReadOptions(
+        isBackward,
+        (int) call.queryNumber(isBackward ? "last" : "limit", 1, LIMIT_MAX, LIMIT_DEFAULT),
+        (int) call.queryNumber("maxBytes", BYTES_MIN, BYTES_MAX, BYTES_DEFAULT),
+        (int) call.queryNumber("truncateBytes", 0, BYTES_MAX, BYTES_MAX),
+        search,
+        search == null
+            ? Long.MAX_VALUE
+            : call.queryNumber("scanBytes", 1, SCAN_BYTES_MAX, SCAN_BYTES_DEFAULT));
+  }
+
+  ReadOptions forward() {
+    return new ReadOptions(false, limit, maxBytes, truncateBytes, search, scanBytes);
+  }
+
+  ReadOptions withScanBytes(long bytes) {
+    return new ReadOptions(isBackward, limit, maxBytes, truncateBytes, search, bytes);
+  }
+
+  private static void requireAtMostOne(Call call, String... names) {
+    List<String> given = Stream.of(names).filter(name -> call.query(name) != null).toList();
+    if (given.size() > 1) {
+      throw Problem.invalid(given.get(1), "cannot be combined with " + given.get(0));
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package io.floe.http.v1.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.api.log.LogRead;
+import io.floe.http.rest.Json;
+import io.floe.model.batch.BatchBuilder;
+import io.floe.model.batch.BatchReader;
+import io.floe.model.batch.Compression;
+import io.floe.model.batch.RecordHeader;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class LeaderReadTest {
+  private static ReadOptions options(boolean isBackward, int limit, int maxBytes) {
+    return new ReadOptions(isBackward, limit, maxBytes, maxBytes, null, Long.MAX_VALUE);
+  }
+
+  private static LeaderRead.Result read(StoredBatches log, Start start, ReadOptions options) {
+    return LeaderRead.read(List.of(log.range(start, options)), options).getFirst();
+  }
+
+  private static List<String> skipped(LeaderRead.Result result) {
+    return result.skipped().stream()
+        .map(range -> range.reason() + " " + range.fromOffset() + "-" + range.toOffset())
+        .toList();
+  }
+
+  @Test
+  void reportsGapsAndDamageAndReadsOn() {
+    StoredBatches log = new StoredBatches(0);
+    log.append(1, 1);
+    ByteBuffer flipped = log.append(1, 2, 3);
+    flipped.put(flipped.limit() - 2, (byte) 1);
+    log.append(1, 4);
+    log.gap(1_000_000);
+    log.append(1, 5);
+    log.fault(next -> new LogRead.Damaged(next, "bad block"));
+    log.append(1, 6);
+    log.gap(10);
+    for (boolean isBackward : List.of(false, true)) {
+      LeaderRead.Result result = read(log, Start.EARLIEST, options(isBackward, 10, 1024));
+      assertThat(result.records())
+          .extracting(RecordCopy::timestamp)
+          .containsExactly(1L, 4L, 5L, 6L);
+      assertThat(skipped(result))
+          .containsExactly(
+              "damaged 1-3", "gap 4-1000004", "damaged 1000005-1000006", "gap 1000007-1000017");
+      assertThat(result.nextOffset()).isEqualTo(1_000_017);
+    }
+    assertThat(skipped(read(log, Start.EARLIEST, options(false, 1, 1024)))).isEmpty();
+    assertThat(skipped(read(log, Start.offset(2_000_000), options(false, 1, 1024))))
+        .containsExactly("lost 1000017-2000000");
+  }
+
+  @Test
+  void returnsTheRecordsBeforeAFailureAndThenTheFailure() {
+    StoredBatches log = new StoredBatches(0);
+    log.append(1, 1, 2);
+    log.fault(_ -> new LogRead.Failed("no replica answers"));
+    ReadOptions options = options(false, 10, 1024);
+    assertThat(read(log, Start.EARLIEST, options).nextOffset()).isEqualTo(2);
+    assertThat(read(log, Start.offset(2), options).failure()).isEqualTo("no replica answers");
+  }
+
+  @Test
+  @Tag("full")
+  void skipsABatchThatDecompressesBeyondTheLimit() {
+    StoredBatches log = new StoredBatches(0);
+    ByteBuffer zeros = ByteBuffer.allocate(BatchReader.DECOMPRESSED_BYTES_MAX);
+    log.append(new BatchBuilder(Compression.ZSTD, Integer.MAX_VALUE).append(1, null, zeros));
+    log.append(1, 2);
+    LeaderRead.Result result = read(log, Start.EARLIEST, options(false, 10, 1024));
+    assertThat(skipped(result)).containsExactly("damaged 0-1");
+    assertThat(result.records()).hasSize(1);
+  }
+
+  @Test
+  void boundsARecordWithManyEmptyHeaders() {
+    StoredBatches log = new StoredBatches(0);
+    List<RecordHeader> headers =
+        Collections.nCopies(10_000, new RecordHeader("", ByteBuffer.allocate(0)));
+    log.append(
+        new BatchBuilder(Compression.NONE, Integer.MAX_VALUE).append(1, null, null, headers));
+    LeaderRead.Result result = read(log, Start.EARLIEST, options(false, 10, 16_384));
+    assertThat(result.records().getFirst().headerCount()).isEqualTo(10_000);
+    assertThat(Json.write(result).length).isLessThan(2 * 16_384);
+  }
+
+  @Test
+  void keepsTheNewestRecordsThatFit() {
+    StoredBatches log = new StoredBatches(0);
+    log.append(500, LongStream.range(0, 50).toArray());
+    assertThat(read(log, Start.LATEST, options(true, 40, 1024)).records())
+        .extracting(RecordCopy::offset)
+        .containsExactly(48L, 49L);
+  }
+
+  @Test
+  void pagesThroughEveryRecordOnceWhateverTheTimestamps() {
+    long seed = Long.getLong("floe.seed", System.nanoTime());
+    Random random = new Random(seed);
+    List<StoredBatches> logs = IntStream.range(0, 5).mapToObj(StoredBatches::new).toList();
+    for (int i = 0; i < 100; i++) {
+      logs.get(i % 5).append(random.nextInt(700), random.longs(3, 0, 20).toArray());
+    }
+    long[] next = new long[logs.size()];
+    while (LongStream.of(next).sum() < 300) {
+      ReadOptions options = options(false, 1 + random.nextInt(12), 1024 + random.nextInt(3_000));
+      List<LeaderRead.Result> results =
+          LeaderRead.read(
+              IntStream.range(0, 5)
+                  .mapToObj(each -> logs.get(each).range(Start.offset(next[each]), options))
+                  .toList(),
+              options);
+      List<RecordCopy> page = results.stream().flatMap(each -> each.records().stream()).toList();
+      assertThat(page).as("-Dfloe.seed=" + seed).hasSizeBetween(1, options.limit());
+      assertThat(page.stream().mapToInt(each -> each.value().bytes().length).sum())
+          .as("-Dfloe.seed=" + seed)
+          .isLessThanOrEqualTo(options.maxBytes());
+      for (LeaderRead.Result result : results) {
+        assertThat(result.records().stream().map(RecordCopy::offset).toList())
+            .as("-Dfloe.seed=" + seed)
+            .isEqualTo(
+                LongStream.range(next[result.partition()], result.nextOffset()).boxed().toList());
+        next[result.partition()] = result.nextOffset();
+      }
+    }
+  }
+
+  @Test
+  void searchesAsStringContainsDoes() {
+    List<String> words =
+        IntStream.range(2, 256).mapToObj(n -> Integer.toBinaryString(n).substring(1)).toList();
+    for (String pattern : words.subList(0, 62)) {
+      TextSearch search = new TextSearch(pattern);
+      assertThat(words)
+          .allMatch(word -> search.isIn(UTF_8.encode(word)) == word.contains(pattern), pattern);
+    }
+  }
+}
