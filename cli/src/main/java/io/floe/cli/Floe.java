@@ -1,5 +1,6 @@
 package io.floe.cli;
 
+import io.floe.cli.debug.DebugCommand;
 import io.floe.actors.node.HostPort;
 import io.floe.adminclient.RemoteException;
 import io.floe.cli.cluster.ClusterCommand;
@@ -53,6 +54,7 @@ import picocli.CommandLine.Spec;
       ClusterCommand.class,
       MetadataCommands.class,
       DoctorCommand.class,
+      DebugCommand.class,
       SegmentCommand.class,
       GroupCommand.class,
       ProduceCommand.class,

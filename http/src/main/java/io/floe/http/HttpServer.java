@@ -1,5 +1,6 @@
 package io.floe.http;
 
+import io.floe.http.diagnostics.Diagnostics;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.api.spi.ListenException;
@@ -46,8 +47,8 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /// Binds the address. The listener starts in the background, so that it does not delay the node.
-  public static HttpServer start(HttpSettings settings) throws ListenException {
-    NodeEndpoints endpoints = new NodeEndpoints();
+  public static HttpServer start(HttpSettings settings, Diagnostics diagnostics) throws ListenException {
+    NodeEndpoints endpoints = new NodeEndpoints(diagnostics);
     for (Iterator<HostPort> each = settings.addresses().iterator(); each.hasNext(); ) {
       HostPort wanted = each.next();
       try {
@@ -108,7 +109,7 @@ public final class HttpServer implements AutoCloseable {
   /// @param isMember whether the other nodes count this one as a member; must not block
   public void attach(LogService node, BooleanSupplier isMember) {
     if (listener == null) {
-      NodeEndpoints.serveOtherNodes(node);
+      endpoints.serveOtherNodes(node);
     } else {
       node.metrics().register(listener.join());
       endpoints.attach(node, isMember);

@@ -1,5 +1,8 @@
 package io.floe.http;
 
+import io.floe.http.diagnostics.Diagnostics;
+import io.floe.http.rest.Route;
+import io.floe.http.v1.DiagnosticsRoutes;
 import io.floe.actors.log.LogService;
 import io.floe.http.listener.Endpoints;
 import io.floe.http.metrics.MetricsEndpoint;
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: any thread.
 final class NodeEndpoints implements Endpoints {
   private final MetricsEndpoint metrics = new MetricsEndpoint();
+  private final Diagnostics diagnostics;
   private volatile @Nullable Attached attached;
   private volatile boolean isStopping;
 
@@ -26,13 +30,21 @@ final class NodeEndpoints implements Endpoints {
 
   private record Attached(Api api, Readiness readiness) {}
 
+  NodeEndpoints(Diagnostics diagnostics) {
+    this.diagnostics = diagnostics;
+  }
+
   /// Starts to answer the requests that other nodes forward.
-  static Api serveOtherNodes(LogService node) {
-    return Api.serve(node, Routes.all());
+  Api serveOtherNodes(LogService node) {
+    metrics.attach(node);
+    return Api.serve(node, Routes.all(diagnosticsRoutes()));
+  }
+
+  private List<Route> diagnosticsRoutes() {
+    return DiagnosticsRoutes.of(diagnostics, () -> metrics.scrape(""));
   }
 
   synchronized void attach(LogService node, BooleanSupplier isMember) {
-    metrics.attach(node);
     if (!isStopping) {
       attached = new Attached(serveOtherNodes(node), Readiness.watch(node, isMember));
     }
@@ -75,7 +87,13 @@ final class NodeEndpoints implements Endpoints {
   @Override
   public ApiResponse api(ApiRequest request) {
     Attached node = attached;
-    return node == null ? Problem.unavailable(absence).response() : node.api().handle(request);
+    if (node != null) {
+      return node.api().handle(request);
+    }
+    Api process = Api.withoutNode(absence, diagnosticsRoutes());
+    return process.template(request.method(), request.target()) == null
+        ? Problem.unavailable(absence).response()
+        : process.handle(request);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.floe.cli.start;
 
+import io.floe.http.diagnostics.Diagnostics;
 import io.floe.actors.node.NodeRejoinException;
 import io.floe.actors.node.NodeStartException;
 import io.floe.api.spi.ListenException;
@@ -95,7 +96,7 @@ public final class StartCommand implements Callable<Integer> {
   private int run(NodeConfiguration configuration, NodeLogging logging)
       throws InterruptedException {
     ServerSettings settings = configuration.server();
-    HttpServer http = startHttp(settings);
+    HttpServer http = startHttp(settings, new ProcessDiagnostics(configuration, logging));
     ProcessEnd end = ProcessEnd.install(http, STOP_LIMIT, logging);
     try {
       RunningNode node = start(settings);
@@ -115,9 +116,9 @@ public final class StartCommand implements Callable<Integer> {
     }
   }
 
-  private static HttpServer startHttp(ServerSettings settings) {
+  private static HttpServer startHttp(ServerSettings settings, Diagnostics diagnostics) {
     try {
-      return HttpServer.start(HttpSettings.of(settings.config()));
+      return HttpServer.start(HttpSettings.of(settings.config()), diagnostics);
     } catch (ListenException e) {
       throw RunningNode.cannotListen(e);
     }

@@ -1,5 +1,6 @@
 package io.floe.http.rest;
 
+import java.util.function.Supplier;
 import io.floe.actors.log.LogService;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
@@ -23,17 +24,20 @@ import org.slf4j.LoggerFactory;
 public final class Api {
   private static final Logger LOG = LoggerFactory.getLogger(Api.class);
 
-  private final LogService node;
+  /// Below the transport's limit of 17 MiB, above which a response would be dropped in silence.
+  private static final int FORWARDED_BODY_BYTES_MAX = 16 << 20;
+
+  private final Supplier<LogService> node;
   private final List<Route> routes;
 
-  private Api(LogService node, List<Route> routes) {
+  private Api(Supplier<LogService> node, List<Route> routes) {
     this.node = node;
     this.routes = List.copyOf(routes);
   }
 
   /// Creates the API, which answers other nodes from now on.
   public static Api serve(LogService node, List<Route> routes) {
-    Api api = new Api(node, routes);
+    Api api = new Api(() -> node, routes);
     node.peers()
         .serve(
             PeerService.HTTP,
@@ -43,8 +47,17 @@ public final class Api {
     return api;
   }
 
+  /// The API of a process that has no node at the moment. A request that needs one gets status 503.
+  public static Api withoutNode(String reason, List<Route> routes) {
+    return new Api(
+        () -> {
+          throw Problem.unavailable(reason);
+        },
+        routes);
+  }
+
   LogService node() {
-    return node;
+    return node.get();
   }
 
   /// Answers a client. Errors are responses.
@@ -69,10 +82,20 @@ public final class Api {
 
   private ApiResponse handleForwarded(ByteBuffer bytes) {
     try {
-      return handle(ForwardingCodec.decodeRequest(bytes), true);
+      ApiResponse response = handle(ForwardingCodec.decodeRequest(bytes), true);
+      return response.body().length <= FORWARDED_BODY_BYTES_MAX ? response : tooLarge(response);
     } catch (RuntimeException e) {
       return Problem.unavailable("cannot read a forwarded request: " + e).response();
     }
+  }
+
+  private ApiResponse tooLarge(ApiResponse response) {
+    String detail =
+        "the response has %d bytes, too many to forward; send the request to %s"
+            .formatted(response.body().length, name());
+    return new Problem(502, "response-too-large", detail)
+        .with("limit", FORWARDED_BODY_BYTES_MAX)
+        .response();
   }
 
   private ApiResponse handle(ApiRequest request, boolean isForwarded) {
@@ -84,14 +107,20 @@ public final class Api {
       LOG.atError()
           .setCause(e)
           .addKeyValue("method", request.method())
-          .addKeyValue("target", request.target())
+          // The query can hold a record's key, or text to search for.
+          .addKeyValue("path", request.target().split("\\?", 2)[0])
           .log("An API request failed");
-      return new Problem(
-              500,
-              "internal-error",
-              "the request failed; see the log of node " + node.log().nodeId())
+      return new Problem(500, "internal-error", "the request failed; see the log of " + name())
           .with("outcome", "unknown")
           .response();
+    }
+  }
+
+  private String name() {
+    try {
+      return "node " + node().log().nodeId();
+    } catch (Problem _) {
+      return "this node";
     }
   }
 
@@ -138,7 +167,7 @@ public final class Api {
   }
 
   CompletableFuture<ApiResponse> send(NodeId to, ApiRequest request, Duration timeout) {
-    return node.peers()
+    return node().peers()
         .call(to, PeerService.HTTP, ForwardingCodec.encode(request), timeout)
         .thenApply(ForwardingCodec::decodeResponse)
         .exceptionally(failure -> unanswered(to, request, failure).response())

@@ -15,8 +15,10 @@ public final class Routes {
   private Routes() {}
 
   /// The routes of a node that has just started.
-  public static List<Route> all() {
-    List<Route> routes = new ArrayList<>();
+  ///
+  /// @param diagnostics from [DiagnosticsRoutes], which belong to the process
+  public static List<Route> all(List<Route> diagnostics) {
+    List<Route> routes = new ArrayList<>(diagnostics);
     routes.add(Route.of("GET", "/v1/openapi.yaml", _ -> openApi()));
     routes.addAll(StatisticsRoutes.all());
     routes.addAll(RecordRoutes.all());

@@ -98,7 +98,7 @@ public final class TestCluster implements AutoCloseable {
             config);
     try {
       Server server = Server.start(settings.withKafka(any));
-      HttpServer http = HttpServer.start(HttpSettings.of(config));
+      HttpServer http = HttpServer.start(HttpSettings.of(config), new FakeDiagnostics(id));
       http.attach(server.node().log(), server.node()::isMember);
       nodes.put(id, new Node(server, http));
     } catch (NodeStartException | IOException e) {

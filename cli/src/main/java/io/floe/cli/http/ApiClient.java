@@ -1,0 +1,150 @@
+package io.floe.cli.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.floe.actors.node.HostPort;
+import io.floe.cli.output.CommandFailure;
+import io.floe.http.rest.Json;
+import io.floe.http.rest.Problem;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A client of one node's admin API. It uses [HttpURLConnection], which loads quickly and needs no
+/// module but `java.base`.
+///
+/// Thread-safety: any thread. Errors: [CommandFailure], with the node's own message if it has
+/// refused the request.
+public final class ApiClient {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+  /// Longer than a node waits for another, so that its message comes first.
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(40);
+
+  private static final int BODY_BYTES_MAX = 64 << 20;
+  private static final int PAGE_ITEMS = 1_000;
+
+  private final HostPort address;
+
+  public ApiClient(HostPort address) {
+    this.address = address;
+  }
+
+  public HostPort address() {
+    return address;
+  }
+
+  /// A name as one segment of a path, or as the value of a parameter.
+  public static String encode(String name) {
+    return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  public byte[] bytes(String target) {
+    return exchange("GET", target, null);
+  }
+
+  public JsonNode get(String target) {
+    return send("GET", target, null);
+  }
+
+  /// Sends a request whose body, if it has one, is a record or map.
+  public JsonNode send(String method, String target, @Nullable Object body) {
+    return object(exchange(method, target, body));
+  }
+
+  /// The first page of a list, with the items of all pages.
+  public JsonNode list(String path) {
+    String first = path + "?limit=" + PAGE_ITEMS;
+    ObjectNode all = object(bytes(first));
+    if (!(all.get("items") instanceof ArrayNode items)) {
+      throw notFloe("its list has no items");
+    }
+    // A list that grows as fast as it is read, such as the log, has no last page.
+    int pagesLeft = all.path("total").asInt() / PAGE_ITEMS + 1;
+    while (all.hasNonNull("next") && pagesLeft-- > 0) {
+      JsonNode page = get(first + "&after=" + encode(all.path("next").asText()));
+      page.path("items").forEach(items::add);
+      all.set("next", page.get("next"));
+    }
+    return all;
+  }
+
+  private byte[] exchange(String method, String target, @Nullable Object body) {
+    try {
+      HttpURLConnection connection =
+          (HttpURLConnection) URI.create("http://" + address + target).toURL().openConnection();
+      connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
+      connection.setReadTimeout((int) READ_TIMEOUT.toMillis());
+      connection.setInstanceFollowRedirects(false);
+      connection.setRequestMethod(method);
+      if (body != null) {
+        connection.setRequestProperty("Content-Type", Json.MEDIA_TYPE);
+        connection.setDoOutput(true);
+        try (OutputStream out = connection.getOutputStream()) {
+          out.write(Json.write(body));
+        }
+      }
+      return response(connection);
+    } catch (IOException | IllegalArgumentException e) {
+      String reason =
+          switch (e) {
+            case UnknownHostException _ -> "unknown host";
+            case SocketTimeoutException _ -> "timed out";
+            default -> Objects.toString(e.getMessage(), e.toString());
+          };
+      throw new CommandFailure(
+          "no answer from http://%s (%s); --http takes the \"http\" address in a node's READY line"
+              .formatted(address, reason),
+          e);
+    }
+  }
+
+  private byte[] response(HttpURLConnection connection) throws IOException {
+    int status = connection.getResponseCode();
+    if (status / 100 == 2) {
+      return read(connection.getInputStream());
+    }
+    InputStream error = connection.getErrorStream();
+    if (error == null || !Objects.toString(connection.getContentType()).startsWith(Problem.MEDIA_TYPE)) {
+      throw notFloe(status < 0 ? "it does not speak HTTP" : "HTTP status " + status);
+    }
+    throw new CommandFailure(object(read(error)).path("detail").asText("HTTP status " + status));
+  }
+
+  private byte[] read(InputStream body) throws IOException {
+    try (body) {
+      byte[] bytes = body.readNBytes(BODY_BYTES_MAX + 1);
+      if (bytes.length > BODY_BYTES_MAX) {
+        throw notFloe("its response is larger than " + BODY_BYTES_MAX + " bytes");
+      }
+      return bytes;
+    }
+  }
+
+  private ObjectNode object(byte[] body) {
+    try {
+      if (Json.read(body, JsonNode.class) instanceof ObjectNode object) {
+        return object;
+      }
+    } catch (UncheckedIOException _) {
+      // The message below covers it.
+    }
+    throw notFloe("its response is not a JSON object");
+  }
+
+  /// The error for a server that answers, but not as a node does.
+  public CommandFailure notFloe(String evidence) {
+    return new CommandFailure("http://" + address + " is not Floe's admin API: " + evidence);
+  }
+}
