@@ -36,7 +36,7 @@ stage_files() {
   cp -R -- "$CHECKOUT/distribution/src/main/archive" "$root"
   mkdir -- "$root/libexec" "$root/lib" "$root/config"
   cp -- "$CHECKOUT"/scripts/{run,jdk}.sh "$root/libexec/"
-  cp -- "$CHECKOUT"/config/{floe.conf,jvm.options} "$root/config/"
+  cp -R -- "$CHECKOUT"/config/{floe.conf,jvm.options,monitoring} "$root/config/"
   cp -R -- "$CHECKOUT"/{LICENSE,NOTICE,CHANGELOG.md,docs} "$root/"
   # The directory also holds the libraries of earlier builds, so go by the class path.
   IFS=: read -r -a jars <"$DIST_DIR/classpath" || true

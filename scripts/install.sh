@@ -115,3 +115,35 @@ ensure_helm() {
     kubernetes-helm >"$WORK_DIR/install.log" 2>&1 </dev/null 9>&- ||
     printf 'floe: helm was not installed; see %s\n' "$WORK_DIR/install.log" >&2
 }
+
+# Unpacks the distribution's packages of prometheus and promtool into target/prometheus, if apt is
+# there and that is allowed. Installing them would start a system service. Without them the tests
+# of the alert rules and the dashboard are skipped.
+ensure_prometheus() {
+  local home=$WORK_DIR/prometheus
+  if { command -v prometheus && command -v promtool; } >/dev/null ||
+    [[ -x $home/usr/bin/promtool || ${FLOE_NO_INSTALL:-0} == 1 ]] ||
+    ! command -v apt-get >/dev/null; then
+    return 0
+  fi
+  printf 'floe: unpacking prometheus in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$home" >&2
+  mkdir -p -- "$home"
+  unpack_prometheus "$home" >"$WORK_DIR/install.log" 2>&1 </dev/null 9>&- ||
+    printf 'floe: prometheus was not unpacked; see %s\n' "$WORK_DIR/install.log" >&2
+}
+
+unpack_prometheus() (
+  cd -- "$1" || return
+  # Package lists of its own need no root, and a fresh container has none.
+  local package apt=(timeout --foreground 300 apt-get -q -o "Dir::State::Lists=$1/lists"
+    -o "Dir::Cache=$1/cache")
+  mkdir -p lists/partial cache
+  "${apt[@]}" update && "${apt[@]}" download prometheus || return
+  # Newer distributions have a separate package for it.
+  "${apt[@]}" download promtool || true
+  for package in ./*.deb; do
+    dpkg-deb --extract "$package" . || return
+  done
+  rm -rf -- lists cache ./*.deb
+  [[ -x usr/bin/promtool ]]
+)

@@ -32,7 +32,10 @@ command_test() {
   lock_build
   ensure_liburing
   ensure_test_tools
-  [[ " $* " != *' -Pfull '* ]] || ensure_helm
+  if [[ " $* " == *' -Pfull '* ]]; then
+    ensure_helm
+    ensure_prometheus
+  fi
   touch -- "$WORK_DIR/floe.stamp.new"
   # Independent modules are built and tested concurrently.
   local threads=(-T 3) is_whole=1

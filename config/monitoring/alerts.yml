@@ -1,0 +1,163 @@
+# Prometheus alert rules for Floe. docs/operating/alerts.md says what to do about each.
+#
+# The nodes of one cluster must have the same labels cluster, namespace and job, and two clusters
+# must differ in one of them. Only job is required, and its name must contain "floe".
+groups:
+  - name: floe
+    rules:
+      # Every node reports findings, and one that is cut off reports faults that the others do not
+      # have. So take the metadata leader's view, and the worst view only if there is no leader.
+      - record: cluster:floe_doctor_partitions:max
+        expr: |
+          max by (cluster, namespace, job, kind) (
+            floe_doctor_partitions and on (cluster, namespace, job, instance) floe_metadata_is_leader == 1
+          )
+          or max by (cluster, namespace, job, kind) (floe_doctor_partitions)
+
+      - record: cluster:floe_doctor_findings:max
+        expr: |
+          max by (cluster, namespace, job, kind) (
+            floe_doctor_findings and on (cluster, namespace, job, instance) floe_metadata_is_leader == 1
+          )
+          or max by (cluster, namespace, job, kind) (floe_doctor_findings)
+
+      # Continuous when a group moves to another coordinator.
+      - record: group:floe_group_lag_seconds:max
+        expr: |
+          max by (cluster, namespace, job, group, topic) (max_over_time(floe_group_lag_seconds[2m]))
+
+      # A process that waits for its cluster answers scrapes, but without floe_build_info.
+      - alert: FloeNodeDown
+        expr: |
+          up{job=~".*floe.*"} unless on (cluster, namespace, job, instance) floe_build_info
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The node at {{ $labels.instance }} does not answer, or has not finished starting."
+          runbook: docs/operating/alerts.md#floenodedown
+
+      # Silent if FloeNodeDown accounts for as many nodes as are unreachable.
+      - alert: FloeNodeUnreachable
+        expr: |
+          max by (cluster, namespace, job, peer) (floe_peer_connected) == 0
+          unless on (cluster, namespace, job) (
+            count by (cluster, namespace, job) (max by (cluster, namespace, job, peer) (floe_peer_connected) == 0)
+            <= count by (cluster, namespace, job) (
+              up{job=~".*floe.*"} unless on (cluster, namespace, job, instance) floe_build_info
+            )
+          )
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "No other node can reach node {{ $labels.peer }}."
+          runbook: docs/operating/alerts.md#floenodeunreachable
+
+      - alert: FloeNoMetadataLeader
+        expr: |
+          group by (cluster, namespace, job) (up{job=~".*floe.*"} or floe_metadata_is_leader)
+          unless on (cluster, namespace, job) floe_metadata_is_leader == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No node leads the metadata quorum."
+          runbook: docs/operating/alerts.md#floenometadataleader
+
+      - alert: FloePartitionsUnwritable
+        expr: |
+          max without (kind) (
+            cluster:floe_doctor_partitions:max{kind=~"NOT_WRITABLE|WRITER_IN_TROUBLE|FAILING_OVER"}
+          ) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "At least {{ $value }} partitions refuse writes."
+          runbook: docs/operating/alerts.md#floepartitionsunwritable
+
+      - alert: FloePartitionsUnreadable
+        expr: |
+          cluster:floe_doctor_partitions:max{kind="NOT_READABLE"} > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} partitions have records without a live replica."
+          runbook: docs/operating/alerts.md#floepartitionsunreadable
+
+      - alert: FloeDataLostOrDamaged
+        expr: |
+          cluster:floe_doctor_partitions:max{kind=~"DATA_LOST|DATA_DAMAGED"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} partitions have records that no replica can serve ({{ $labels.kind }})."
+          runbook: docs/operating/alerts.md#floedatalostordamaged
+
+      - alert: FloeReplicaDamaged
+        expr: |
+          increase(floe_scrub_damaged_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "The node at {{ $labels.instance }} found a damaged replica on its disk."
+          runbook: docs/operating/alerts.md#floereplicadamaged
+
+      - alert: FloeUnderReplicated
+        expr: |
+          cluster:floe_doctor_partitions:max{kind="UNDER_REPLICATED"} > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} partitions have fewer replicas than their replication factor."
+          runbook: docs/operating/alerts.md#floeunderreplicated
+
+      - alert: FloeDiskFull
+        expr: |
+          cluster:floe_doctor_findings:max{kind="DISK_FULL"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The disks of {{ $value }} nodes accept no more records."
+          runbook: docs/operating/alerts.md#floediskfull
+
+      # The short range ends the alert after a burst. The last line waits for enough samples.
+      - alert: FloeDiskFillingUp
+        expr: |
+          floe_disk_free_bytes
+          and predict_linear(floe_disk_free_bytes[1h], 6 * 3600) < 0
+          and predict_linear(floe_disk_free_bytes[10m], 6 * 3600) < 0
+          and floe_disk_free_bytes offset 10m
+        for: 20m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The disk of {{ $labels.instance }} will be full within 6 hours; {{ $value | humanize1024 }}B are free."
+          runbook: docs/operating/alerts.md#floediskfillingup
+
+      - alert: FloeSlowSyncs
+        expr: |
+          histogram_quantile(0.99, rate(floe_store_sync_duration_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The slowest 1% of the syncs on {{ $labels.instance }} take over {{ $value | humanizeDuration }}."
+          runbook: docs/operating/alerts.md#floeslowsyncs
+
+      # A group that replays old records has a high lag too, but one that shrinks.
+      - alert: FloeConsumerLagGrowing
+        expr: |
+          group:floe_group_lag_seconds:max > 300
+          and group:floe_group_lag_seconds:max > group:floe_group_lag_seconds:max offset 10m
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind on topic {{ $labels.topic }}, and falling further behind."
+          runbook: docs/operating/alerts.md#floeconsumerlaggrowing

@@ -1,0 +1,332 @@
+# For `promtool test rules`. Each case lists all alerts that fire, so it also shows which stay quiet.
+rule_files:
+  - ../../../../../config/monitoring/alerts.yml
+evaluation_interval: 1m
+tests:
+  - name: a healthy, idle cluster
+    interval: 1m
+    input_series:
+      - series: 'up{job="floe", cluster="a", instance="n1"}'
+        values: 1x60
+      - series: 'floe_build_info{job="floe", cluster="a", instance="n1"}'
+        values: 1x60
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n1"}'
+        values: 1x60
+      - series: 'up{job="floe", cluster="a", instance="n2"}'
+        values: 1x60
+      - series: 'floe_build_info{job="floe", cluster="a", instance="n2"}'
+        values: 1x60
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n2"}'
+        values: 0x60
+      - series: 'floe_peer_connected{job="floe", cluster="a", instance="n1", peer="2"}'
+        values: 1x60
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n1", kind="NOT_WRITABLE"}'
+        values: 0x60
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n1", kind="FORCED_GAP"}'
+        values: 4x60
+      - series: 'floe_doctor_findings{job="floe", cluster="a", instance="n1", kind="DISK_FULL"}'
+        values: 0x60
+      - series: 'floe_scrub_damaged_total{job="floe", cluster="a", instance="n1"}'
+        values: 3x60
+      - series: 'floe_disk_free_bytes{job="floe", cluster="a", instance="n1"}'
+        values: 50x60
+      - series: 'floe_store_sync_duration_seconds_bucket{job="floe", cluster="a", instance="n1", le="0.25"}'
+        values: 7x60
+      - series: 'floe_store_sync_duration_seconds_bucket{job="floe", cluster="a", instance="n1", le="+Inf"}'
+        values: 9x60
+      - series: 'floe_group_lag_seconds{job="floe", cluster="a", instance="n1", group="g", topic="t"}'
+        values: 0x60
+      - series: 'up{job="other", instance="n9"}'
+        values: 0x60
+    promql_expr_test:
+      - expr: count(count_over_time(ALERTS{alertstate="firing"}[60m]))
+        eval_time: 60m
+        exp_samples: []
+
+  - name: a busy cluster with a burst, a replay, a short restart and an election
+    interval: 1m
+    input_series:
+      - series: 'up{job="floe", cluster="a", instance="n1"}'
+        values: 1x20 0 1x68
+      - series: 'floe_build_info{job="floe", cluster="a", instance="n1"}'
+        values: 1x20 stale 1x68
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n1"}'
+        values: 1x20 stale 0x68
+      - series: 'up{job="floe", cluster="a", instance="n2"}'
+        values: 1x90
+      - series: 'floe_build_info{job="floe", cluster="a", instance="n2"}'
+        values: 1x90
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n2"}'
+        values: 0x21 1x68
+      - series: 'floe_peer_connected{job="floe", cluster="a", instance="n2", peer="1"}'
+        values: 1x20 0 1x68
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n2", kind="FAILING_OVER"}'
+        values: 0x20 5 0x68
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n2", kind="UNDER_REPLICATED"}'
+        values: 0x20 9x7 0x60
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n2", kind="LAGGING"}'
+        values: 9x90
+      - series: 'floe_disk_free_bytes{job="floe", cluster="a", instance="n1"}'
+        values: 1000-1x90
+      - series: 'floe_disk_free_bytes{job="floe", cluster="a", instance="n2"}'
+        values: 1000x40 1000-40x8 680x40
+      - series: 'floe_store_sync_duration_seconds_bucket{job="floe", cluster="a", instance="n2", le="0.05"}'
+        values: 0+5000x90
+      - series: 'floe_store_sync_duration_seconds_bucket{job="floe", cluster="a", instance="n2", le="0.25"}'
+        values: 0+5970x90
+      - series: 'floe_store_sync_duration_seconds_bucket{job="floe", cluster="a", instance="n2", le="10"}'
+        values: 0+6000x90
+      - series: 'floe_store_sync_duration_seconds_bucket{job="floe", cluster="a", instance="n2", le="+Inf"}'
+        values: 0+6000x90
+      - series: 'floe_group_lag_seconds{job="floe", cluster="a", instance="n2", group="replay", topic="t"}'
+        values: 90000-600x90
+      - series: 'floe_group_lag_seconds{job="floe", cluster="a", instance="n2", group="steady", topic="t"}'
+        values: 10+1x90
+      - series: 'floe_group_lag_seconds{job="floe", cluster="a", instance="n2", group="batch", topic="t"}'
+        values: 0+60x15 0+60x15 0+60x15 0+60x15
+    promql_expr_test:
+      - expr: count(count_over_time(ALERTS{alertstate="firing"}[90m]))
+        eval_time: 90m
+        exp_samples: []
+
+  - name: a node that is down and one that is stuck starting, with one alert each
+    interval: 1m
+    input_series:
+      - series: 'up{job="floe", cluster="a", instance="n1"}'
+        values: 1x9
+      - series: 'floe_build_info{job="floe", cluster="a", instance="n1"}'
+        values: 1x9
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n1"}'
+        values: 1x9
+      - series: 'up{job="floe", cluster="a", instance="n2"}'
+        values: 1x9
+      - series: 'floe_build_info{job="floe", cluster="a", instance="n2"}'
+        values: 1x9
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n2"}'
+        values: 0x9
+      - series: 'up{job="floe", cluster="a", instance="n3"}'
+        values: 1 1 0x7
+      - series: 'floe_build_info{job="floe", cluster="a", instance="n3"}'
+        values: 1 1 stale
+      - series: 'floe_peer_connected{job="floe", cluster="a", instance="n1", peer="3"}'
+        values: 1 1 0x7
+      - series: 'floe_peer_connected{job="floe", cluster="a", instance="n2", peer="3"}'
+        values: 1 1 0x7
+      - series: 'up{job="floe", cluster="b", instance="n3"}'
+        values: 1x9
+      - series: 'floe_build_info{job="floe", cluster="b", instance="n3"}'
+        values: 1x9
+      - series: 'floe_metadata_is_leader{job="floe", cluster="b", instance="n3"}'
+        values: 1x9
+      - series: 'up{job="floe", cluster="b", instance="n4"}'
+        values: 1x9
+    promql_expr_test:
+      - expr: &firing count without (alertstate, severity, job) (ALERTS{alertstate="firing"})
+        eval_time: 0m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="FloeNodeDown", cluster="a", instance="n3"}', value: 1}
+          - {labels: '{alertname="FloeNodeDown", cluster="b", instance="n4"}', value: 1}
+
+  - name: a node that is cut off, whose view of the cluster is wrong
+    interval: 1m
+    input_series:
+      - series: 'up{job="floe", cluster="a", instance="n1"}'
+        values: 1x9
+      - series: 'floe_build_info{job="floe", cluster="a", instance="n1"}'
+        values: 1x9
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n1"}'
+        values: 1x9
+      - series: 'up{job="floe", cluster="a", instance="n2"}'
+        values: 1x9
+      - series: 'floe_build_info{job="floe", cluster="a", instance="n2"}'
+        values: 1x9
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n2"}'
+        values: 0x9
+      - series: 'up{job="floe", cluster="a", instance="n3"}'
+        values: 1x9
+      - series: 'floe_build_info{job="floe", cluster="a", instance="n3"}'
+        values: 1x9
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n3"}'
+        values: 0x9
+      - series: 'floe_peer_connected{job="floe", cluster="a", instance="n1", peer="2"}'
+        values: 1x9
+      - series: 'floe_peer_connected{job="floe", cluster="a", instance="n1", peer="3"}'
+        values: 0x9
+      - series: 'floe_peer_connected{job="floe", cluster="a", instance="n2", peer="1"}'
+        values: 1x9
+      - series: 'floe_peer_connected{job="floe", cluster="a", instance="n2", peer="3"}'
+        values: 0x9
+      - series: 'floe_peer_connected{job="floe", cluster="a", instance="n3", peer="1"}'
+        values: 0x9
+      - series: 'floe_peer_connected{job="floe", cluster="a", instance="n3", peer="2"}'
+        values: 0x9
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n1", kind="NOT_WRITABLE"}'
+        values: 0x9
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n3", kind="NOT_WRITABLE"}'
+        values: 8x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="FloeNodeUnreachable", cluster="a", peer="3"}', value: 1}
+
+  - name: one cluster's leader does not hide that another has none
+    interval: 1m
+    input_series:
+      - series: 'up{job="floe", cluster="a", instance="n1"}'
+        values: 1x9
+      - series: 'floe_build_info{job="floe", cluster="a", instance="n1"}'
+        values: 1x9
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n1"}'
+        values: 0x9
+      - series: 'up{job="floe", cluster="a", instance="n2"}'
+        values: 1x9
+      - series: 'floe_build_info{job="floe", cluster="a", instance="n2"}'
+        values: 1x9
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n2"}'
+        values: 0x9
+      - series: 'up{job="floe", cluster="b", instance="n1"}'
+        values: 1x9
+      - series: 'floe_build_info{job="floe", cluster="b", instance="n1"}'
+        values: 1x9
+      - series: 'floe_metadata_is_leader{job="floe", cluster="b", instance="n1"}'
+        values: 1x9
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n1", kind="NOT_WRITABLE"}'
+        values: 3x9
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n2", kind="NOT_WRITABLE"}'
+        values: 3x9
+      - series: 'floe_doctor_partitions{job="floe", cluster="b", instance="n1", kind="NOT_WRITABLE"}'
+        values: 0x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{alertname="FloeNoMetadataLeader", cluster="a"}', value: 1}
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="FloeNoMetadataLeader", cluster="a"}', value: 1}
+          - {labels: '{alertname="FloePartitionsUnwritable", cluster="a"}', value: 1}
+    alert_rule_test:
+      - alertname: FloePartitionsUnwritable
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: floe, cluster: a, severity: critical}
+            exp_annotations:
+              summary: At least 3 partitions refuse writes.
+              runbook: docs/operating/alerts.md#floepartitionsunwritable
+
+  - name: findings that two nodes report
+    interval: 1m
+    input_series:
+      - series: 'up{job="floe", cluster="a", instance="n1"}'
+        values: 1x9
+      - series: 'floe_build_info{job="floe", cluster="a", instance="n1"}'
+        values: 1x9
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n1"}'
+        values: 1x9
+      - series: 'up{job="floe", cluster="a", instance="n2"}'
+        values: 1x9
+      - series: 'floe_build_info{job="floe", cluster="a", instance="n2"}'
+        values: 1x9
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n2"}'
+        values: 0x9
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n1", kind="DATA_LOST"}'
+        values: 2x9
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n1", kind="DATA_DAMAGED"}'
+        values: 2x9
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n1", kind="NOT_READABLE"}'
+        values: 2x9
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n2", kind="DATA_LOST"}'
+        values: 2x9
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n2", kind="DATA_DAMAGED"}'
+        values: 2x9
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n2", kind="NOT_READABLE"}'
+        values: 2x9
+      - series: 'floe_doctor_findings{job="floe", cluster="a", instance="n1", kind="DISK_FULL"}'
+        values: 1x9
+      - series: 'floe_doctor_findings{job="floe", cluster="a", instance="n2", kind="DISK_FULL"}'
+        values: 1x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="FloeDataLostOrDamaged", cluster="a", kind="DATA_LOST"}', value: 1}
+          - {labels: '{alertname="FloeDataLostOrDamaged", cluster="a", kind="DATA_DAMAGED"}', value: 1}
+          - {labels: '{alertname="FloePartitionsUnreadable", cluster="a", kind="NOT_READABLE"}', value: 1}
+          - {labels: '{alertname="FloeDiskFull", cluster="a", kind="DISK_FULL"}', value: 1}
+
+  - name: under-replication for 10 minutes, across an election
+    interval: 1m
+    input_series:
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n1"}'
+        values: 1x4 0x10
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n2"}'
+        values: 0x5 1x9
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n1", kind="UNDER_REPLICATED"}'
+        values: 4x15
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n2", kind="UNDER_REPLICATED"}'
+        values: 4x15
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="FloeUnderReplicated", cluster="a", kind="UNDER_REPLICATED"}', value: 1}
+
+  - name: disks that are full in 5 and in 8 hours
+    interval: 1m
+    input_series:
+      - series: 'floe_disk_free_bytes{job="floe", cluster="a", instance="n1"}'
+        values: 340-1x40
+      - series: 'floe_disk_free_bytes{job="floe", cluster="a", instance="n2"}'
+        values: 520-1x40
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="FloeDiskFillingUp", cluster="a", instance="n1"}', value: 1}
+
+  - name: a slow and damaged disk
+    interval: 1m
+    input_series:
+      - series: 'floe_store_sync_duration_seconds_bucket{job="floe", cluster="a", instance="n1", le="0.25"}'
+        values: 0+90x20
+      - series: 'floe_store_sync_duration_seconds_bucket{job="floe", cluster="a", instance="n1", le="1"}'
+        values: 0+100x20
+      - series: 'floe_store_sync_duration_seconds_bucket{job="floe", cluster="a", instance="n1", le="+Inf"}'
+        values: 0+100x20
+      - series: 'floe_scrub_damaged_total{job="floe", cluster="a", instance="n1"}'
+        values: 0x10 1x9
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="FloeSlowSyncs", cluster="a", instance="n1"}', value: 1}
+          - {labels: '{alertname="FloeReplicaDamaged", cluster="a", instance="n1"}', value: 1}
+
+  - name: a stopped consumer whose coordinator moves
+    interval: 1m
+    input_series:
+      - series: 'floe_group_lag_seconds{job="floe", cluster="a", instance="n1", group="g", topic="t"}'
+        values: 0+60x17 stale
+      - series: 'floe_group_lag_seconds{job="floe", cluster="a", instance="n2", group="g", topic="t"}'
+        values: _x19 1140+60x20
+      - series: 'floe_group_lag_seconds{job="floe", cluster="b", instance="n1", group="g", topic="t"}'
+        values: 0x40
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 26m
+        exp_samples:
+          - {labels: '{alertname="FloeConsumerLagGrowing", cluster="a", group="g", topic="t"}', value: 1}
