@@ -1,11 +1,11 @@
 package io.floe.cli;
 
-import io.floe.cli.debug.DebugCommand;
 import io.floe.actors.node.HostPort;
 import io.floe.adminclient.RemoteException;
 import io.floe.cli.cluster.ClusterCommand;
 import io.floe.cli.cluster.DoctorCommand;
 import io.floe.cli.config.ConfigCommand;
+import io.floe.cli.debug.DebugCommand;
 import io.floe.cli.demo.DemoCommand;
 import io.floe.cli.group.GroupCommand;
 import io.floe.cli.inspect.InspectCommand;

@@ -1,9 +1,9 @@
 package io.floe.http;
 
-import io.floe.http.diagnostics.Diagnostics;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.api.spi.ListenException;
+import io.floe.http.diagnostics.Diagnostics;
 import io.floe.http.listener.Listener;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,7 +47,8 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /// Binds the address. The listener starts in the background, so that it does not delay the node.
-  public static HttpServer start(HttpSettings settings, Diagnostics diagnostics) throws ListenException {
+  public static HttpServer start(HttpSettings settings, Diagnostics diagnostics)
+      throws ListenException {
     NodeEndpoints endpoints = new NodeEndpoints(diagnostics);
     for (Iterator<HostPort> each = settings.addresses().iterator(); each.hasNext(); ) {
       HostPort wanted = each.next();

@@ -1,15 +1,15 @@
 package io.floe.http;
 
-import io.floe.http.diagnostics.Diagnostics;
-import io.floe.http.rest.Route;
-import io.floe.http.v1.DiagnosticsRoutes;
 import io.floe.actors.log.LogService;
+import io.floe.http.diagnostics.Diagnostics;
 import io.floe.http.listener.Endpoints;
 import io.floe.http.metrics.MetricsEndpoint;
 import io.floe.http.rest.Api;
 import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Problem;
+import io.floe.http.rest.Route;
+import io.floe.http.v1.DiagnosticsRoutes;
 import io.floe.http.v1.Routes;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +46,7 @@ final class NodeEndpoints implements Endpoints {
 
   synchronized void attach(LogService node, BooleanSupplier isMember) {
     if (!isStopping) {
+      node.metrics().startRefreshing();
       attached = new Attached(serveOtherNodes(node), Readiness.watch(node, isMember));
     }
   }

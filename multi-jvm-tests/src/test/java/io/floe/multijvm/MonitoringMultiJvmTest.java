@@ -68,7 +68,8 @@ final class MonitoringMultiJvmTest {
         eventually(
             () -> {
               assertThat(prometheus.query("cluster:floe_doctor_findings:max")).isNotEmpty();
-              assertThat(prometheus.rules()).allMatch(rule -> rule.get("health").asText().equals("ok"));
+              assertThat(prometheus.rules())
+                  .allMatch(rule -> rule.get("health").asText().equals("ok"));
               assertThat(activeAlerts(prometheus)).isEmpty();
             });
 
@@ -116,9 +117,12 @@ final class MonitoringMultiJvmTest {
         var consumer =
             new KafkaConsumer<>(
                 Map.of(
-                    "bootstrap.servers", bootstrap,
-                    "group.id", "billing",
-                    "auto.commit.interval.ms", 500),
+                    "bootstrap.servers",
+                    bootstrap,
+                    "group.id",
+                    "billing",
+                    "auto.commit.interval.ms",
+                    500),
                 new StringDeserializer(),
                 new StringDeserializer())) {
       consumer.subscribe(List.of("orders"));

@@ -86,7 +86,7 @@ final class BundleCommand implements Callable<Integer> {
       throw new CommandFailure("'" + file + "' exists; give --output the name of a new file");
     }
     Path directory = file.toAbsolutePath().getParent();
-    if (!Files.isDirectory(directory)) {
+    if (directory != null && !Files.isDirectory(directory)) {
       throw new CommandFailure("cannot write " + file + ": there is no directory " + directory);
     }
   }
@@ -97,7 +97,8 @@ final class BundleCommand implements Callable<Integer> {
             Files.newByteChannel(
                 file,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
+                PosixFilePermissions.asFileAttribute(
+                    PosixFilePermissions.fromString("rw-------"))));
     try {
       bundle.write(out, name);
     } catch (IOException e) {

@@ -116,7 +116,8 @@ public final class ApiClient {
       return read(connection.getInputStream());
     }
     InputStream error = connection.getErrorStream();
-    if (error == null || !Objects.toString(connection.getContentType()).startsWith(Problem.MEDIA_TYPE)) {
+    if (error == null
+        || !Objects.toString(connection.getContentType()).startsWith(Problem.MEDIA_TYPE)) {
       throw notFloe(status < 0 ? "it does not speak HTTP" : "HTTP status " + status);
     }
     throw new CommandFailure(object(read(error)).path("detail").asText("HTTP status " + status));

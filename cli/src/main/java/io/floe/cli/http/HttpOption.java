@@ -1,7 +1,7 @@
 package io.floe.cli.http;
 
-import io.floe.http.HttpSettings;
 import io.floe.actors.node.HostPort;
+import io.floe.http.HttpSettings;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 

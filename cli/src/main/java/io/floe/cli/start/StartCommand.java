@@ -1,6 +1,5 @@
 package io.floe.cli.start;
 
-import io.floe.http.diagnostics.Diagnostics;
 import io.floe.actors.node.NodeRejoinException;
 import io.floe.actors.node.NodeStartException;
 import io.floe.api.spi.ListenException;
@@ -15,6 +14,7 @@ import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import io.floe.http.HttpServer;
 import io.floe.http.HttpSettings;
+import io.floe.http.diagnostics.Diagnostics;
 import io.floe.server.ServerSettings;
 import java.time.Duration;
 import java.util.ArrayList;

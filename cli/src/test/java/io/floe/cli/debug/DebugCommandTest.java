@@ -12,6 +12,7 @@ import io.floe.cli.output.ExitCodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ final class DebugCommandTest {
 
   @BeforeEach
   void start() throws IOException {
-    server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/",
         exchange -> {
@@ -89,7 +90,13 @@ final class DebugCommandTest {
   void refusesIncompleteAndContradictoryChangesOfLevel() {
     for (String line :
         new String[] {
-          "a", "--reset", "a debug --reset", "a loud", "--for 1m", "a debug --for 10", "a info --for 8d"
+          "a",
+          "--reset",
+          "a debug --reset",
+          "a loud",
+          "--for 1m",
+          "a debug --for 10",
+          "a info --for 8d"
         }) {
       assertThat(run(("debug log-level --http " + address + " " + line).split(" ", -1)))
           .as(line)

@@ -11,9 +11,8 @@ public final class MetricsEndpoint {
   private volatile @Nullable LimitedMetrics node;
   private @Nullable Exposition exposition;
 
-  /// Reports this node from now on, and starts its background refreshes.
+  /// Reports this node from now on.
   public void attach(LogService started) {
-    started.metrics().startRefreshing();
     node = new LimitedMetrics(started.metrics(), started.log()::metadata);
   }
 

@@ -1,6 +1,5 @@
 package io.floe.http.rest;
 
-import java.util.function.Supplier;
 import io.floe.actors.log.LogService;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
@@ -13,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -167,7 +167,8 @@ public final class Api {
   }
 
   CompletableFuture<ApiResponse> send(NodeId to, ApiRequest request, Duration timeout) {
-    return node().peers()
+    return node()
+        .peers()
         .call(to, PeerService.HTTP, ForwardingCodec.encode(request), timeout)
         .thenApply(ForwardingCodec::decodeResponse)
         .exceptionally(failure -> unanswered(to, request, failure).response())
