@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.adminclient.GroupDescription;
 import io.floe.adminclient.TopicDescription;
+import io.floe.api.admin.Loss;
 import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.PlannedMove;
 import io.floe.api.admin.PreferredReplicas;
@@ -278,7 +279,7 @@ final class OperatorOutputTest {
 
   private static List<String> explanation(Segment open, Segment... sealed) {
     return ForceSealCommand.explanation(
-        new ForceSealCommand.Loss("t", 0, List.of(sealed), open, nodes(2, 3)));
+        new Loss(new PartitionName("t", 0), List.of(sealed), open, nodes(2, 3)));
   }
 
   @Test
@@ -309,8 +310,8 @@ final class OperatorOutputTest {
     Segment both = sealed(7, 0, 40, 2, "2(down)", "3");
     Segment gone = sealed(8, 40, 90, 2, "2(down)", "3(down)");
     TopicSegments all = new TopicSegments("t", List.of(both, gone), List.of(), Map.of());
-    assertThat(ForceSealCommand.Loss.of(all, 0, nodes(2))).isNull();
-    ForceSealCommand.Loss loss = ForceSealCommand.Loss.of(all, 0, nodes(2, 3));
+    assertThat(Loss.with(nodes(2), "t", all.chain(0))).isNull();
+    Loss loss = Loss.with(nodes(2, 3), "t", all.chain(0));
     assertThat(Objects.requireNonNull(loss).sealed()).containsExactly(gone);
     assertThat(ForceSealCommand.summary(nodes(2, 3), List.of(loss)))
         .startsWith(
@@ -325,6 +326,6 @@ final class OperatorOutputTest {
     Segment down = sealed(8, 40, 100, 1, "2(down)");
     TopicSegments all =
         new TopicSegments("t", List.of(lost, down, open("1", "2(lost)", "3")), List.of(), Map.of());
-    assertThat(ForceSealCommand.lossOf(all, 0).sealed()).containsExactly(lost);
+    assertThat(Loss.ofOpenSegment("t", all.chain(0)).sealed()).containsExactly(lost);
   }
 }

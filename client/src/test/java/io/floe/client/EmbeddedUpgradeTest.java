@@ -38,7 +38,7 @@ class EmbeddedUpgradeTest {
 
       assertThat(findings(admin)).doesNotContain("UPGRADE_NOT_FINALIZED");
       for (int level : List.of(0, 1, 99)) {
-        assertThat(admin.finalizeUpgrade(Caller.NODE, level).toCompletableFuture().join())
+        assertThat(admin.finalizeUpgrade(Caller.NODE, level, false).toCompletableFuture().join())
             .isInstanceOf(AdminResult.Refused.class);
       }
     }

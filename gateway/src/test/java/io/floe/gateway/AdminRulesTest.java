@@ -19,6 +19,7 @@ import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +62,7 @@ final class AdminRulesTest {
 
     assertRefused(
         Reason.INVALID_REQUEST, admin.addPartitions(CLIENT, offsets.id(), 2, List.of(), false));
-    assertRefused(Reason.INVALID_REQUEST, admin.deleteTopic(CLIENT, offsets.id()));
+    assertRefused(Reason.INVALID_REQUEST, admin.deleteTopic(CLIENT, offsets.id(), false));
     PartitionId first = new PartitionId(offsets.id(), 0);
     Map<PartitionId, Long> all = Map.of(first, Admin.HIGH_WATERMARK);
     assertThat(get(admin.deleteRecords(CLIENT, all)).get(first))
@@ -73,6 +74,7 @@ final class AdminRulesTest {
   @Test
   void validationChangesNothing() {
     TopicRecord topic = log.create("t", 1, Map.of());
+    log.register(new NodeId(3), "other", 9092);
     PartitionId partition = new PartitionId(topic.id(), 0);
     SegmentId open = topic.partitions().get(0).last().id();
     List<ConfigUpdate> updates = List.of(new ConfigUpdate("retention.ms", "1"));
@@ -86,7 +88,10 @@ final class AdminRulesTest {
                     CLIENT, new TopicChange(topic.id(), TopicChange.ANY_VERSION, updates, 2), true),
                 admin.alterGroupConfigs(CLIENT, "g", updates, true),
                 admin.moveLeader(CLIENT, partition, open, new NodeId(3), true),
-                admin.moveReplica(CLIENT, partition, open, new NodeId(2), new NodeId(3), true)))
+                admin.deleteTopic(CLIENT, topic.id(), true),
+                admin.setDraining(CLIENT, new NodeId(3), true, true),
+                admin.cancelReassignments(CLIENT, topic.id(), Set.of(0), true),
+                admin.electPreferredLeaders(CLIENT, topic.id(), Set.of(0), true)))
         .allSatisfy(stage -> assertThat(get(stage)).isEqualTo(AdminResult.DONE));
     assertRefused(
         Reason.TOPIC_EXISTS, admin.createTopic(CLIENT, TopicSpec.of("t", 1, 1, Map.of()), true));

@@ -63,7 +63,8 @@ public final class MemoryAdmin implements MetadataQuorum {
             partitions::apply,
             () -> null,
             this::status,
-            this::storeUsage);
+            this::storeUsage,
+            _ -> null);
     admin = new NodeAdmin(node, this, replication);
   }
 

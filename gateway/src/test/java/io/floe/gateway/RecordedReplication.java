@@ -2,6 +2,7 @@ package io.floe.gateway;
 
 import io.floe.actors.admin.ReplicationOperations;
 import io.floe.actors.metadata.ClusterReply;
+import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.VerificationReport;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -43,15 +44,28 @@ public final class RecordedReplication implements ReplicationOperations {
   }
 
   @Override
-  public CompletionStage<ClusterReply> giveUp(
-      PartitionId partition, Set<NodeId> lost, String reason) {
-    told.add("give up " + partition.index() + " with " + lost + ": " + reason);
-    return CompletableFuture.completedStage(forceReply);
+  public CompletionStage<AdminResult> giveUp(
+      PartitionId partition,
+      Set<NodeId> lost,
+      @Nullable SegmentId expected,
+      String reason,
+      boolean validateOnly) {
+    return record("give up " + partition.index() + " with " + lost + ": " + reason, validateOnly);
   }
 
   @Override
-  public CompletionStage<ClusterReply> forceSeal(PartitionId partition, String reason) {
-    told.add("force " + partition.index() + ": " + reason);
-    return CompletableFuture.completedStage(forceReply);
+  public CompletionStage<AdminResult> forceSeal(
+      PartitionId partition, @Nullable SegmentId expected, String reason, boolean validateOnly) {
+    return record("force " + partition.index() + ": " + reason, validateOnly);
+  }
+
+  private CompletionStage<AdminResult> record(String operation, boolean validateOnly) {
+    if (!validateOnly) {
+      told.add(operation);
+    }
+    return CompletableFuture.completedStage(
+        forceReply.isDone()
+            ? AdminResult.DONE
+            : new AdminResult.Refused(AdminResult.Reason.INVALID_REQUEST, forceReply.message()));
   }
 }

@@ -116,6 +116,11 @@ public interface SegmentStore extends AutoCloseable {
   /// Units: bytes.
   Map<SegmentId, Long> sizes();
 
+  /// One value of [#sizes()]; null if the store does not hold the segment.
+  default @Nullable Long size(SegmentId segment) {
+    return sizes().get(segment);
+  }
+
   /// Bytes that the disk can still take. Asks the file system: call it on a thread that may block.
   long usableBytes() throws IOException;
 

@@ -64,11 +64,11 @@ final class MetadataChanges {
     return refusal == null ? run(create, validateOnly) : completedStage(result(refusal));
   }
 
-  CompletionStage<AdminResult> deleteTopic(TopicId id) {
+  CompletionStage<AdminResult> deleteTopic(TopicId id, boolean validateOnly) {
     TopicRecord topic = node.metadata().get().topic(id);
     return topic != null && TopicNames.isInternal(topic.name())
         ? refused(Reason.INVALID_REQUEST, INTERNAL_TOPIC)
-        : run(new MetadataCommand.DeleteTopic(id), false);
+        : run(new MetadataCommand.DeleteTopic(id), validateOnly);
   }
 
   CompletionStage<AdminResult> addPartitions(
@@ -115,12 +115,15 @@ final class MetadataChanges {
         : completedStage(result(refusal));
   }
 
-  CompletionStage<AdminResult> cancelReassignments(TopicId id, Set<Integer> partitions) {
-    return run(new MetadataCommand.CancelReassignments(id, List.copyOf(partitions)), false);
+  CompletionStage<AdminResult> cancelReassignments(
+      TopicId id, Set<Integer> partitions, boolean validateOnly) {
+    return run(new MetadataCommand.CancelReassignments(id, List.copyOf(partitions)), validateOnly);
   }
 
-  CompletionStage<AdminResult> electPreferredLeaders(TopicId id, Set<Integer> partitions) {
-    return run(new MetadataCommand.ElectPreferredLeaders(id, List.copyOf(partitions)), false);
+  CompletionStage<AdminResult> electPreferredLeaders(
+      TopicId id, Set<Integer> partitions, boolean validateOnly) {
+    return run(
+        new MetadataCommand.ElectPreferredLeaders(id, List.copyOf(partitions)), validateOnly);
   }
 
   CompletionStage<AdminResult> alterGroupConfigs(
@@ -128,8 +131,9 @@ final class MetadataChanges {
     return run(new MetadataCommand.AlterGroupConfigs(group, changes(updates)), validateOnly);
   }
 
-  CompletionStage<AdminResult> setDraining(NodeId target, boolean isDraining) {
-    return run(new MetadataCommand.SetDraining(target, isDraining), false);
+  CompletionStage<AdminResult> setDraining(
+      NodeId target, boolean isDraining, boolean validateOnly) {
+    return run(new MetadataCommand.SetDraining(target, isDraining), validateOnly);
   }
 
   private static List<MetadataCommand.ConfigChange> changes(List<ConfigUpdate> updates) {

@@ -3,21 +3,19 @@ package io.floe.actors.admin;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 
-import io.floe.actors.metadata.ClusterReply;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
-import io.floe.api.admin.AdminResult.Reason;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterView;
 import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.MetadataBackup;
-import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.PlannedMove;
 import io.floe.api.admin.Reassignment;
 import io.floe.api.admin.StoreUsage;
+import io.floe.api.admin.StoredReplica;
 import io.floe.api.admin.TopicChange;
 import io.floe.api.admin.TopicSegments;
 import io.floe.api.admin.TopicSpec;
@@ -36,14 +34,10 @@ import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.TopicRecord;
 import io.floe.storage.SegmentStore;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -67,6 +61,8 @@ public final class NodeAdmin implements Admin {
   private final MetadataChanges changes;
   private final RecordDeletions deletions;
   private final Upgrades upgrades;
+  private final QuorumChanges quorumChanges;
+  private final Moves moves;
 
   public NodeAdmin(NodeView node, MetadataQuorum quorum, ReplicationOperations replication) {
     this.node = node;
@@ -74,6 +70,8 @@ public final class NodeAdmin implements Admin {
     this.replication = replication;
     changes = new MetadataChanges(node, quorum);
     upgrades = new Upgrades(node, quorum);
+    quorumChanges = new QuorumChanges(node, quorum);
+    moves = new Moves(node, replication);
     deletions = new RecordDeletions(node.metadata(), node.partitions(), quorum::submit);
   }
 
@@ -89,19 +87,16 @@ public final class NodeAdmin implements Admin {
       Supplier<ClusterStatus> status,
       ReplicationOperations replication) {
     this(
-        new NodeView(metadata, isLive, partitions, placement, status, () -> measure(store)),
+        new NodeView(
+            metadata,
+            isLive,
+            partitions,
+            placement,
+            status,
+            new StoreReports(store)::usage,
+            new StoreReports(store)::replica),
         new ActorQuorum(metadataLog, scheduler),
         replication);
-  }
-
-  private static StoreUsage measure(SegmentStore store) {
-    try {
-      FileStore disk = Files.getFileStore(store.directory());
-      return new StoreUsage(
-          store.directory(), disk.getTotalSpace(), disk.getUsableSpace(), store.sizes());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   /// Proposes any command, without the checks of the typed operations. Tests use it to reach states
@@ -117,8 +112,9 @@ public final class NodeAdmin implements Admin {
   }
 
   @Override
-  public CompletionStage<AdminResult> deleteTopic(Caller caller, TopicId topic) {
-    return changes.deleteTopic(topic);
+  public CompletionStage<AdminResult> deleteTopic(
+      Caller caller, TopicId topic, boolean validateOnly) {
+    return changes.deleteTopic(topic, validateOnly);
   }
 
   @Override
@@ -156,14 +152,14 @@ public final class NodeAdmin implements Admin {
 
   @Override
   public CompletionStage<AdminResult> changeCluster(
-      Caller caller, ClusterChange change, NodeId target) {
-    return quorum.change(change, target).thenApply(NodeAdmin::result);
+      Caller caller, ClusterChange change, NodeId target, boolean validateOnly) {
+    return quorumChanges.change(change, target, validateOnly);
   }
 
   @Override
   public CompletionStage<AdminResult> setDraining(
-      Caller caller, NodeId target, boolean isDraining) {
-    return changes.setDraining(target, isDraining);
+      Caller caller, NodeId target, boolean isDraining, boolean validateOnly) {
+    return changes.setDraining(target, isDraining, validateOnly);
   }
 
   @Override
@@ -181,8 +177,9 @@ public final class NodeAdmin implements Admin {
   }
 
   @Override
-  public CompletionStage<AdminResult> finalizeUpgrade(Caller caller, int level) {
-    return upgrades.raise(level);
+  public CompletionStage<AdminResult> finalizeUpgrade(
+      Caller caller, int level, boolean validateOnly) {
+    return upgrades.raise(level, validateOnly);
   }
 
   @Override
@@ -214,6 +211,12 @@ public final class NodeAdmin implements Admin {
   }
 
   @Override
+  public CompletionStage<List<StoredReplica>> replicas(Caller caller, List<SegmentId> segments) {
+    return supplyAsync(
+        () -> segments.stream().map(node.replicas()).filter(Objects::nonNull).toList(), BACKGROUND);
+  }
+
+  @Override
   public boolean isLagging(Caller caller, SegmentRecord open, NodeId replica) {
     return node.status().get().isLate(open, replica);
   }
@@ -230,14 +233,14 @@ public final class NodeAdmin implements Admin {
 
   @Override
   public CompletionStage<AdminResult> cancelReassignments(
-      Caller caller, TopicId topic, Set<Integer> partitions) {
-    return changes.cancelReassignments(topic, partitions);
+      Caller caller, TopicId topic, Set<Integer> partitions, boolean validateOnly) {
+    return changes.cancelReassignments(topic, partitions, validateOnly);
   }
 
   @Override
   public CompletionStage<AdminResult> electPreferredLeaders(
-      Caller caller, TopicId topic, Set<Integer> partitions) {
-    return changes.electPreferredLeaders(topic, partitions);
+      Caller caller, TopicId topic, Set<Integer> partitions, boolean validateOnly) {
+    return changes.electPreferredLeaders(topic, partitions, validateOnly);
   }
 
   @Override
@@ -253,7 +256,7 @@ public final class NodeAdmin implements Admin {
   @Override
   public CompletionStage<AdminResult> moveLeader(
       Caller caller, PartitionId partition, SegmentId open, NodeId to, boolean validateOnly) {
-    return atWriter(partition, validateOnly, () -> replication.moveLeader(partition, open, to));
+    return completedStage(moves.move(partition, open, null, to, validateOnly));
   }
 
   @Override
@@ -264,23 +267,7 @@ public final class NodeAdmin implements Admin {
       NodeId from,
       NodeId to,
       boolean validateOnly) {
-    return atWriter(
-        partition, validateOnly, () -> replication.moveReplica(partition, open, from, to));
-  }
-
-  private CompletionStage<AdminResult> atWriter(
-      PartitionId partition, boolean validateOnly, Runnable move) {
-    if (node.partitions().apply(partition) == null) {
-      TopicRecord topic = node.metadata().get().topic(partition.topic());
-      Object name = topic == null ? partition : new PartitionName(topic.name(), partition.index());
-      return completedStage(
-          new AdminResult.Refused(
-              Reason.INVALID_REQUEST, "this node does not write " + name + " any more"));
-    }
-    if (!validateOnly) {
-      move.run();
-    }
-    return completedStage(AdminResult.DONE);
+    return completedStage(moves.move(partition, open, from, to, validateOnly));
   }
 
   @Override
@@ -296,19 +283,22 @@ public final class NodeAdmin implements Admin {
 
   @Override
   public CompletionStage<AdminResult> forceSeal(
-      Caller caller, PartitionId partition, String reason) {
-    return replication.forceSeal(partition, reason).thenApply(NodeAdmin::result);
+      Caller caller,
+      PartitionId partition,
+      @Nullable SegmentId expected,
+      String reason,
+      boolean validateOnly) {
+    return replication.forceSeal(partition, expected, reason, validateOnly);
   }
 
   @Override
   public CompletionStage<AdminResult> giveUp(
-      Caller caller, PartitionId partition, Set<NodeId> lost, String reason) {
-    return replication.giveUp(partition, lost, reason).thenApply(NodeAdmin::result);
-  }
-
-  private static AdminResult result(ClusterReply reply) {
-    return reply.isDone()
-        ? new AdminResult.Done(reply.message())
-        : new AdminResult.Refused(Reason.INVALID_REQUEST, reply.message());
+      Caller caller,
+      PartitionId partition,
+      Set<NodeId> lost,
+      @Nullable SegmentId expected,
+      String reason,
+      boolean validateOnly) {
+    return replication.giveUp(partition, lost, expected, reason, validateOnly);
   }
 }

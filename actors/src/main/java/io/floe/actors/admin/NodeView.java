@@ -1,11 +1,13 @@
 package io.floe.actors.admin;
 
 import io.floe.api.admin.StoreUsage;
+import io.floe.api.admin.StoredReplica;
 import io.floe.api.log.PartitionLog;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import java.util.function.Function;
@@ -19,13 +21,15 @@ import org.jspecify.annotations.Nullable;
 /// @param partitions returns a partition that this node writes, or null
 /// @param placement the view that the node places segments by; null while it starts
 /// @param storeUsage may block
+/// @param replicas describes a replica in this node's store, or returns null; may block
 public record NodeView(
     Supplier<MetadataState> metadata,
     Predicate<NodeId> isLive,
     Function<PartitionId, @Nullable PartitionLog> partitions,
     Supplier<@Nullable LivenessView> placement,
     Supplier<ClusterStatus> status,
-    Supplier<StoreUsage> storeUsage) {
+    Supplier<StoreUsage> storeUsage,
+    Function<SegmentId, @Nullable StoredReplica> replicas) {
 
   /// The present metadata with the registered nodes that are reachable now.
   LivenessView liveness() {

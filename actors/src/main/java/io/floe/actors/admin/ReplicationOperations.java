@@ -1,6 +1,6 @@
 package io.floe.actors.admin;
 
-import io.floe.actors.metadata.ClusterReply;
+import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.VerificationReport;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -24,7 +24,13 @@ public interface ReplicationOperations {
 
   void moveReplica(PartitionId partition, SegmentId open, NodeId from, NodeId to);
 
-  CompletionStage<ClusterReply> forceSeal(PartitionId partition, String reason);
+  CompletionStage<AdminResult> forceSeal(
+      PartitionId partition, @Nullable SegmentId expected, String reason, boolean validateOnly);
 
-  CompletionStage<ClusterReply> giveUp(PartitionId partition, Set<NodeId> lost, String reason);
+  CompletionStage<AdminResult> giveUp(
+      PartitionId partition,
+      Set<NodeId> lost,
+      @Nullable SegmentId expected,
+      String reason,
+      boolean validateOnly);
 }

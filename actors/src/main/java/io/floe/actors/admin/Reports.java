@@ -5,11 +5,8 @@ import io.floe.api.admin.ClusterView;
 import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.PlannedMove;
 import io.floe.api.admin.Reassignment;
+import io.floe.api.admin.SegmentView;
 import io.floe.api.admin.TopicSegments;
-import io.floe.api.admin.TopicSegments.Gap;
-import io.floe.api.admin.TopicSegments.Replica;
-import io.floe.api.admin.TopicSegments.Segment;
-import io.floe.api.admin.TopicSegments.State;
 import io.floe.consensus.health.Diagnosis;
 import io.floe.consensus.health.Doctor;
 import io.floe.consensus.health.Finding;
@@ -23,11 +20,9 @@ import io.floe.consensus.placement.RollWanted;
 import io.floe.consensus.placement.SuccessorPlanner;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
-import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,7 +32,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -103,62 +97,8 @@ final class Reports {
   }
 
   static Optional<TopicSegments> segments(LivenessView view, String name) {
-    TopicRecord topic = view.metadata().topic(name);
-    if (topic == null) {
-      return Optional.empty();
-    }
-    List<Segment> segments = new ArrayList<>();
-    List<Gap> gaps = new ArrayList<>();
-    Map<Integer, Integer> omitted = new TreeMap<>();
-    for (PartitionRecord partition : topic.partitions()) {
-      int index = partition.index();
-      int from = Math.max(0, partition.chain().size() - SEGMENTS_MAX);
-      if (from > 0) {
-        omitted.put(index, from);
-      }
-      for (SegmentRecord segment : partition.chain().subList(from, partition.chain().size())) {
-        segments.add(segment(view, index, segment));
-      }
-      for (ForcedGap gap : partition.gaps()) {
-        gaps.add(new Gap(index, gap.segment(), gap.fromOffset(), gap.toOffset(), gap.reason()));
-      }
-    }
-    return Optional.of(new TopicSegments(name, segments, gaps, omitted));
-  }
-
-  private static Segment segment(LivenessView view, int partition, SegmentRecord segment) {
-    List<ReplicaId> replicas = segment.replicas();
-    long endOffset = -1;
-    State state;
-    switch (segment.state()) {
-      case SegmentState.Open _ -> state = new State.Open();
-      case SegmentState.Sealing sealing ->
-          state = new State.Sealing(sealing.sealer(), sealing.attempt());
-      case SegmentState.Sealed sealed -> {
-        state = new State.Sealed(sealed.damaged());
-        endOffset = sealed.endOffset();
-        replicas = sealed.replicas();
-      }
-    }
-    return new Segment(
-        partition,
-        segment.id(),
-        segment.epoch(),
-        segment.baseOffset(),
-        endOffset,
-        state,
-        segment.writer().node(),
-        replicas.stream()
-            .map(replica -> new Replica(replica.node(), status(view, replica)))
-            .toList(),
-        segment.ackQuorum());
-  }
-
-  private static Replica.Status status(LivenessView view, ReplicaId replica) {
-    if (!view.isRegistered(replica)) {
-      return Replica.Status.LOST;
-    }
-    return view.isLive(replica.node()) ? Replica.Status.LIVE : Replica.Status.DOWN;
+    return Optional.ofNullable(view.metadata().topic(name))
+        .map(topic -> new SegmentView(view.metadata(), view::isLive).newest(topic, SEGMENTS_MAX));
   }
 
   /// The replicas that repair is about to make, those that the next rolls will add, and all that an

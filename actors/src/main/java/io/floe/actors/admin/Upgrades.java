@@ -59,7 +59,7 @@ final class Upgrades {
         level.isAtLeast(TARGET) ? "" : support.obstacle(TARGET.number()));
   }
 
-  CompletionStage<AdminResult> raise(int number) {
+  CompletionStage<AdminResult> raise(int number, boolean validateOnly) {
     FeatureLevel target;
     try {
       target = FeatureLevel.of(number);
@@ -74,6 +74,14 @@ final class Upgrades {
     AdminResult done = new AdminResult.Done("the cluster is at feature level " + number);
     if (target == level) {
       return completedStage(done);
+    }
+    if (validateOnly) {
+      return quorum
+          .surveyLevels()
+          .thenApply(nodes -> LevelChanges.obstacles(nodes, number))
+          .thenCompose(
+              obstacles ->
+                  obstacles.isEmpty() ? completedStage(AdminResult.DONE) : refused(obstacles));
     }
     return quorum
         .raiseLevel(number)

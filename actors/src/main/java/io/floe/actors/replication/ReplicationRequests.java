@@ -1,12 +1,15 @@
 package io.floe.actors.replication;
 
 import io.floe.actors.admin.ReplicationOperations;
-import io.floe.actors.metadata.ClusterReply;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
+import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.AdminResult.Reason;
 import io.floe.api.admin.VerificationReport;
 import io.floe.consensus.metadata.core.CommandResult;
+import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand.GiveUpSegments;
+import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.LostSegments;
 import io.floe.model.NodeId;
@@ -74,37 +77,67 @@ final class ReplicationRequests implements ReplicationOperations {
   }
 
   @Override
-  public CompletionStage<ClusterReply> giveUp(
-      PartitionId partition, Set<NodeId> lost, String reason) {
+  public CompletionStage<AdminResult> giveUp(
+      PartitionId partition,
+      Set<NodeId> lost,
+      @Nullable SegmentId expected,
+      String reason,
+      boolean validateOnly) {
     LivenessView now = livenessView.get();
     if (now == null) {
-      return CompletableFuture.completedStage(new ClusterReply(false, "this node is starting"));
+      return refused(Reason.INVALID_REQUEST, "this node is starting");
     }
     List<GiveUpSegments> runs = LostSegments.of(now, partition, lost, reason);
-    CompletionStage<ClusterReply> reply =
-        CompletableFuture.completedStage(
-            new ClusterReply(!runs.isEmpty(), "every sealed segment may still be read elsewhere"));
-    for (GiveUpSegments run : runs) {
-      reply =
-          reply.thenCompose(
-              before -> before.isDone() ? giveUp(run) : CompletableFuture.completedStage(before));
+    if (runs.isEmpty()) {
+      return refused(Reason.INVALID_REQUEST, "every sealed segment may still be read elsewhere");
     }
-    return reply;
+    SegmentId newest = runs.getLast().last();
+    if (expected != null && !expected.equals(newest)) {
+      return refused(Reason.CONFLICT, "the newest lost segment is " + newest + ", not " + expected);
+    }
+    for (GiveUpSegments run : runs) {
+      if (MetadataMachine.decide(now.metadata(), run) instanceof Decision.Refused refused) {
+        return refused(Reason.INVALID_REQUEST, refused.refusal().message());
+      }
+    }
+    return validateOnly ? CompletableFuture.completedStage(AdminResult.DONE) : giveUp(runs, 0);
   }
 
-  private CompletionStage<ClusterReply> giveUp(GiveUpSegments run) {
+  /// Proposes the runs from `index` on, one after the other.
+  private CompletionStage<AdminResult> giveUp(List<GiveUpSegments> runs, int index) {
+    if (index == runs.size()) {
+      return CompletableFuture.completedStage(AdminResult.DONE);
+    }
     return AskPattern.<MetadataProtocol, Outcome>ask(
-            metadataLog, replyTo -> new MetadataProtocol.Submit(run, replyTo), TIMEOUT, scheduler)
-        .thenApply(
-            outcome ->
-                outcome.reply() instanceof CommandResult.Refused refused
-                    ? new ClusterReply(false, refused.refusal().message())
-                    : new ClusterReply(true, "segments " + run.first() + " to " + run.last()));
+            metadataLog,
+            replyTo -> new MetadataProtocol.Submit(runs.get(index), replyTo),
+            TIMEOUT,
+            scheduler)
+        .thenCompose(
+            outcome -> {
+              if (!(outcome.reply() instanceof CommandResult.Refused refused)) {
+                return giveUp(runs, index + 1);
+              }
+              String why = refused.refusal().message();
+              // A refusal would claim that nothing has changed.
+              return index == 0
+                  ? refused(Reason.INVALID_REQUEST, why)
+                  : CompletableFuture.failedStage(
+                      new IllegalStateException("only some segments were removed: " + why));
+            });
   }
 
   @Override
-  public CompletionStage<ClusterReply> forceSeal(PartitionId partition, String reason) {
+  public CompletionStage<AdminResult> forceSeal(
+      PartitionId partition, @Nullable SegmentId expected, String reason, boolean validateOnly) {
     return AskPattern.ask(
-        seals, replyTo -> new SealActor.Force(partition, reason, replyTo), TIMEOUT, scheduler);
+        seals,
+        replyTo -> new SealActor.Force(partition, expected, reason, validateOnly, replyTo),
+        TIMEOUT,
+        scheduler);
+  }
+
+  private static CompletionStage<AdminResult> refused(Reason reason, String message) {
+    return CompletableFuture.completedStage(new AdminResult.Refused(reason, message));
   }
 }

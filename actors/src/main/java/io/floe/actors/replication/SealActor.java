@@ -1,8 +1,8 @@
 package io.floe.actors.replication;
 
-import io.floe.actors.metadata.ClusterReply;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
+import io.floe.api.admin.AdminResult;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -16,6 +16,7 @@ import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataState;
 import java.time.Duration;
 import java.util.Set;
@@ -43,7 +44,12 @@ final class SealActor extends AbstractMatchingBehavior<SealActor.Command> implem
   record Session(NodeId peer) implements Command {}
 
   /// See [SealCoordinator#force].
-  record Force(PartitionId partition, String reason, ActorRef<ClusterReply> replyTo)
+  record Force(
+      PartitionId partition,
+      @Nullable SegmentId expected,
+      String reason,
+      boolean validateOnly,
+      ActorRef<AdminResult> replyTo)
       implements Command {}
 
   private record HeardBy(NodeId peer, Set<NodeId> nodes) implements Command {}
@@ -131,8 +137,21 @@ final class SealActor extends AbstractMatchingBehavior<SealActor.Command> implem
 
   private void onForce(Force force) {
     SealCoordinator.ForceResult result =
-        coordinator.force(force.partition(), force.reason(), System.nanoTime());
-    force.replyTo().tell(new ClusterReply(result.isStarted(), result.message()));
+        coordinator.force(
+            force.partition(),
+            force.expected(),
+            force.reason(),
+            force.validateOnly(),
+            System.nanoTime());
+    AdminResult reply =
+        switch (result.verdict()) {
+          case ACCEPTED -> new AdminResult.Done(result.message());
+          case REFUSED ->
+              new AdminResult.Refused(AdminResult.Reason.INVALID_REQUEST, result.message());
+          case OTHER_SEGMENT ->
+              new AdminResult.Refused(AdminResult.Reason.CONFLICT, result.message());
+        };
+    force.replyTo().tell(reply);
   }
 
   @Override

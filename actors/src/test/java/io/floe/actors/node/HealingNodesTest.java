@@ -368,13 +368,16 @@ class HealingNodesTest {
 
   private AdminResult givenUp(int node, PartitionId partition, Set<NodeId> lost) {
     return admin(node)
-        .giveUp(Caller.ANONYMOUS, partition, lost, "burnt")
+        .giveUp(Caller.ANONYMOUS, partition, lost, null, "burnt", false)
         .toCompletableFuture()
         .join();
   }
 
   private AdminResult forced(int node, PartitionId partition, String reason) {
-    return admin(node).forceSeal(Caller.ANONYMOUS, partition, reason).toCompletableFuture().join();
+    return admin(node)
+        .forceSeal(Caller.ANONYMOUS, partition, null, reason, false)
+        .toCompletableFuture()
+        .join();
   }
 
   @Test

@@ -32,7 +32,7 @@ public interface Admin {
   CompletionStage<AdminResult> createTopic(Caller caller, TopicSpec topic, boolean validateOnly);
 
   /// Deletes a topic with its records. Internal topics cannot be deleted.
-  CompletionStage<AdminResult> deleteTopic(Caller caller, TopicId topic);
+  CompletionStage<AdminResult> deleteTopic(Caller caller, TopicId topic, boolean validateOnly);
 
   /// Raises the number of a topic's partitions to `total`. Internal topics cannot grow.
   ///
@@ -60,11 +60,14 @@ public interface Admin {
   /// Describes the metadata quorum.
   CompletionStage<ClusterView> cluster(Caller caller);
 
-  /// Changes the members or the leader of the metadata quorum.
-  CompletionStage<AdminResult> changeCluster(Caller caller, ClusterChange change, NodeId node);
+  /// Changes the members or the leader of the metadata quorum. Validation cannot tell whether an
+  /// observer has caught up, which the leader decides at the moment of the change.
+  CompletionStage<AdminResult> changeCluster(
+      Caller caller, ClusterChange change, NodeId node, boolean validateOnly);
 
   /// Starts or stops moving all leaders and replicas off a node.
-  CompletionStage<AdminResult> setDraining(Caller caller, NodeId node, boolean isDraining);
+  CompletionStage<AdminResult> setDraining(
+      Caller caller, NodeId node, boolean isDraining, boolean validateOnly);
 
   /// Reports what is wrong with the cluster, and which nodes are safe to stop.
   CompletionStage<ClusterHealth> health(Caller caller);
@@ -79,7 +82,7 @@ public interface Admin {
 
   /// Raises the feature level, for good. Refused unless every node is up and supports the level.
   /// Succeeds if the cluster is at this level already.
-  CompletionStage<AdminResult> finalizeUpgrade(Caller caller, int level);
+  CompletionStage<AdminResult> finalizeUpgrade(Caller caller, int level, boolean validateOnly);
 
   /// Measures the disk usage of this node. The stage fails if the file system does not answer.
   CompletionStage<StoreUsage> storeUsage(Caller caller);
@@ -88,6 +91,9 @@ public interface Admin {
 
   /// Lists the newest segments of each partition; empty if there is no such topic.
   CompletionStage<Optional<TopicSegments>> segments(Caller caller, String topic);
+
+  /// Describes this node's replicas of some segments, leaving out those that it does not have.
+  CompletionStage<List<StoredReplica>> replicas(Caller caller, List<SegmentId> segments);
 
   /// Whether the writer of an open segment has reported that a node's replica lags. This is the
   /// only synchronous method: it is a lookup in memory, which a metadata response makes for each
@@ -108,12 +114,12 @@ public interface Admin {
 
   /// Restores the assignments that partitions had before their unfinished reassignments.
   CompletionStage<AdminResult> cancelReassignments(
-      Caller caller, TopicId topic, Set<Integer> partitions);
+      Caller caller, TopicId topic, Set<Integer> partitions, boolean validateOnly);
 
   /// Asks the preferred leaders of partitions to take over now. Completes when the request is
   /// stored; the metadata shows whether it succeeds.
   CompletionStage<AdminResult> electPreferredLeaders(
-      Caller caller, TopicId topic, Set<Integer> partitions);
+      Caller caller, TopicId topic, Set<Integer> partitions, boolean validateOnly);
 
   /// Lists the partitions whose replicas are being added or moved by a reassignment, repair,
   /// draining or a changed replication factor.
@@ -149,13 +155,25 @@ public interface Admin {
   /// Seals a partition's open segment without its recovery quorum. Acknowledged records may be
   /// lost. Completes when this node has started the seal; the metadata shows how it ends.
   ///
+  /// @param expected the open segment, or null for any. Another one is a conflict
   /// @param reason not empty; stored with the gap
-  CompletionStage<AdminResult> forceSeal(Caller caller, PartitionId partition, String reason);
+  CompletionStage<AdminResult> forceSeal(
+      Caller caller,
+      PartitionId partition,
+      @Nullable SegmentId expected,
+      String reason,
+      boolean validateOnly);
 
   /// Removes the sealed segments whose replicas were all on lost nodes or lost stores. Their
   /// records are lost. A segment with a replica on a live node stays.
   ///
+  /// @param expected the newest segment to remove, or null for any. Another one is a conflict
   /// @param reason not empty; stored with the gap
   CompletionStage<AdminResult> giveUp(
-      Caller caller, PartitionId partition, Set<NodeId> lost, String reason);
+      Caller caller,
+      PartitionId partition,
+      Set<NodeId> lost,
+      @Nullable SegmentId expected,
+      String reason,
+      boolean validateOnly);
 }

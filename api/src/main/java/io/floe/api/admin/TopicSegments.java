@@ -23,6 +23,11 @@ public record TopicSegments(
     omittedByPartition = Map.copyOf(omittedByPartition);
   }
 
+  /// The listed segments of one partition, in offset order.
+  public List<Segment> chain(int partition) {
+    return segments.stream().filter(segment -> segment.partition() == partition).toList();
+  }
+
   /// The number of older segments that are not listed.
   public int omitted() {
     return omittedByPartition.values().stream().mapToInt(Integer::intValue).sum();

@@ -3,7 +3,7 @@ package io.floe.cli.cluster;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ClusterDescription;
 import io.floe.adminclient.RemoteException;
-import io.floe.api.admin.PartitionName;
+import io.floe.api.admin.Loss;
 import io.floe.api.admin.TopicSegments;
 import io.floe.api.admin.TopicSegments.Gap;
 import io.floe.api.admin.TopicSegments.Replica;
@@ -89,39 +89,6 @@ public final class ForceSealCommand implements Runnable {
       description = "The reason, which is stored permanently; required with --accept-loss.")
   String reason = "";
 
-  /// What is given up of one partition.
-  ///
-  /// @param sealed segments of which no copy is left
-  /// @param open the segment that cannot end by itself; null when the partition can be written
-  /// @param nodes that will not come back
-  public record Loss(
-      String topic,
-      int partition,
-      List<Segment> sealed,
-      @Nullable Segment open,
-      Set<NodeId> nodes) {
-    PartitionName name() {
-      return new PartitionName(topic, partition);
-    }
-
-    /// Null when nothing waits for the nodes.
-    public static @Nullable Loss of(TopicSegments all, int partition, Set<NodeId> nodes) {
-      List<Segment> lost =
-          all.segments().stream()
-              .filter(line -> line.partition() == partition && line.isLostWith(nodes))
-              .toList();
-      List<Segment> sealed = lost.stream().filter(Segment::isSealed).toList();
-      return lost.isEmpty()
-          ? null
-          : new Loss(
-              all.topic(),
-              partition,
-              sealed,
-              sealed.size() == lost.size() ? null : lost.getLast(),
-              nodes);
-    }
-  }
-
   @Override
   public void run() {
     if (isLossAccepted && reason.isBlank()) {
@@ -163,11 +130,11 @@ public final class ForceSealCommand implements Runnable {
       long deadline = System.nanoTime() + TIMEOUT_NANOS;
       for (Loss loss : losses) {
         if (!loss.sealed().isEmpty()) {
-          out.line(loss.name() + ": gave up " + offsetsOf(loss.sealed()));
+          out.line(loss.partition() + ": gave up " + offsetsOf(loss.sealed()));
         }
         Segment open = loss.open();
         if (open != null) {
-          out.line(loss.name() + ": " + result(open, await(log, loss, open, deadline)));
+          out.line(loss.partition() + ": " + result(open, await(log, loss, open, deadline)));
         }
       }
     }
@@ -177,27 +144,19 @@ public final class ForceSealCommand implements Runnable {
     Segment open = loss.open();
     int node = sealer(reachable, open == null ? List.of() : open.live());
     if (!loss.sealed().isEmpty()) {
-      log.segments().giveUp(node, loss.name(), loss.nodes(), reason);
+      log.segments().giveUp(node, loss.partition(), loss.nodes(), reason);
     }
     if (open != null) {
-      log.segments().forceSeal(node, loss.name(), reason);
+      log.segments().forceSeal(node, loss.partition(), reason);
     }
   }
 
-  /// Of the partition that was named: its open segment, whether it needs force or not, and what
-  /// else went with the nodes that this one misses.
-  public static Loss lossOf(TopicSegments all, int partition) {
-    Segment open = last(all, partition);
-    if (open == null) {
+  private static Loss lossOf(TopicSegments all, int partition) {
+    List<Segment> chain = all.chain(partition);
+    if (chain.isEmpty()) {
       throw new CommandFailure("topic " + all.topic() + " has no partition " + partition);
     }
-    // Not the nodes of lost stores: they may have another one by now, which is only down.
-    Set<NodeId> nodes = new TreeSet<>();
-    open.missing().stream()
-        .filter(replica -> replica.status() == Replica.Status.DOWN)
-        .forEach(replica -> nodes.add(replica.node()));
-    Loss loss = Loss.of(all, partition, nodes);
-    return new Loss(all.topic(), partition, loss == null ? List.of() : loss.sealed(), open, nodes);
+    return Loss.ofOpenSegment(all.topic(), chain);
   }
 
   private static List<Loss> lossesWith(ClusterConnection log, Set<NodeId> nodes) {
@@ -210,7 +169,7 @@ public final class ForceSealCommand implements Runnable {
       Set<Integer> partitions = new TreeSet<>();
       all.segments().forEach(line -> partitions.add(line.partition()));
       for (int partition : partitions) {
-        Loss loss = Loss.of(all, partition, nodes);
+        Loss loss = Loss.with(nodes, topic, all.chain(partition));
         if (loss != null) {
           losses.add(loss);
         }
@@ -276,7 +235,7 @@ public final class ForceSealCommand implements Runnable {
     List<String> missing = ReportCodec.encodeReplicas(open.missing());
     int needed = open.recoveryQuorum();
     List<String> lines = new ArrayList<>();
-    lines.add("partition " + loss.name() + ", segment " + open.id());
+    lines.add("partition " + loss.partition() + ", segment " + open.id());
     lines.add("  begins at offset   " + open.baseOffset());
     lines.add("  state              " + ReportCodec.encodeState(open.state()));
     lines.add("  replicas reachable " + (good.isEmpty() ? "none" : String.join(", ", good)));
@@ -334,7 +293,7 @@ public final class ForceSealCommand implements Runnable {
                     + String.join(", ", ReportCodec.encodeReplicas(open.missing()))
                     + " had");
       }
-      lines.add("  " + loss.name() + ": " + String.join("; ", parts));
+      lines.add("  " + loss.partition() + ": " + String.join("; ", parts));
     }
     lines.add("!! Acknowledged records are among them. If such a disk still exists, start");
     lines.add("!! its node with it instead.");
@@ -347,13 +306,13 @@ public final class ForceSealCommand implements Runnable {
     do {
       try {
         Thread.sleep(POLL_MILLIS);
-        TopicSegments now = log.segments().list(loss.topic());
-        Segment last = last(now, loss.partition());
+        TopicSegments now = log.segments().list(loss.partition().topic());
+        Segment last = last(now, loss.partition().index());
         if (last != null && !last.id().equals(open.id())) {
           terminal.clearProgress();
           return now;
         }
-        terminal.progress("waiting for the seal of " + loss.name());
+        terminal.progress("waiting for the seal of " + loss.partition());
       } catch (RemoteException e) {
         terminal.progress(String.valueOf(e.getMessage()));
       } catch (InterruptedException e) {
@@ -362,7 +321,7 @@ public final class ForceSealCommand implements Runnable {
       }
     } while (System.nanoTime() - deadline < 0);
     throw new CommandFailure(
-        loss.name()
+        loss.partition()
             + " is not sealed yet: the next segment needs as many live nodes as the topic's ack"
             + " quorum; see 'floe doctor'");
   }

@@ -2,7 +2,10 @@ package io.floe.cli.cluster;
 
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.RemoteException;
+import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.PlannedMove;
+import io.floe.api.admin.Rebalancer;
+import io.floe.api.admin.TopicSegments;
 import io.floe.api.admin.TopicSegments.Segment;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.HelpOption;
@@ -11,13 +14,12 @@ import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.Iterator;
+import io.floe.model.NodeId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,7 +43,6 @@ import picocli.CommandLine.Option;
       "Exit codes: 0 all moves were made, 1 at least one was not.",
     })
 public final class RebalanceCommand implements Runnable {
-  private static final long POLL_MILLIS = 200;
 
   @Mixin HelpOption help = new HelpOption();
 
@@ -60,21 +61,18 @@ public final class RebalanceCommand implements Runnable {
       names = "--parallel",
       paramLabel = "N",
       description = "Concurrent moves (default: ${DEFAULT-VALUE}).")
-  int parallel = 5;
+  int parallel = Rebalancer.PARALLEL_DEFAULT;
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
       description = "Timeout of a move, such as 90 or 2m (default: ${DEFAULT-VALUE}).")
-  String timeout = "30";
+  String timeout = Integer.toString(Rebalancer.TIMEOUT_SECONDS_DEFAULT);
 
   private int timeoutSeconds;
 
   @Option(names = "--json", description = "Print one JSON object per move.")
   boolean isJson;
-
-  /// A move that was asked for.
-  private record Asked(PlannedMove move, long deadlineNanos) {}
 
   @Override
   public void run() {
@@ -104,98 +102,69 @@ public final class RebalanceCommand implements Runnable {
     }
   }
 
+  /// Returns the number of moves that were not made.
   private int make(ClusterConnection log, StandardOutput out, List<PlannedMove> moves) {
-    Terminal terminal = Terminal.standardError();
-    Deque<PlannedMove> left = new ArrayDeque<>(moves);
-    List<Asked> asked = new ArrayList<>();
-    int failed = 0;
-    while (!left.isEmpty() || !asked.isEmpty()) {
-      Map<String, Map<Integer, Segment>> last = new TreeMap<>();
-      while (!left.isEmpty() && asked.size() < parallel) {
-        PlannedMove move = left.remove();
-        String problem = begin(log, move, last);
-        if (problem == null) {
-          asked.add(new Asked(move, System.nanoTime() + timeoutSeconds * 1_000_000_000L));
-        } else {
-          failed++;
-          write(out, move, problem);
-        }
-      }
-      pause();
-      last.clear();
-      for (Iterator<Asked> each = asked.iterator(); each.hasNext(); ) {
-        Asked one = each.next();
-        String outcome = outcome(one, last(log, last, one.move()));
-        if (outcome != null) {
-          each.remove();
-          failed += outcome.isEmpty() ? 0 : 1;
-          terminal.clearProgress();
-          write(out, one.move(), outcome);
-        }
-      }
-      out.flush();
-      int begun = moves.size() - left.size() - asked.size();
-      terminal.progress(begun + " of " + moves.size() + " moves, " + asked.size() + " under way");
-    }
-    terminal.clearProgress();
-    return failed;
-  }
-
-  /// The newest segment of the partition that a move is about.
-  private static @Nullable Segment last(
-      ClusterConnection log, Map<String, Map<Integer, Segment>> known, PlannedMove move) {
-    Map<Integer, Segment> ofTopic = known.get(move.partition().topic());
-    if (ofTopic == null) {
-      ofTopic = new TreeMap<>();
-      try {
-        for (Segment segment : log.segments().list(move.partition().topic()).segments()) {
-          ofTopic.put(segment.partition(), segment); // In offset order.
-        }
-      } catch (RemoteException e) {
-        return null;
-      }
-      known.put(move.partition().topic(), ofTopic);
-    }
-    return ofTopic.get(move.partition().index());
-  }
-
-  /// @return what kept it from beginning, or null
-  private static @Nullable String begin(
-      ClusterConnection log, PlannedMove move, Map<String, Map<Integer, Segment>> known) {
-    Segment now = last(log, known, move);
-    if (now == null) {
-      return "the partition cannot be looked up";
-    }
-    if (!now.id().equals(move.segment())) {
-      return "the partition has rolled to another segment";
-    }
+    Remote remote = new Remote(log, out, moves.size());
     try {
-      log.segments().move(now.writer(), move);
-      return null;
-    } catch (RemoteException e) {
-      return String.valueOf(e.getMessage());
-    }
-  }
-
-  /// @return empty when it is made, what became of it otherwise, null while it is under way
-  private static @Nullable String outcome(Asked asked, @Nullable Segment now) {
-    PlannedMove move = asked.move();
-    if (now != null && !now.id().equals(move.segment())) {
-      boolean isMade =
-          move.movesReplica()
-              ? now.live().stream().anyMatch(replica -> replica.node().equals(move.to()))
-              : now.writer().equals(move.to());
-      return isMade ? "" : "the partition moved to another node";
-    }
-    return System.nanoTime() - asked.deadlineNanos() > 0 ? "timed out" : null;
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(POLL_MILLIS);
+      new Rebalancer(remote, parallel, Duration.ofSeconds(timeoutSeconds)).run(moves);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CommandFailure("interrupted; moves that were asked for may still be made", e);
+    }
+    remote.terminal.clearProgress();
+    return remote.failed;
+  }
+
+  private final class Remote implements Rebalancer.Host {
+    private final Terminal terminal = Terminal.standardError();
+    private final ClusterConnection log;
+    private final StandardOutput out;
+    private final int total;
+    private int failed;
+
+    Remote(ClusterConnection log, StandardOutput out, int total) {
+      this.log = log;
+      this.out = out;
+      this.total = total;
+    }
+
+    @Override
+    public Function<PartitionName, @Nullable Segment> lastSegments() {
+      Map<String, TopicSegments> known = new TreeMap<>();
+      return partition -> {
+        try {
+          List<Segment> chain =
+              known
+                  .computeIfAbsent(partition.topic(), log.segments()::list)
+                  .chain(partition.index());
+          return chain.isEmpty() ? null : chain.getLast();
+        } catch (RemoteException _) {
+          return null;
+        }
+      };
+    }
+
+    @Override
+    public @Nullable String start(NodeId writer, PlannedMove move) {
+      try {
+        log.segments().move(writer, move);
+        return null;
+      } catch (RemoteException e) {
+        return String.valueOf(e.getMessage());
+      }
+    }
+
+    @Override
+    public void ended(PlannedMove move, @Nullable String problem) {
+      failed += problem == null ? 0 : 1;
+      terminal.clearProgress();
+      write(out, move, problem == null ? "" : problem);
+    }
+
+    @Override
+    public void progress(int ended, int running) {
+      out.flush();
+      terminal.progress(ended + " of " + total + " moves, " + running + " under way");
     }
   }
 

@@ -177,7 +177,7 @@ public final class EmbeddedFloe implements AutoCloseable {
       reply =
           node.log()
               .admin()
-              .finalizeUpgrade(Caller.NODE, FeatureLevel.HIGHEST.number())
+              .finalizeUpgrade(Caller.NODE, FeatureLevel.HIGHEST.number(), false)
               .toCompletableFuture()
               .join();
     } catch (CompletionException e) {

@@ -78,7 +78,14 @@ public final class SealCoordinator {
   }
 
   /// The answer to an operator's request for a forced seal.
-  public record ForceResult(boolean isStarted, String message) {}
+  public record ForceResult(Verdict verdict, String message) {
+    /// Whether the seal starts, or would.
+    public enum Verdict {
+      ACCEPTED,
+      REFUSED,
+      OTHER_SEGMENT
+    }
+  }
 
   private final NodeId self;
   private final Settings settings;
@@ -163,17 +170,30 @@ public final class SealCoordinator {
 
   /// Seals a partition's last segment at an operator's request, giving up the records that only
   /// unreachable replicas may hold. Refuses while a live writer has an ack quorum.
-  public ForceResult force(PartitionId partition, String reason, long nowNanos) {
+  ///
+  /// @param expected the segment that the operator means, or null for any
+  public ForceResult force(
+      PartitionId partition,
+      @Nullable SegmentId expected,
+      String reason,
+      boolean validateOnly,
+      long nowNanos) {
     this.nowNanos = nowNanos;
     PartitionRecord found = directory.state().partition(partition);
     if (found == null) {
-      return new ForceResult(false, "there is no partition " + partition);
+      return new ForceResult(ForceResult.Verdict.REFUSED, "there is no partition " + partition);
     }
     if (reason.isBlank() || reason.length() > MetadataLimits.REASON_LENGTH_MAX) {
       return new ForceResult(
-          false, "the reason must have 1 to " + MetadataLimits.REASON_LENGTH_MAX + " characters");
+          ForceResult.Verdict.REFUSED,
+          "the reason must have 1 to " + MetadataLimits.REASON_LENGTH_MAX + " characters");
     }
     SegmentRecord record = found.last();
+    if (expected != null && !expected.equals(record.id())) {
+      return new ForceResult(
+          ForceResult.Verdict.OTHER_SEGMENT,
+          "the open segment is " + record.id() + ", not " + expected);
+    }
     LivenessView view = view();
     int reachable = view.goodOf(record.replicas());
     boolean hasLiveWriter =
@@ -182,19 +202,22 @@ public final class SealCoordinator {
             && view.isWriterRegistered(record);
     if (reachable >= record.ackQuorum() && hasLiveWriter) {
       return new ForceResult(
-          false,
+          ForceResult.Verdict.REFUSED,
           "segment " + record.id() + " is written by a live node: nothing has to be given up");
     }
-    effects.notice(SegmentDescription.of(partition, record), Notice.FORCED, reason);
-    Seal running = seals.get(record.id());
-    Seal seal = running == null ? begin(partition, record) : running;
-    seal.forcedReason = reason;
-    seal.step(new SealerEvent.ForceSeal(MetadataLimits.FORCED_JUMP_MIN));
+    if (!validateOnly) {
+      effects.notice(SegmentDescription.of(partition, record), Notice.FORCED, reason);
+      Seal running = seals.get(record.id());
+      Seal seal = running == null ? begin(partition, record) : running;
+      seal.forcedReason = reason;
+      seal.step(new SealerEvent.ForceSeal(MetadataLimits.FORCED_JUMP_MIN));
+    }
     return new ForceResult(
-        true,
+        ForceResult.Verdict.ACCEPTED,
         "segment "
             + record.id()
-            + " is being sealed with "
+            + (validateOnly ? " would be" : " is being")
+            + " sealed with "
             + reachable
             + " of "
             + record.replicas().size()

@@ -131,7 +131,12 @@ class TrafficMetricsTest {
     long total = statistics(leader).get(0).get("inRecords").longValue();
     assertThat(total).isGreaterThanOrEqualTo(5);
 
-    cluster.node(1).admin().deleteTopic(Caller.NODE, first.id()).toCompletableFuture().join();
+    cluster
+        .node(1)
+        .admin()
+        .deleteTopic(Caller.NODE, first.id(), false)
+        .toCompletableFuture()
+        .join();
     Eventually.holds(
         () ->
             assertThat(Scrape.of(cluster).all())

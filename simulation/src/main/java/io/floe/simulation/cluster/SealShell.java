@@ -72,7 +72,7 @@ final class SealShell implements SealEffects {
   void force(PartitionId id) {
     PartitionRecord partition = node.metadata().partition(id);
     if (partition != null && !node.isRecoverable(SegmentDescription.of(id, partition.last()))) {
-      var _ = core.force(id, "simulated", world.nowNanos());
+      var _ = core.force(id, null, "simulated", false, world.nowNanos());
     }
   }
 

@@ -408,6 +408,12 @@ final class FileSegmentStore implements SegmentStore {
     return sizes;
   }
 
+  @Override
+  public @Nullable Long size(SegmentId id) {
+    StoredSegment segment = held.stored(id);
+    return segment == null ? null : sizeOf(segment);
+  }
+
   private static long sizeOf(StoredSegment segment) {
     // The file of an unsealed segment is larger than its data, because it is preallocated.
     long durable = segment.view().endPosition();

@@ -71,12 +71,16 @@ public final class LevelChanges {
     }
   }
 
+  /// Why these nodes keep the cluster from a level, or empty.
+  public static String obstacles(List<NodeSupport> nodes, int level) {
+    return nodes.stream()
+        .map(node -> node.obstacle(level))
+        .filter(obstacle -> !obstacle.isEmpty())
+        .collect(Collectors.joining("; "));
+  }
+
   private void forward(long nonce, int level, List<NodeSupport> nodes) {
-    String obstacles =
-        nodes.stream()
-            .map(node -> node.obstacle(level))
-            .filter(obstacle -> !obstacle.isEmpty())
-            .collect(Collectors.joining("; "));
+    String obstacles = obstacles(nodes, level);
     MemberId leader = raft.leader();
     if (!obstacles.isEmpty()) {
       refuse(nonce, obstacles);

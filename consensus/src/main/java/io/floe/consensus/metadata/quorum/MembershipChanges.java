@@ -3,15 +3,18 @@ package io.floe.consensus.metadata.quorum;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.placement.WipedNodes;
 import io.floe.consensus.raft.core.MemberId;
+import io.floe.consensus.raft.core.Membership;
 import io.floe.consensus.raft.core.MembershipChange;
 import io.floe.consensus.raft.core.Outcome;
 import io.floe.consensus.raft.core.RaftCore;
 import io.floe.consensus.raft.core.RaftEvent;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,12 @@ public final class MembershipChanges {
   /// The reply after [#TIMEOUT_NANOS].
   public static final String TIMED_OUT =
       "the request timed out and may still take effect: check the status, then try again";
+
+  /// The reply while no leader is known.
+  public static final String NO_LEADER = "the metadata quorum has no leader";
+
+  private static final String LEADER_CHANGED =
+      "the leader changed: check the status, then try again";
 
   private final QuorumSettings settings;
   private final QuorumRules rules;
@@ -147,7 +156,7 @@ public final class MembershipChanges {
     if (core != null) {
       execute(core, kind, node, reply);
     } else if (leader == null) {
-      reply.send(false, "the metadata quorum has no leader");
+      reply.send(false, NO_LEADER);
     } else {
       long nonce = nextNonce++;
       forwarded.put(nonce, new Forwarded(reply, nowNanos));
@@ -177,17 +186,17 @@ public final class MembershipChanges {
   }
 
   private void execute(RaftCore core, Kind kind, NodeId node, Reply reply) {
-    MemberId member = QuorumPolicy.member(core.membership(), node);
-    if (kind == Kind.REMOVE_NODE && host.metadata().node(node) != null) {
+    String problem = problem(kind, node, core.membership(), host.metadata());
+    if (problem != null) {
+      reply.send(false, problem);
+    } else if (kind == Kind.REMOVE_NODE && host.metadata().node(node) != null) {
       // Unregistering comes first because it is refused while the node holds segments.
       long requestId = nextNonce++;
-      unregistering.put(requestId, new Removal(node, member, reply));
+      unregistering.put(
+          requestId, new Removal(node, QuorumPolicy.member(core.membership(), node), reply));
       host.unregister(requestId, node);
-    } else if (member == null) {
-      List<NodeId> nodes =
-          core.membership().members().stream().map(MemberId::node).sorted().toList();
-      reply.send(false, "node " + node + " is not a member of the metadata quorum " + nodes);
     } else {
+      MemberId member = Objects.requireNonNull(QuorumPolicy.member(core.membership(), node));
       switch (kind) {
         case ADD_VOTER ->
             change(new MembershipChange.Promote(member), replying(reply, node, "is a voter"));
@@ -195,6 +204,32 @@ public final class MembershipChanges {
         case TRANSFER_LEADERSHIP -> transferTo(member, reply);
       }
     }
+  }
+
+  /// Why the members rule out a request, or null.
+  public static @Nullable String problem(
+      Kind kind, NodeId node, Membership membership, MetadataState metadata) {
+    MemberId member = QuorumPolicy.member(membership, node);
+    if (member == null) {
+      List<NodeId> nodes = membership.members().stream().map(MemberId::node).sorted().toList();
+      return kind == Kind.REMOVE_NODE && metadata.node(node) != null
+          ? null
+          : "node " + node + " is not a member of the metadata quorum " + nodes;
+    }
+    Outcome.Reason refusal =
+        switch (kind) {
+          case ADD_VOTER -> membership.refusalOf(new MembershipChange.Promote(member));
+          case REMOVE_NODE -> membership.refusalOf(new MembershipChange.Remove(member));
+          case TRANSFER_LEADERSHIP ->
+              membership.isVoter(member) ? null : Outcome.Reason.NOT_A_MEMBER;
+        };
+    return refusal == null ? null : explain(refusal, node);
+  }
+
+  /// Whether a request that failed with this message may still take effect. Only the message
+  /// travels between nodes.
+  public static boolean isOutcomeUnknown(String message) {
+    return message.equals(TIMED_OUT) || message.equals(LEADER_CHANGED);
   }
 
   /// Continues a removal after [QuorumHost#unregister].
@@ -253,8 +288,7 @@ public final class MembershipChanges {
         case Outcome.Transferred(MemberId leader) ->
             reply.send(true, "node " + leader.node() + " " + success);
         case Outcome.Refused refused -> reply.send(false, explain(refused.reason(), node));
-        case Outcome.Unknown unknown ->
-            reply.send(false, "the leader changed: check the status, then try again");
+        case Outcome.Unknown unknown -> reply.send(false, LEADER_CHANGED);
         case Outcome.ReadAt readAt ->
             throw new BrokenInvariant("membership changes", "a change was answered as a read");
       }

@@ -61,7 +61,7 @@ public record Membership(List<MemberId> voters, List<MemberId> observers) {
   }
 
   /// The membership after a change, or why it cannot be.
-  Outcome.@Nullable Reason refusalOf(MembershipChange change) {
+  public Outcome.@Nullable Reason refusalOf(MembershipChange change) {
     MemberId member = change.member();
     return switch (change) {
       case MembershipChange.AddObserver add -> {

@@ -80,17 +80,25 @@ class QuorumMemberTest {
   @Test
   void unregistersANodeBeforeItRemovesIt() {
     start(SELF);
-    register(SELF);
-    request(Kind.REMOVE_NODE, SELF);
-    request(Kind.REMOVE_NODE, SELF);
+    member.changes().addObserver(OTHER);
+    settle();
+    register(OTHER);
+    request(Kind.REMOVE_NODE, OTHER);
+    request(Kind.REMOVE_NODE, OTHER);
     member.changes().unregistered(100, "it holds segments");
     member.changes().unregistered(101, null);
+    settle();
     assertThat(events)
         .containsExactly(
-            "unregister 1",
-            "unregister 1",
-            "false it holds segments",
-            "false node 1 is the only voter");
+            "unregister 2", "unregister 2", "false it holds segments", "true node 2 is removed");
+  }
+
+  @Test
+  void leavesTheOnlyVoterRegistered() {
+    start(SELF);
+    register(SELF);
+    request(Kind.REMOVE_NODE, SELF);
+    assertThat(events).containsExactly("false node 1 is the only voter");
   }
 
   @Test

@@ -123,7 +123,7 @@ final class AdminTunnel {
 
   private CompletionStage<AdminResult> run(
       Caller caller, NodeOperation operation, boolean validateOnly) {
-    CompletionStage<AdminResult> valid = CompletableFuture.completedStage(AdminResult.DONE);
+
     return switch (operation) {
       case NodeOperation.Verify(var token, var topic) ->
           topic == null
@@ -139,13 +139,13 @@ final class AdminTunnel {
       case NodeOperation.Unassign(var topic, var partitions) ->
           onTopic(topic, id -> unassign(caller, id, partitions, validateOnly));
       case NodeOperation.ForceSeal(var partition, var reason) ->
-          onPartition(partition, id -> validateOnly ? valid : admin.forceSeal(caller, id, reason));
+          onPartition(partition, id -> admin.forceSeal(caller, id, null, reason, validateOnly));
       case NodeOperation.FinalizeUpgrade(int level) ->
-          validateOnly ? valid : admin.finalizeUpgrade(caller, level);
+          admin.finalizeUpgrade(caller, level, validateOnly);
       case NodeOperation.GiveUp(var partition, var lost, var reason) ->
           onPartition(
               partition,
-              id -> validateOnly ? valid : admin.giveUp(caller, id, Set.copyOf(lost), reason));
+              id -> admin.giveUp(caller, id, Set.copyOf(lost), null, reason, validateOnly));
     };
   }
 
@@ -272,7 +272,7 @@ final class AdminTunnel {
     }
     Map.Entry<NodeId, Boolean> change = changes.next();
     return admin
-        .setDraining(caller, change.getKey(), change.getValue())
+        .setDraining(caller, change.getKey(), change.getValue(), false)
         .thenCompose(
             result ->
                 switch (result) {

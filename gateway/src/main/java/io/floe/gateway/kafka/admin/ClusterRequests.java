@@ -212,7 +212,7 @@ public final class ClusterRequests {
       return refused(Errors.INVALID_REQUEST, "a node id is 0 or more");
     }
     return admin
-        .changeCluster(caller, change, node)
+        .changeCluster(caller, change, node, false)
         .handle(
             (result, _) ->
                 switch (result) {

@@ -156,7 +156,7 @@ public final class PartitionAdminRequests {
         Math.min(AdminTimeouts.waitMillis(call.request().data().timeoutMs()), ELECTION_MILLIS_MAX);
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
     return Outcomes.await(
-            waitMillis, () -> admin.electPreferredLeaders(call.caller(), topic.id(), due))
+            waitMillis, () -> admin.electPreferredLeaders(call.caller(), topic.id(), due, false))
         .thenCompose(
             stored ->
                 stored.isFailure()

@@ -75,7 +75,9 @@ final class ReassignmentRequests {
             ? Outcomes.done()
             : Outcomes.await(
                 request.timeoutMs(),
-                () -> admin.cancelReassignments(call.caller(), topic.id(), plan.cancellations));
+                () ->
+                    admin.cancelReassignments(
+                        call.caller(), topic.id(), plan.cancellations, false));
     return assigned.thenCombine(
         cancelled,
         (ofTargets, ofCancellations) -> {

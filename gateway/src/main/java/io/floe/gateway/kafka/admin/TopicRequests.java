@@ -370,7 +370,7 @@ public final class TopicRequests {
       return completed(
           result, new ApiError(Errors.INVALID_REQUEST, "the topic is twice in the request"));
     }
-    return Outcomes.await(timeoutMillis, () -> admin.deleteTopic(caller, topic.id()))
+    return Outcomes.await(timeoutMillis, () -> admin.deleteTopic(caller, topic.id(), false))
         .thenCompose(error -> completed(result, error));
   }
 
