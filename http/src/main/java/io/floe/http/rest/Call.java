@@ -1,5 +1,6 @@
 package io.floe.http.rest;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
@@ -121,6 +122,13 @@ public final class Call {
           .with("field", "Content-Type");
     }
     return JsonBody.of(Json.parse(request.body()), "", fields);
+  }
+
+  /// Like [#json], but a request without a body counts as an empty object.
+  public JsonBody optionalJson(String... fields) {
+    return request.body().length == 0
+        ? JsonBody.of(JsonNodeFactory.instance.objectNode(), "", fields)
+        : json(fields);
   }
 
   /// Runs `handler` on `owner`: here, or by forwarding this request to it.

@@ -25,9 +25,14 @@ public record Page<T>(List<T> items, @Nullable String next, int total) {
     return of(call, all, number, call.queryNumber("after", 0, Long.MAX_VALUE, -1));
   }
 
+  /// The parameter `limit`.
+  public static int limit(Call call) {
+    return (int) call.queryNumber("limit", 1, LIMIT_MAX, LIMIT_DEFAULT);
+  }
+
   private static <T, K extends Comparable<K>> Page<T> of(
       Call call, Collection<T> all, Function<T, K> key, @Nullable K after) {
-    int limit = (int) call.queryNumber("limit", 1, LIMIT_MAX, LIMIT_DEFAULT);
+    int limit = limit(call);
     List<T> rest =
         all.stream()
             .filter(item -> after == null || key.apply(item).compareTo(after) > 0)

@@ -362,70 +362,6 @@ paths:
               schema: {$ref: "#/components/schemas/Change"}
         default: {$ref: "#/components/responses/Problem"}
 
-  /v1/nodes/{node}/replicas:
-    get:
-      tags: [Nodes]
-      operationId: describeReplicas
-      summary: Get the sizes and times of a node's replicas of segments
-      parameters:
-        - $ref: "#/components/parameters/node"
-        - name: segments
-          in: query
-          required: true
-          description: "Up to 1,000 segment ids, separated by commas."
-          schema: {type: string, example: "17,18"}
-      responses:
-        "200":
-          description: The replicas that the node has of these segments.
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/StoredReplicas"}
-        default: {$ref: "#/components/responses/Problem"}
-
-  /v1/nodes/{node}/verifications/{run}:
-    put:
-      tags: [Nodes]
-      operationId: startNodeVerification
-      summary: Verify the replicas of sealed segments on one node
-      description: >-
-        The client chooses the id. An id that the node knows starts nothing.
-      parameters:
-        - $ref: "#/components/parameters/node"
-        - $ref: "#/components/parameters/run"
-        - $ref: "#/components/parameters/dryRun"
-      requestBody:
-        content:
-          application/json:
-            schema: {$ref: "#/components/schemas/VerificationScope"}
-      responses:
-        "200":
-          description: A dry run.
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/Change"}
-        "202":
-          description: The verification has started.
-          headers:
-            Location: {schema: {type: string}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/NodeVerification"}
-        default: {$ref: "#/components/responses/Problem"}
-    get:
-      tags: [Nodes]
-      operationId: getNodeVerification
-      summary: Get the progress and results of a verification on one node
-      parameters:
-        - $ref: "#/components/parameters/node"
-        - $ref: "#/components/parameters/run"
-      responses:
-        "200":
-          description: The verification on this node.
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/NodeVerification"}
-        default: {$ref: "#/components/responses/Problem"}
-
   # Topics
 
   /v1/topics:
@@ -1658,24 +1594,6 @@ components:
         next: {type: string, nullable: true}
         total: {type: integer}
 
-    StoredReplicas:
-      type: object
-      required: [replicas]
-      properties:
-        replicas: {type: array, items: {$ref: "#/components/schemas/StoredReplica"}}
-
-    StoredReplica:
-      type: object
-      required: [segment, sizeBytes, maxTimestamp]
-      properties:
-        segment: {type: integer, format: int64}
-        sizeBytes: {type: integer, format: int64}
-        maxTimestamp:
-          type: integer
-          format: int64
-          nullable: true
-          description: Of its newest record.
-
     # Topics
 
     Topic:
@@ -1911,7 +1829,7 @@ components:
         segment:
           type: integer
           format: int64
-          minimum: 0
+          minimum: 1
           description: Refuse with 409 unless this is the open segment.
 
     ForceSeal:
@@ -1920,7 +1838,7 @@ components:
         segment:
           type: integer
           format: int64
-          minimum: 0
+          minimum: 1
           description: The open segment. Required unless it is a dry run.
         reason:
           type: string
@@ -1938,7 +1856,7 @@ components:
         segment:
           type: integer
           format: int64
-          minimum: 0
+          minimum: 1
           description: The newest segment to remove. Required unless it is a dry run.
         reason:
           type: string

@@ -1,0 +1,44 @@
+package io.floe.http.v1.admin;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.floe.api.admin.AdminResult;
+import io.floe.http.rest.ApiResponse;
+import io.floe.http.rest.Await;
+import io.floe.http.rest.Call;
+import io.floe.http.rest.Problem;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/// The response to a change, or to its dry run.
+///
+/// @param statusUrl where to follow work that continues
+@JsonInclude(JsonInclude.Include.NON_NULL)
+record Change(boolean dryRun, String message, @Nullable String statusUrl) {
+
+  /// Waits for an operation that is complete when it answers.
+  ///
+  /// @param subject begins the message, such as `topic orders`
+  /// @param effect continues it after "is" or "would be", such as `deleted`
+  static ApiResponse of(
+      Call call, CompletionStage<AdminResult> operation, String subject, String effect) {
+    await(call, operation);
+    return ApiResponse.ok(new Change(call.isDryRun(), sentence(call, subject, effect), null));
+  }
+
+  /// Returns if the operation succeeds. A dry run that fails has certainly changed nothing.
+  static void await(Call call, CompletionStage<AdminResult> operation) {
+    AdminResult result = call.isDryRun() ? Await.read(operation) : Await.change(operation);
+    if (result instanceof AdminResult.Refused refusal) {
+      throw Problem.refused(refusal);
+    }
+  }
+
+  static String sentence(Call call, String subject, String effect) {
+    return subject + (call.isDryRun() ? " would be " : " is ") + effect;
+  }
+
+  /// The response to work that has started.
+  static ApiResponse accepted(String statusUrl, Object body) {
+    return ApiResponse.json(202, body).withHeader("Location", statusUrl);
+  }
+}

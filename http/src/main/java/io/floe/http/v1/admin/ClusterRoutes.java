@@ -1,0 +1,169 @@
+package io.floe.http.v1.admin;
+
+import io.floe.api.admin.ClusterHealth;
+import io.floe.api.admin.ClusterView;
+import io.floe.api.admin.MetadataBackup;
+import io.floe.api.admin.PartitionName;
+import io.floe.api.admin.UpgradeStatus;
+import io.floe.http.rest.ApiResponse;
+import io.floe.http.rest.Await;
+import io.floe.http.rest.Call;
+import io.floe.http.rest.Problem;
+import io.floe.http.rest.Route;
+import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The cluster as a whole: its summary, health, feature level and metadata backup.
+final class ClusterRoutes {
+  /// As in `floe doctor --json`.
+  private static final int FINDING_PARTITIONS_MAX = 100;
+
+  private ClusterRoutes() {}
+
+  record Cluster(
+      String id,
+      int node,
+      String version,
+      int featureLevel,
+      @Nullable Integer metadataLeader,
+      @Nullable Long metadataTerm,
+      int nodes,
+      long liveNodes,
+      int topics,
+      int partitions,
+      int segments) {}
+
+  record Health(boolean healthy, List<Integer> safeToStop, List<Finding> findings) {}
+
+  record Finding(
+      String severity,
+      String kind,
+      List<Integer> nodes,
+      int partitionCount,
+      List<String> partitions,
+      String what,
+      String advice) {}
+
+  record Features(
+      int level,
+      int targetLevel,
+      boolean finalized,
+      boolean canFinalize,
+      List<String> changes,
+      List<NodeFeatures> nodes) {}
+
+  record NodeFeatures(
+      int node,
+      @Nullable Integer lowestLevel,
+      @Nullable Integer highestLevel,
+      @Nullable String obstacle) {}
+
+  static List<Route> all() {
+    return List.of(
+        Route.of("GET", "/v1/cluster", ClusterRoutes::cluster),
+        Route.of("GET", "/v1/health", ClusterRoutes::health),
+        Route.of("GET", "/v1/features", ClusterRoutes::features),
+        Route.of("POST", "/v1/features/finalize", ClusterRoutes::finalizeUpgrade, "dryRun"),
+        Route.of("GET", "/v1/metadata/backup", ClusterRoutes::backup));
+  }
+
+  /// Asks for the metadata quorum. The result is null if it does not come soon.
+  static CompletableFuture<@Nullable ClusterView> quorum(Call call) {
+    return call.admin()
+        .cluster(call.caller())
+        .toCompletableFuture()
+        .orTimeout(3, TimeUnit.SECONDS)
+        .<@Nullable ClusterView>handle((view, _) -> view);
+  }
+
+  private static ApiResponse cluster(Call call) {
+    ClusterView quorum = quorum(call).join();
+    NodeId leader = quorum == null ? null : quorum.leader();
+    MetadataState state = call.metadata();
+    return ApiResponse.ok(
+        new Cluster(
+            state.clusterId(),
+            call.self().value(),
+            Objects.toString(
+                ClusterRoutes.class.getPackage().getImplementationVersion(), "(not packaged)"),
+            state.featureLevel().number(),
+            leader == null ? null : leader.value(),
+            quorum == null ? null : quorum.term(),
+            state.nodes().size(),
+            state.nodes().stream().map(NodeRecord::id).filter(call.node().log()::isLive).count(),
+            state.topicCount(),
+            state.partitionCount(),
+            state.segmentCount()));
+  }
+
+  private static ApiResponse health(Call call) {
+    ClusterHealth health = Await.read(call.admin().health(call.caller()));
+    return ApiResponse.ok(
+        new Health(
+            health.isHealthy(),
+            Values.ids(health.safeToStop()),
+            health.findings().stream().map(ClusterRoutes::finding).toList()));
+  }
+
+  private static Finding finding(ClusterHealth.Finding finding) {
+    return new Finding(
+        finding.severity().name(),
+        finding.kind(),
+        Values.ids(finding.nodes()),
+        finding.partitionCount(),
+        finding.partitions().stream()
+            .limit(FINDING_PARTITIONS_MAX)
+            .map(PartitionName::toString)
+            .toList(),
+        finding.what(),
+        finding.advice());
+  }
+
+  private static ApiResponse features(Call call) {
+    UpgradeStatus status = Await.read(call.admin().upgradeStatus(call.caller()));
+    return ApiResponse.ok(
+        new Features(
+            status.level(),
+            status.targetLevel(),
+            status.isFinalized(),
+            status.canFinalize(),
+            status.changes(),
+            status.nodes().stream().map(ClusterRoutes::nodeFeatures).toList()));
+  }
+
+  private static NodeFeatures nodeFeatures(UpgradeStatus.Node node) {
+    return new NodeFeatures(
+        node.id().value(),
+        node.hasAnswered() ? node.lowestLevel() : null,
+        node.hasAnswered() ? node.highestLevel() : null,
+        node.obstacle().isEmpty() ? null : node.obstacle());
+  }
+
+  private static ApiResponse finalizeUpgrade(Call call) {
+    int level = call.json("level").get("level").integer(1, Integer.MAX_VALUE);
+    return Change.of(
+        call,
+        call.admin().finalizeUpgrade(call.caller(), level, call.isDryRun()),
+        "the cluster",
+        "at feature level " + level);
+  }
+
+  private static ApiResponse backup(Call call) {
+    MetadataBackup backup =
+        Await.read(call.admin().backupMetadata(call.caller()))
+            .orElseThrow(
+                () ->
+                    Problem.unavailable(
+                        "no metadata leader confirms that this node is up to date"));
+    return ApiResponse.of(200, "application/octet-stream", backup.encode())
+        .withHeader(
+            "Content-Disposition",
+            "attachment; filename=\"floe-metadata-" + backup.index() + ".backup\"");
+  }
+}

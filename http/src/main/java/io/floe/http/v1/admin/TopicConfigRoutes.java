@@ -1,0 +1,119 @@
+package io.floe.http.v1.admin;
+
+import io.floe.api.admin.ConfigUpdate;
+import io.floe.api.admin.TopicChange;
+import io.floe.http.rest.ApiResponse;
+import io.floe.http.rest.Call;
+import io.floe.http.rest.JsonBody;
+import io.floe.http.rest.Route;
+import io.floe.model.metadata.TopicConfig;
+import io.floe.model.metadata.TopicConfigNames;
+import io.floe.model.metadata.TopicConfigNotes;
+import io.floe.model.metadata.TopicConfigRules;
+import io.floe.model.metadata.TopicRecord;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The settings of a topic.
+final class TopicConfigRoutes {
+  private static final String CONFIG = "/v1/topics/{topic}/config";
+
+  private TopicConfigRoutes() {}
+
+  record Settings(long version, int replicationFactor, List<Setting> configs) {}
+
+  record Setting(
+      String name,
+      String value,
+      String defaultValue,
+      boolean set,
+      String type,
+      List<String> allowed,
+      boolean hasEffect,
+      String description,
+      @Nullable String note) {}
+
+  static List<Route> all() {
+    return List.of(
+        Route.of("GET", CONFIG, TopicConfigRoutes::get),
+        Route.of("PATCH", CONFIG, TopicConfigRoutes::alter, "dryRun"));
+  }
+
+  private static ApiResponse get(Call call) {
+    TopicRecord topic = call.topic();
+    Map<String, String> notes = TopicConfigNotes.of(topic.configs(), topic.replicationFactor());
+    List<Setting> settings =
+        TopicConfigRules.at(call.metadata().featureLevel()).all().stream()
+            .sorted(Comparator.comparing(TopicConfig::name))
+            .map(config -> setting(topic, config, notes.get(config.name())))
+            .toList();
+    return ApiResponse.ok(new Settings(topic.version(), topic.replicationFactor(), settings));
+  }
+
+  private static Setting setting(TopicRecord topic, TopicConfig config, @Nullable String note) {
+    return new Setting(
+        config.name(),
+        topic.config(config),
+        config.defaultValue(),
+        topic.configs().containsKey(config.name()),
+        Values.word(config.type()),
+        config.allowed(),
+        config.hasEffect(),
+        config.describe(),
+        note);
+  }
+
+  private static ApiResponse alter(Call call) {
+    TopicRecord topic = call.topic();
+    JsonBody body = call.json("configs", "replicationFactor", "version");
+    JsonBody version = body.get("version");
+    TopicChange change =
+        new TopicChange(
+            topic.id(),
+            version.isPresent() ? version.number(0, Long.MAX_VALUE) : TopicChange.ANY_VERSION,
+            updates(body.get("configs")),
+            Values.optionalFactor(body.get("replicationFactor")));
+    if (change.configs().isEmpty() && change.replicationFactor() == null) {
+      throw body.invalid("must have configs or a replicationFactor");
+    }
+    return Change.of(
+        call,
+        call.admin().alterTopic(call.caller(), change, call.isDryRun()),
+        "topic " + topic.name(),
+        "changed: " + describe(change));
+  }
+
+  private static List<ConfigUpdate> updates(JsonBody configs) {
+    List<ConfigUpdate> updates = new ArrayList<>();
+    if (configs.isPresent()) {
+      configs.entries().forEach((name, value) -> updates.add(update(name, value)));
+    }
+    return updates;
+  }
+
+  private static ConfigUpdate update(String name, JsonBody value) {
+    if (value.isPresent()) {
+      return new ConfigUpdate(name, value.string());
+    }
+    // The node would report success, as Kafka does, and the setting that was meant would stay.
+    if (TopicConfigRules.highest().named(name) == null) {
+      throw value.invalid("is not a topic setting" + TopicConfigNames.suggestion(name));
+    }
+    return new ConfigUpdate(name, null);
+  }
+
+  private static String describe(TopicChange change) {
+    List<String> parts = new ArrayList<>();
+    for (ConfigUpdate update : change.configs()) {
+      parts.add(update.name() + " to " + Objects.toString(update.value(), "its default"));
+    }
+    if (change.replicationFactor() != null) {
+      parts.add("the replication factor to " + change.replicationFactor());
+    }
+    return String.join(", ", parts);
+  }
+}

@@ -1,0 +1,165 @@
+package io.floe.http.v1.admin;
+
+import io.floe.api.admin.TopicSpec;
+import io.floe.http.rest.ApiResponse;
+import io.floe.http.rest.Call;
+import io.floe.http.rest.JsonBody;
+import io.floe.http.rest.Page;
+import io.floe.http.rest.Route;
+import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataLimits;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.TopicNames;
+import io.floe.model.metadata.TopicRecord;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Lists, creates, grows and deletes topics.
+final class TopicRoutes {
+  private static final String TOPIC = "/v1/topics/{topic}";
+
+  private final int defaultReplicationFactor;
+
+  TopicRoutes(int defaultReplicationFactor) {
+    this.defaultReplicationFactor = defaultReplicationFactor;
+  }
+
+  /// @param replicas the replication factor, capped at the number of nodes
+  record Topic(
+      String name,
+      @Nullable String id,
+      boolean internal,
+      int partitions,
+      int replicationFactor,
+      int replicas,
+      Map<String, String> configs) {
+
+    static Topic of(MetadataState state, TopicRecord topic) {
+      return new Topic(
+          topic.name(),
+          topic.id().toString(),
+          TopicNames.isInternal(topic.name()),
+          topic.partitions().size(),
+          topic.replicationFactor(),
+          topic.copies(state.takerCount()),
+          topic.configs());
+    }
+
+    static Topic planned(MetadataState state, TopicSpec spec) {
+      return new Topic(
+          spec.name(),
+          null,
+          false,
+          spec.partitions(),
+          spec.replicationFactor(),
+          Math.clamp(state.takerCount(), 1, spec.replicationFactor()),
+          new TreeMap<>(spec.configs()));
+    }
+  }
+
+  List<Route> all() {
+    return List.of(
+        Route.of("GET", "/v1/topics", TopicRoutes::list, "search", "after", "limit"),
+        Route.of("POST", "/v1/topics", this::create, "dryRun"),
+        Route.of("GET", TOPIC, call -> ApiResponse.ok(Topic.of(call.metadata(), call.topic()))),
+        Route.of("DELETE", TOPIC, TopicRoutes::delete, "dryRun"),
+        Route.of("POST", TOPIC + "/partitions", TopicRoutes::addPartitions, "dryRun"));
+  }
+
+  private static ApiResponse list(Call call) {
+    String search = Objects.toString(call.query("search"), "").toLowerCase(Locale.ROOT);
+    MetadataState state = call.metadata();
+    List<TopicRecord> found =
+        state.topics().stream()
+            .filter(topic -> topic.name().toLowerCase(Locale.ROOT).contains(search))
+            .toList();
+    return ApiResponse.ok(
+        Page.byName(call, found, TopicRecord::name).map(topic -> Topic.of(state, topic)));
+  }
+
+  private ApiResponse create(Call call) {
+    TopicSpec spec =
+        spec(call.json("name", "partitions", "replicationFactor", "configs", "assignment"));
+    Change.await(call, call.admin().createTopic(call.caller(), spec, call.isDryRun()));
+    MetadataState state = call.metadata();
+    // Absent after a dry run, or if another client has deleted it already.
+    TopicRecord created = state.topic(spec.id());
+    Topic topic = created == null ? Topic.planned(state, spec) : Topic.of(state, created);
+    return call.isDryRun()
+        ? ApiResponse.ok(topic)
+        : ApiResponse.json(201, topic).withHeader("Location", "/v1/topics/" + spec.name());
+  }
+
+  private TopicSpec spec(JsonBody body) {
+    String name = body.get("name").string();
+    Map<String, String> configs = new HashMap<>();
+    if (body.get("configs").isPresent()) {
+      body.get("configs").entries().forEach((key, value) -> configs.put(key, value.string()));
+    }
+    JsonBody count = body.get("partitions");
+    int partitions = count.isPresent() ? count.integer(1, MetadataLimits.TOPIC_PARTITIONS_MAX) : 1;
+    Integer factor = Values.optionalFactor(body.get("replicationFactor"));
+    List<List<NodeId>> assignment = assignment(body.get("assignment"));
+    if (assignment.isEmpty()) {
+      TopicSpec spec = TopicSpec.of(name, partitions, defaultReplicationFactor, configs);
+      return factor == null ? spec : spec.withExplicitFactor(factor);
+    }
+    if (count.isPresent() || factor != null) {
+      throw body.get("assignment")
+          .invalid("cannot be combined with partitions or replicationFactor");
+    }
+    return TopicSpec.of(name, assignment.size(), defaultReplicationFactor, configs)
+        .withExplicitFactor(assignment.getFirst().size())
+        .withAssignment(assignment);
+  }
+
+  /// Empty if it is absent.
+  private static List<List<NodeId>> assignment(JsonBody value) {
+    if (!value.isPresent()) {
+      return List.of();
+    }
+    List<List<NodeId>> assignment = new ArrayList<>();
+    for (JsonBody partition : value.elements(MetadataLimits.TOPIC_PARTITIONS_MAX)) {
+      List<NodeId> nodes =
+          partition.elements(MetadataLimits.REPLICATION_FACTOR_MAX).stream()
+              .map(Values::node)
+              .toList();
+      if (nodes.isEmpty()) {
+        throw partition.invalid("must name at least one node");
+      }
+      assignment.add(nodes);
+    }
+    if (assignment.isEmpty()) {
+      throw value.invalid("must list at least one partition");
+    }
+    return assignment;
+  }
+
+  private static ApiResponse delete(Call call) {
+    TopicRecord topic = call.topic();
+    return Change.of(
+        call,
+        call.admin().deleteTopic(call.caller(), topic.id(), call.isDryRun()),
+        "topic " + topic.name(),
+        "deleted, with all records of its "
+            + Values.counted(topic.partitions().size(), "partition"));
+  }
+
+  private static ApiResponse addPartitions(Call call) {
+    TopicRecord topic = call.topic();
+    JsonBody body = call.json("total", "assignment");
+    int total = body.get("total").integer(1, MetadataLimits.TOPIC_PARTITIONS_MAX);
+    List<List<NodeId>> assignment = assignment(body.get("assignment"));
+    return Change.of(
+        call,
+        call.admin().addPartitions(call.caller(), topic.id(), total, assignment, call.isDryRun()),
+        "topic " + topic.name(),
+        "extended from " + topic.partitions().size() + " to " + total + " partitions");
+  }
+}
