@@ -1,0 +1,111 @@
+// One consumer group: its lag in each topic and partition, and its members.
+
+import { api } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { count, duration, plural, UNKNOWN } from '../../lib/format.js';
+import { href } from '../../lib/location.js';
+import { Poll } from '../../lib/poll.js';
+import { oneLine, shorten, words } from '../../lib/text.js';
+import { card, empty, figures, muted, pageHeader } from '../../ui/content.js';
+import { button } from '../../ui/controls.js';
+import { groupName, nodeLink, offsetLink, partitionLink, topicLink } from '../../ui/links.js';
+import { live, whenLoaded } from '../../ui/live.js';
+import { PagedList, table } from '../../ui/table.js';
+import { addressOf, deleteGroup, resetOffsets } from './dialogs.js';
+import { lagColumns, stateBadge } from './table.js';
+
+/** @import { View } from '../../lib/location.js' */
+
+/**
+ * @param {View} view
+ * @param {string} id
+ */
+export function groupPage(view, id) {
+  const poll = new Poll(view.signal, (signal) => api('get', '/v1/groups/{group}', { ...addressOf(id, {}), signal }));
+  const offsets = new PagedList(view,
+    (after, signal) => api('get', '/v1/groups/{group}/offsets', { ...addressOf(id, { after, limit: 50 }), signal }),
+    ({ items }) => (items.length > 0
+      ? partitionTable(items, poll.value?.members ?? [])
+      : empty('No offsets', 'The group has no assignment and has committed nothing.')));
+  const partitions = card({ title: 'Partitions' }, offsets.element);
+  poll.subscribe(() => {
+    partitions.hidden = poll.value === undefined;
+    offsets.poll.notify();
+  });
+  const refresh = () => {
+    poll.refresh();
+    offsets.poll.refresh();
+  };
+
+  return [
+    pageHeader({
+      title: groupName(id),
+      trail: [['Consumer groups', href(['groups'])]],
+      status: whenLoaded(poll, (group) => stateBadge(group.state)),
+      actions: whenLoaded(poll, (group) => [
+        button('Reset offsets', () => resetOffsets(group, refresh)),
+        button('Delete', () => deleteGroup(group), { kind: 'danger', name: 'Delete group' }),
+      ]),
+    }),
+    live(poll, (group) => [
+      card({}, figures([
+        { label: 'Lag', value: count(group.lagRecords), note: 'Records not yet committed' },
+        { label: 'Time lag', value: duration(group.lagSeconds), note: 'Age of the oldest of them' },
+        { label: 'Members', value: count(group.members.length) },
+        { label: 'Protocol', value: words(group.type), note: group.assignor && `Assignor: ${group.assignor}` },
+        { label: 'Coordinator', value: nodeLink(group.coordinator) },
+      ])),
+      group.topics.length > 1 && card({ title: 'Topics' }, table('Topics', group.topics, (row) => row.topic, [
+        { label: 'Topic', kind: 'name', cell: (row) => topicLink(row.topic) },
+        { label: 'Partitions', kind: 'number', isOptional: true, cell: (row) => count(row.partitionCount) },
+        ...lagColumns(group.topics),
+      ])),
+    ]),
+    partitions,
+    whenLoaded(poll, ({ members }) => card({ title: 'Members' },
+      members.length > 0 ? memberTable(members) : empty('No members', 'No consumer of this group is running.'))),
+  ];
+}
+
+/**
+ * @param {Schema<'GroupOffsetPage'>['items']} rows
+ * @param {Schema<'Group'>['members']} members
+ */
+function partitionTable(rows, members) {
+  const clients = new Map(members.map((member) => [member.id, member.clientId]));
+  return table('Partitions', rows, (row) => `${row.topic} ${row.partition}`, [
+    { label: 'Partition', kind: 'name', cell: (row) => partitionLink(row.topic, row.partition, `${row.topic}-${row.partition}`) },
+    { label: 'Client', isOptional: true, cell: ({ memberId }) => (memberId === null ? UNKNOWN : oneLine(shorten(clients.get(memberId) ?? memberId, 40))) },
+    {
+      label: 'Committed offset',
+      kind: 'number',
+      isOptional: true,
+      cell: ({ topic, partition, committedOffset, startOffset }) => (committedOffset === null
+        ? muted('none')
+        : offsetLink(topic, partition, Math.max(committedOffset, startOffset ?? 0), count(committedOffset))),
+    },
+    { label: 'End offset', kind: 'number', isOptional: true, cell: (row) => count(row.endOffset) },
+    ...lagColumns(rows),
+  ]);
+}
+
+/** @param {Schema<'Group'>['members']} members */
+function memberTable(members) {
+  return table('Members', members, (member) => member.id, [
+    {
+      label: 'Client',
+      kind: 'name',
+      cell: ({ clientId, id, instanceId }) => [
+        oneLine(clientId),
+        h('div', { class: 'detail' }, oneLine(id), instanceId !== null && `, instance ${oneLine(instanceId)}`),
+      ],
+    },
+    { label: 'Host', isOptional: true, cell: (member) => member.host },
+    {
+      label: 'Assignment',
+      kind: 'name',
+      cell: ({ assignment }) => (assignment.length === 0 ? muted('none') : assignment.map(({ topic, partitions }) =>
+        h('div', {}, topicLink(topic), ': ', partitions.length > 12 ? plural(partitions.length, 'partition') : partitions.join(', ')))),
+    },
+  ]);
+}

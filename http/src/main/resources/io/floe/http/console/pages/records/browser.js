@@ -1,0 +1,136 @@
+// The Records tab of a topic: seek, search and live tail.
+
+import { h, patch } from '../../lib/dom.js';
+import { button, field, input, select, shownFor, timeInput } from '../../ui/controls.js';
+import { produce } from './produce.js';
+import { isOnePartition, Reader } from './reader.js';
+import { results } from './results.js';
+
+/** @import { View } from '../../lib/location.js' */
+/** @import { Selection } from './reader.js' */
+
+/** The most partitions that the API reads in one request. */
+const PARTITIONS_PER_READ = 1000;
+
+/**
+ * @param {View} view
+ * @param {Schema<'Topic'>} topic
+ */
+export function recordBrowser(view, topic) {
+  const { query } = view;
+  const partition = select('partition', partitionOptions(topic.partitions), query.partition);
+  const start = select('start', [['newest', 'Newest'], ['oldest', 'Oldest'], ['offset', 'Offset'], ['time', 'Time']], query.start);
+  const offset = input('offset', { type: 'number', min: 0, max: Number.MAX_SAFE_INTEGER, required: true, value: query.offset ?? 0 });
+  const time = timeInput('time', Number(query.time ?? Date.now() - 3_600_000));
+  const search = input('search', { type: 'search', maxlength: 256, value: query.search, placeholder: 'Text in key, value or headers' });
+  const actions = h('div', { class: 'actions' });
+  const output = h('div');
+  const form = h('form', { class: 'toolbar', 'aria-label': 'Choose records', onsubmit: submit, onchange: choose },
+    field('Partition', partition),
+    field('Start at', start),
+    shownFor(start, ['offset'], field('Offset', offset)),
+    shownFor(start, ['time'], field('Local time', time)),
+    h('div', { class: 'grow' }, field('Search', search)),
+    actions);
+  let reading = new AbortController();
+  let isTailing = false;
+
+  /** @param {Event} event */
+  function submit(event) {
+    event.preventDefault();
+    load(isTailing && start.value === 'newest', 'push');
+  }
+
+  /**
+   * A choice in a list takes effect at once, and other fields give way to it.
+   * @param {Event} event
+   */
+  function choose(event) {
+    if (!(event.target instanceof HTMLSelectElement)) return;
+    if (event.target === partition && start.value === 'offset' && !isOnePartition(partition.value)) startAt('newest');
+    if (event.target === start && start.value === 'newest') search.value = '';
+    submit(event);
+  }
+
+  /** @param {string} value */
+  function startAt(value) {
+    start.value = value;
+    // This event does not bubble: it shows the matching field, but does not reach choose().
+    start.dispatchEvent(new Event('change'));
+  }
+
+  /**
+   * @param {boolean} tails
+   * @param {'push' | 'replace'} entry
+   */
+  function load(tails, entry) {
+    // A tail starts at the end, and a search goes forward, so it cannot start there.
+    if (tails) startAt('newest');
+    else if (search.value !== '' && start.value === 'newest') startAt('oldest');
+    // An offset belongs to one partition.
+    if (start.value === 'offset' && !isOnePartition(partition.value)) partition.value = '0';
+    isTailing = tails;
+    showActions();
+    if (!form.checkValidity()) return;
+
+    /** @type {Selection} */
+    const selection = {
+      topic: topic.name,
+      partition: partition.value,
+      start: /** @type {Selection['start']} */ (start.value),
+      offset: Number(offset.value),
+      timeMillis: new Date(time.value).getTime(),
+      search: search.value,
+    };
+    view.update({
+      partition: topic.partitions > 1 ? selection.partition : null,
+      start: selection.start === 'newest' ? null : selection.start,
+      offset: selection.start === 'offset' ? selection.offset : null,
+      time: selection.start === 'time' ? selection.timeMillis : null,
+      search: selection.search,
+      tail: tails ? 'on' : null,
+    }, entry);
+    reading.abort();
+    reading = new AbortController();
+    const reader = new Reader(selection, AbortSignal.any([view.signal, reading.signal]), () => show());
+    const show = () => patch(output, results(reader, tails ? (isTailing ? 'live' : 'paused') : 'browse'));
+    reading.signal.addEventListener('abort', show);
+    void (tails ? reader.tail() : reader.more());
+  }
+
+  function pauseTail() {
+    isTailing = false;
+    reading.abort();
+    view.update({ tail: null });
+    showActions();
+  }
+
+  function showActions() {
+    patch(actions,
+      h('button', { type: 'submit', class: 'button' }, 'Show'),
+      isTailing ? button('Pause', pauseTail, { icon: 'pause' }) : button('Live tail', () => load(true, 'replace'), { icon: 'play' }),
+      !topic.internal && button('Produce', () => produce(topic, isOnePartition(partition.value) ? partition.value : '', () => isTailing || load(false, 'replace')), { kind: 'primary', icon: 'plus' }));
+  }
+
+  load(query.tail === 'on', 'replace');
+  return h('section', { class: 'card' }, form, output);
+}
+
+/**
+ * @param {number} partitions
+ * @returns {Array<[string, string]>}
+ */
+function partitionOptions(partitions) {
+  /** @type {Array<[string, string]>} */
+  const options = [];
+  if (partitions > PARTITIONS_PER_READ) {
+    for (let first = 0; first < partitions; first += PARTITIONS_PER_READ) {
+      const last = Math.min(first + PARTITIONS_PER_READ, partitions) - 1;
+      options.push([`${first}-${last}`, `${first} to ${last}`]);
+    }
+  } else if (partitions > 1) {
+    options.push(['', 'All']);
+  }
+  for (let index = 0; index < partitions; index++) options.push([String(index), String(index)]);
+  return options;
+}

@@ -1,0 +1,190 @@
+// Reads the records of one partition or of a whole topic, and remembers what is on the screen.
+
+import { api, Problem } from '../../lib/api.js';
+import { pause } from '../../lib/poll.js';
+
+/**
+ * @typedef {object} Selection
+ * @property {string} topic
+ * @property {string} partition a number, a range such as `0-999`, or empty for all
+ * @property {'newest' | 'oldest' | 'offset' | 'time'} start
+ * @property {number} offset
+ * @property {number} timeMillis
+ * @property {string} search
+ */
+/** @typedef {{from?: string, cursor?: string, last?: number, timestamp?: number}} Position */
+
+const PAGE_SIZE = 50;
+/** The most records on the screen; beyond it, those that were loaded first are dropped. */
+export const ROWS_MAX = 500;
+export const TAIL_ROWS_MAX = 100;
+/** A row shows only the beginning of a record. */
+const PREVIEW_BYTES = 1024;
+/** A search pauses after this many requests, each of which the node bounds in bytes and time. */
+const SEARCH_REQUESTS_MAX = 4;
+const TAIL_WAIT_MILLIS = 10_000;
+const TAIL_PAUSE_MILLIS = 500;
+const RETRY_MILLIS = 3000;
+const NOTES_MAX = 5;
+
+/** @param {Selection['partition']} partition */
+export function isOnePartition(partition) {
+  return /^\d+$/.test(partition);
+}
+
+export class Reader {
+  /** @type {Array<Schema<'Record'>>} In the order shown. */
+  records = [];
+  /** @type {Array<Schema<'SkippedOffsets'>>} */
+  skipped = [];
+  /** @type {Schema<'TopicRecords'>['unavailable']} */
+  unavailable = [];
+  /** @type {Problem | undefined} */
+  problem;
+  isLoading = false;
+  hasLoaded = false;
+  hasMore = false;
+  hasDropped = false;
+  scannedRecords = 0;
+  scannedBytes = 0;
+  remainingRecords = 0;
+  /** Records that the tail passed over because they came faster than it shows them. */
+  passedRecords = 0;
+
+  /** @type {Position} */
+  #position;
+  #logStartOffset = 0;
+
+  /**
+   * @param {Selection} selection
+   * @param {AbortSignal} signal
+   * @param {() => void} changed
+   */
+  constructor(selection, signal, changed) {
+    this.selection = selection;
+    this.signal = signal;
+    this.changed = changed;
+    this.isOnePartition = isOnePartition(selection.partition);
+    this.isNewestFirst = selection.start === 'newest';
+    this.#position = {
+      newest: selection.search ? { from: 'latest' } : { last: PAGE_SIZE },
+      oldest: { from: 'earliest' },
+      offset: { from: String(selection.offset) },
+      time: { timestamp: selection.timeMillis },
+    }[selection.start];
+  }
+
+  /** Loads the first page, or the one after what is shown. */
+  async more() {
+    if (this.isLoading) return;
+    this.isLoading = true;
+    this.changed();
+    await this.#attempt(() => (this.isNewestFirst ? this.#older() : this.#newer()));
+  }
+
+  /** Shows new records as they arrive, until the signal aborts. */
+  async tail() {
+    this.changed();
+    while (!this.signal.aborted) {
+      await this.#attempt(() => this.#follow());
+      if (this.problem?.kind === 'offset-out-of-range') this.#position = { from: 'latest' };
+      await pause(this.problem ? RETRY_MILLIS : TAIL_PAUSE_MILLIS, this.signal);
+    }
+  }
+
+  /** @param {() => Promise<void>} step */
+  async #attempt(step) {
+    try {
+      await step();
+      this.problem = undefined;
+      this.hasLoaded = true;
+    } catch (error) {
+      if (this.signal.aborted) return;
+      if (!(error instanceof Problem)) throw error;
+      this.problem = error;
+    }
+    this.isLoading = false;
+    if (!this.signal.aborted) this.changed();
+  }
+
+  async #newer() {
+    let found = 0;
+    for (let request = 0; request < SEARCH_REQUESTS_MAX; request++) {
+      const { items, next, atEnd } = await this.#read(this.#position, PAGE_SIZE - found);
+      this.#position = next;
+      this.hasMore = !atEnd;
+      this.#append(items);
+      found += items.length;
+      if (atEnd || found >= PAGE_SIZE || !this.selection.search) return;
+      this.changed();
+    }
+  }
+
+  async #older() {
+    const oldest = this.records.at(-1);
+    if (oldest && this.isOnePartition) {
+      const end = Math.min(oldest.offset, Number(this.#position.from ?? Infinity));
+      const from = Math.max(this.#logStartOffset, end - PAGE_SIZE);
+      const { items } = await this.#read({ from: String(from) }, end - from);
+      this.#position = { from: String(from) };
+      this.#append(items.filter(({ offset }) => offset < end).reverse());
+      this.hasMore = from > this.#logStartOffset;
+      return;
+    }
+    // Several partitions have no common position to go back from, so more of the newest are read.
+    const last = Math.min(this.records.length + PAGE_SIZE, ROWS_MAX);
+    const { items } = await this.#read({ last });
+    this.records = items.toReversed();
+    this.hasMore = this.isOnePartition
+      ? items.length > 0 && items[0].offset > this.#logStartOffset
+      : items.length === last && last < ROWS_MAX;
+  }
+
+  async #follow() {
+    const isBehind = this.remainingRecords > TAIL_ROWS_MAX && !this.selection.search;
+    const { remainingRecords } = this;
+    const position = isBehind ? { last: TAIL_ROWS_MAX } : this.#position;
+    const mayWait = this.hasLoaded && !this.problem && !isBehind;
+    const { items, next } = await this.#read(position, TAIL_ROWS_MAX, mayWait ? TAIL_WAIT_MILLIS : undefined);
+    this.#position = next;
+    if (isBehind) this.passedRecords += remainingRecords - items.length;
+    this.records = [...items.toReversed(), ...(isBehind ? [] : this.records)].slice(0, TAIL_ROWS_MAX);
+  }
+
+  /** @param {Array<Schema<'Record'>>} records */
+  #append(records) {
+    this.hasDropped ||= this.records.length + records.length > ROWS_MAX;
+    this.records = [...this.records, ...records].slice(-ROWS_MAX);
+  }
+
+  /**
+   * @param {Position} position
+   * @param {number} [limit]
+   * @param {number} [waitMillis]
+   * @returns {Promise<{items: Array<Schema<'Record'>>, next: Position, atEnd: boolean}>}
+   */
+  async #read({ from, cursor, last, timestamp }, limit, waitMillis) {
+    const { selection: { topic, partition, search }, signal } = this;
+    const query = { last, timestamp, waitMillis, limit: last ? undefined : limit, search: search || undefined, truncateBytes: PREVIEW_BYTES };
+    let page;
+    let next;
+    if (this.isOnePartition) {
+      page = await api('get', '/v1/topics/{topic}/partitions/{partition}/records',
+        { path: { topic, partition: Number(partition) }, query: { ...query, from }, signal });
+      next = { from: String(page.nextOffset) };
+      this.#logStartOffset = page.logStartOffset;
+      this.remainingRecords = page.highWatermark - page.nextOffset;
+    } else {
+      const start = /** @type {'earliest' | 'latest' | undefined} */ (from);
+      page = await api('get', '/v1/topics/{topic}/records',
+        { path: { topic }, query: { ...query, from: start, cursor, partitions: (!cursor && partition) || undefined }, signal });
+      next = { cursor: page.cursor };
+      this.unavailable = page.unavailable;
+      this.remainingRecords = page.remainingRecords;
+    }
+    this.scannedRecords += page.scannedRecords;
+    this.scannedBytes += page.scannedBytes;
+    this.skipped = [...this.skipped, ...page.skipped].slice(-NOTES_MAX);
+    return { items: page.items, next, atEnd: page.atEnd };
+  }
+}

@@ -1,0 +1,113 @@
+// The table of records, with what the reader has to say about it.
+
+import { fromBase64, toHex } from '../../lib/bytes.js';
+import { h } from '../../lib/dom.js';
+import { bytes, count, plural, timestamp, UNKNOWN } from '../../lib/format.js';
+import { oneLine, shorten } from '../../lib/text.js';
+import { badge, empty, muted, notice } from '../../ui/content.js';
+import { button } from '../../ui/controls.js';
+import { failure, loading, sentence } from '../../ui/live.js';
+import { table } from '../../ui/table.js';
+import { showRecord } from './detail.js';
+import { ROWS_MAX, TAIL_ROWS_MAX } from './reader.js';
+
+/** @import { Reader } from './reader.js' */
+/** @typedef {'browse' | 'live' | 'paused'} Mode */
+
+/**
+ * @param {Reader} reader
+ * @param {Mode} mode
+ */
+export function results(reader, mode) {
+  const { records, problem, hasLoaded, selection } = reader;
+  if (!hasLoaded && records.length === 0 && mode !== 'paused') {
+    if (!problem) return loading();
+    if (problem.kind === 'offset-out-of-range') return empty('No record has this offset', sentence(problem));
+    return failure(problem, () => mode === 'browse' && reader.more());
+  }
+  /** @param {Schema<'Record'>} record */
+  const open = (record) => showRecord(selection.topic, records, records.indexOf(record));
+  return [
+    problem && notice('critical', sentence(problem)),
+    reader.unavailable.length > 0 && notice('warning',
+      `The records of ${plural(reader.unavailable.length, 'partition')} are missing. `,
+      `Partition ${reader.unavailable[0].partition}: ${reader.unavailable[0].detail}`),
+    reader.skipped.map(({ partition, fromOffset, toOffset, detail }) => notice('info',
+      `Offsets ${count(fromOffset)} to ${count(toOffset - 1)} of partition ${partition} were skipped: ${detail}`)),
+    h('div', { class: 'summary', 'data-key': 'summary', role: mode === 'live' ? null : 'status' },
+      mode === 'live' && (problem ? badge('warning', 'Reconnecting') : badge('ok', 'Live', 'play')),
+      mode === 'paused' && badge('neutral', 'Paused', 'pause'),
+      summary(reader, mode)),
+    records.length === 0 ? nothing(reader, mode) : table('Records', records, (record) => `${record.partition} ${record.offset}`, [
+      {
+        label: 'Offset',
+        kind: 'number',
+        cell: (record) => h('button', {
+          type: 'button',
+          class: 'text-button',
+          'aria-label': `Open offset ${record.offset} of partition ${record.partition}`,
+          onclick: () => open(record),
+        }, count(record.offset)),
+      },
+      { label: 'Partition', kind: 'number', isOptional: true, cell: (record) => String(record.partition) },
+      { label: 'Time', isOptional: true, cell: (record) => timestamp(record.timestamp) },
+      { label: 'Key', isOptional: true, cell: (record) => preview(record.key, record.keyEncoding, 24) },
+      { label: 'Value', kind: 'fill', cell: (record) => preview(record.value, record.valueEncoding, 240) },
+      { label: 'Size', kind: 'number', isOptional: true, cell: (record) => (record.value === null ? UNKNOWN : bytes(record.valueSizeBytes)) },
+    ], open),
+    mode === 'browse' && reader.hasMore && h('div', { class: 'card-footer centered', 'data-key': 'more' },
+      button(moreLabel(reader), () => reader.more(), { disabled: reader.isLoading })),
+  ];
+}
+
+/** @param {Reader} reader */
+function moreLabel({ selection, isNewestFirst }) {
+  if (selection.search) return 'Continue search';
+  return isNewestFirst ? 'Load older records' : 'Load more';
+}
+
+/**
+ * @param {Reader} reader
+ * @param {Mode} mode
+ */
+function summary(reader, mode) {
+  const { records, selection: { search } } = reader;
+  const parts = [`${plural(records.length, search ? 'matching record' : 'record')}, ${reader.isNewestFirst ? 'newest' : 'oldest'} first.`];
+  if (search) parts.push(`Searched ${plural(reader.scannedRecords, 'record')} (${bytes(reader.scannedBytes)}).`);
+  if (mode !== 'browse') {
+    if (records.length >= TAIL_ROWS_MAX) parts.push(`The tail keeps the last ${TAIL_ROWS_MAX}.`);
+    if (reader.passedRecords > 0) parts.push('Records arrive faster than they are shown, so some are left out.');
+  } else if (reader.isNewestFirst) {
+    if (records.length >= ROWS_MAX && !reader.isOnePartition) parts.push('To go further back, choose a partition or a time.');
+  } else {
+    parts.push(reader.hasMore ? `${count(reader.remainingRecords)} more to the end of the log.` : 'Reached the end of the log.');
+  }
+  if (reader.hasDropped) parts.push(`Only the last ${ROWS_MAX} that were loaded are listed.`);
+  return parts.join(' ');
+}
+
+/**
+ * @param {Reader} reader
+ * @param {Mode} mode
+ */
+function nothing({ selection: { search, start }, hasMore }, mode) {
+  if (mode === 'live') return empty('Waiting for records', search && `New records that contain “${search}” will appear here.`);
+  if (search) return empty(hasMore ? 'No match so far' : 'No matching records', 'The search is case-sensitive.');
+  if (start === 'offset' || start === 'time') return empty('No records from here on', `Choose an earlier ${start}.`);
+  return empty('No records', 'Produce one here, or with any Kafka client.');
+}
+
+/**
+ * The beginning of a key or value on one line.
+ * @param {string | null} data
+ * @param {'text' | 'base64' | null} encoding
+ * @param {number} length
+ */
+function preview(data, encoding, length) {
+  if (data === null) return muted('null');
+  if (data === '') return muted('empty');
+  if (encoding === 'base64') {
+    return h('span', { class: 'mono' }, h('span', { class: 'tag leading' }, 'hex'), shorten(toHex(fromBase64(data).subarray(0, length)), length));
+  }
+  return h('span', { class: 'mono' }, oneLine(shorten(data, length)));
+}

@@ -1,0 +1,109 @@
+// One topic: its key figures, and tabs for records, partitions, groups and settings.
+
+import { api } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { byteRate, bytes, count, rate } from '../../lib/format.js';
+import { href } from '../../lib/location.js';
+import { Poll } from '../../lib/poll.js';
+import { pollTopicTraffic } from '../../lib/topic-traffic.js';
+import { badge, card, empty, figures, pageHeader, tabs, tag } from '../../ui/content.js';
+import { button } from '../../ui/controls.js';
+import { nodeLink, partitionLink } from '../../ui/links.js';
+import { live, whenLoaded } from '../../ui/live.js';
+import { PagedList, table } from '../../ui/table.js';
+import { groupList } from '../groups/table.js';
+import { recordBrowser } from '../records/browser.js';
+import { addPartitions, deleteTopic } from './dialogs.js';
+import { settingsTab } from './settings.js';
+
+/** @import { Child } from '../../lib/dom.js' */
+/** @import { View } from '../../lib/location.js' */
+
+/** @type {Record<string, {label: string, show: (view: View, topic: Schema<'Topic'>) => Child}>} */
+const TABS = {
+  records: { label: 'Records', show: recordBrowser },
+  partitions: { label: 'Partitions', show: partitionsTab },
+  groups: { label: 'Groups', show: groupsTab },
+  settings: { label: 'Settings', show: settingsTab },
+};
+
+/** @param {string} name */
+export function isTopicTab(name) {
+  return Object.hasOwn(TABS, name);
+}
+
+/**
+ * @param {View} view
+ * @param {string} name
+ * @param {string} tab
+ */
+export function topicPage(view, name, tab) {
+  const poll = new Poll(view.signal, (signal) => api('get', '/v1/topics/{topic}', { path: { topic: name }, signal }));
+  const traffic = pollTopicTraffic(view.signal, () => [name]);
+  traffic.subscribe(() => poll.notify());
+
+  /** @param {string} each */
+  const address = (each) => href(each === 'records' ? ['topics', name] : ['topics', name, each]);
+  const body = h('div', { class: 'stack' },
+    tabs(address(tab), Object.entries(TABS).map(([each, { label }]) => [label, address(each)])));
+  // The tab holds typed text, so it is built once and not with each poll.
+  let isBuilt = false;
+  poll.subscribe(() => {
+    body.hidden = poll.problem?.status === 404;
+    if (poll.value && !isBuilt) {
+      isBuilt = true;
+      body.append(h('div', { class: 'stack' }, TABS[tab].show(view, poll.value)));
+    }
+  });
+
+  return [
+    pageHeader({
+      title: name,
+      trail: [['Topics', href(['topics'])]],
+      status: whenLoaded(poll, (topic) => topic.internal && tag('internal')),
+      actions: whenLoaded(poll, (topic) => !topic.internal && [
+        button('Add partitions', () => addPartitions(topic, () => view.reload())),
+        button('Delete', () => deleteTopic(name), { kind: 'danger', name: 'Delete topic' }),
+      ]),
+    }),
+    card({}, live(poll, ({ partitions, replicas, replicationFactor }) => {
+      const { flow, sizeBytes } = traffic.value?.get(name) ?? {};
+      return figures([
+        { label: 'Partitions', value: count(partitions) },
+        { label: 'Replicas', value: count(replicas), note: replicas < replicationFactor && `${replicationFactor} once there are enough nodes` },
+        { label: 'Size of all replicas', value: bytes(sizeBytes) },
+        { label: 'Records in', value: rate(flow?.inRecords) },
+        { label: 'In', value: byteRate(flow?.inBytes) },
+        { label: 'Out', value: byteRate(flow?.outBytes) },
+      ]);
+    })),
+    body,
+  ];
+}
+
+/**
+ * @param {View} view
+ * @param {Schema<'Topic'>} topic
+ */
+function partitionsTab(view, { name }) {
+  const list = new PagedList(view,
+    (after, signal) => api('get', '/v1/topics/{topic}/partitions', { path: { topic: name }, query: { after, limit: 50 }, signal }),
+    ({ items }) => table('Partitions', items, (row) => row.partition, [
+      { label: 'Partition', cell: (row) => partitionLink(name, row.partition) },
+      { label: 'Leader', cell: (row) => (row.leader === null ? badge('warning', 'None') : nodeLink(row.leader)) },
+      { label: 'Replicas on nodes', isOptional: true, cell: (row) => row.replicas.join(', ') },
+      { label: 'Start offset', kind: 'number', isOptional: true, cell: (row) => count(row.logStartOffset) },
+      { label: 'End offset', kind: 'number', help: 'The high watermark', cell: (row) => count(row.highWatermark) },
+      { label: 'Records', kind: 'number', isOptional: true, cell: (row) => count(row.highWatermark === null ? null : row.highWatermark - row.logStartOffset) },
+    ]));
+  return card({}, list.element);
+}
+
+/**
+ * @param {View} view
+ * @param {Schema<'Topic'>} topic
+ */
+function groupsTab(view, { name }) {
+  const none = () => empty('No group reads this topic', 'A group appears here when it is assigned a partition or commits an offset.');
+  return card({}, groupList(view, name, none).element);
+}
