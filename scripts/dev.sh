@@ -13,6 +13,7 @@ Tasks for contributors; each prints the command that it runs.
   compile [MODULE]        compile with all checks, run no tests
   test MODULE [TEST]      tests of one module, or of one class or Class#method
   processes [TEST]        tests with real processes (multi-jvm-tests)
+  console                 type-check, lint and unit-test the web console (needs Node.js 20)
   sim [--raft|--cluster] --seed N
                           the seeded simulation of a partition, of the metadata group (--raft) or of
                           the data plane of a cluster (--cluster):
@@ -76,6 +77,12 @@ command_dev() {
       ensure_test_tools
       maven_shown verify -pl multi-jvm-tests -am -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
         -Dfailsafe.failIfNoSpecifiedTests=false ${1:+-Dit.test="$1" -Dfloe.test.excluded=none}
+      ;;
+    console)
+      local obstacle
+      obstacle=$(console_check_obstacle)
+      [[ -z $obstacle ]] || fail "cannot run the checks of the web console: $obstacle"
+      check_console
       ;;
     sim)
       if [[ $# == 0 ]]; then

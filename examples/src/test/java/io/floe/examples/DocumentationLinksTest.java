@@ -120,7 +120,7 @@ final class DocumentationLinksTest {
     try (Stream<Path> entries = Files.list(directory)) {
       for (Path entry : entries.toList()) {
         String name = String.valueOf(entry.getFileName());
-        if (!name.startsWith(".") && !name.equals("target")) {
+        if (!name.startsWith(".") && !name.equals("target") && !name.equals("node_modules")) {
           files.addAll(Files.isDirectory(entry) ? sourceFiles(entry) : List.of(entry));
         }
       }
