@@ -119,7 +119,8 @@ final class Browser implements AutoCloseable {
 
   /// The visible text of the first element that matches, or an empty string.
   String text(String selector) {
-    return (String) script("return document.querySelector(arguments[0])?.innerText ?? ''", selector);
+    return (String)
+        script("return document.querySelector(arguments[0])?.innerText ?? ''", selector);
   }
 
   void awaitText(String selector, String... parts) throws Exception {

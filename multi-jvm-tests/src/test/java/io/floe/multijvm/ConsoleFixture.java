@@ -44,7 +44,8 @@ final class ConsoleFixture implements BeforeEachCallback, AfterEachCallback, Aft
     nodes.open(name);
     browser = Browser.start(directory.resolve("profile"));
     // A node that restarts must come back at the address that the browser has.
-    List<String> addresses = Stream.generate(() -> "127.0.0.1:" + FreePorts.next()).limit(3).toList();
+    List<String> addresses =
+        Stream.generate(() -> "127.0.0.1:" + FreePorts.next()).limit(3).toList();
     address = addresses.getFirst();
     cluster = new Cluster(nodes, directory, 3, id -> List.of("--http", addresses.get(id - 1)));
     cluster.form(3);
