@@ -49,7 +49,7 @@ public final class HttpServer implements AutoCloseable {
   /// Binds the address. The listener starts in the background, so that it does not delay the node.
   public static HttpServer start(HttpSettings settings, Diagnostics diagnostics)
       throws ListenException {
-    NodeEndpoints endpoints = new NodeEndpoints(diagnostics);
+    NodeEndpoints endpoints = new NodeEndpoints(diagnostics, settings.defaultReplicationFactor());
     for (Iterator<HostPort> each = settings.addresses().iterator(); each.hasNext(); ) {
       HostPort wanted = each.next();
       try {

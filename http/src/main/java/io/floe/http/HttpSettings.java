@@ -17,7 +17,12 @@ import java.util.Map;
 /// The settings of `floe.http`, which `reference.conf` describes.
 ///
 /// @param addresses the listener binds the first that is free; empty if it is off
-public record HttpSettings(List<HostPort> addresses, AllowedHosts allowedHosts, Limits limits) {
+/// @param defaultReplicationFactor of new topics, which is the same as for Kafka clients
+public record HttpSettings(
+    List<HostPort> addresses,
+    AllowedHosts allowedHosts,
+    Limits limits,
+    int defaultReplicationFactor) {
   public static final String LISTEN = "floe.http.listen";
   public static final HostPort DEFAULT_ADDRESS = new HostPort("127.0.0.1", 9640);
 
@@ -39,7 +44,8 @@ public record HttpSettings(List<HostPort> addresses, AllowedHosts allowedHosts, 
           new HttpSettings(
               addresses(section.getString("listen"), floe),
               AllowedHosts.read(section, ownNames(floe), mistakes),
-              Limits.read(section, mistakes));
+              Limits.read(section, mistakes),
+              floe.getInt("gateway.default-replication-factor"));
       if (!mistakes.isEmpty()) {
         throw new InvalidSettingsException(SECTION, mistakes);
       }

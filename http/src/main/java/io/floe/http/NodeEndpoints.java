@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeEndpoints implements Endpoints {
   private final MetricsEndpoint metrics = new MetricsEndpoint();
   private final Diagnostics diagnostics;
+  private final int defaultReplicationFactor;
   private volatile @Nullable Attached attached;
   private volatile boolean isStopping;
 
@@ -30,14 +31,15 @@ final class NodeEndpoints implements Endpoints {
 
   private record Attached(Api api, Readiness readiness) {}
 
-  NodeEndpoints(Diagnostics diagnostics) {
+  NodeEndpoints(Diagnostics diagnostics, int defaultReplicationFactor) {
     this.diagnostics = diagnostics;
+    this.defaultReplicationFactor = defaultReplicationFactor;
   }
 
   /// Starts to answer the requests that other nodes forward.
   Api serveOtherNodes(LogService node) {
     metrics.attach(node);
-    return Api.serve(node, Routes.all(diagnosticsRoutes()));
+    return Api.serve(node, Routes.all(diagnosticsRoutes(), defaultReplicationFactor));
   }
 
   private List<Route> diagnosticsRoutes() {

@@ -134,9 +134,11 @@ public final class Api {
       Map<String, String> variables = route.match(target.path());
       if (variables != null && route.method().equals(request.method())) {
         requireKnown(target.query().keySet(), route);
-        return route
-            .handler()
-            .handle(new Call(this, request, variables, target.query(), isForwarded));
+        Call call = new Call(this, request, variables, target.query(), isForwarded);
+        if (request.method().equals("DELETE")) {
+          call.requireNoBody();
+        }
+        return route.handler().handle(call);
       }
       if (variables != null) {
         allowed.add(route.method());

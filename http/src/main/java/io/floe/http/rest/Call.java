@@ -131,6 +131,11 @@ public final class Call {
         : json(fields);
   }
 
+  /// Refuses a body other than `{}`, so that `dryRun` in the wrong place deletes nothing.
+  public void requireNoBody() {
+    optionalJson();
+  }
+
   /// Runs `handler` on `owner`: here, or by forwarding this request to it.
   public ApiResponse on(NodeId owner, Route.Handler handler) {
     if (owner.equals(self())) {

@@ -26,7 +26,9 @@ public final class JsonBody {
     List<String> known = List.of(fields);
     for (String name : entries().keySet()) {
       if (!known.contains(name)) {
-        throw get(name).invalid("is not a field; the fields are " + String.join(", ", known));
+        String hint =
+            known.isEmpty() ? "there are none" : "the fields are " + String.join(", ", known);
+        throw get(name).invalid("is not a field; " + hint);
       }
     }
     return this;

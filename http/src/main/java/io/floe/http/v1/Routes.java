@@ -2,6 +2,7 @@ package io.floe.http.v1;
 
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Route;
+import io.floe.http.v1.admin.AdminRoutes;
 import io.floe.http.v1.records.RecordRoutes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,9 +18,11 @@ public final class Routes {
   /// The routes of a node that has just started.
   ///
   /// @param diagnostics from [DiagnosticsRoutes], which belong to the process
-  public static List<Route> all(List<Route> diagnostics) {
+  /// @param defaultReplicationFactor of a new topic that names none
+  public static List<Route> all(List<Route> diagnostics, int defaultReplicationFactor) {
     List<Route> routes = new ArrayList<>(diagnostics);
     routes.add(Route.of("GET", "/v1/openapi.yaml", _ -> openApi()));
+    routes.addAll(AdminRoutes.all(defaultReplicationFactor));
     routes.addAll(StatisticsRoutes.all());
     routes.addAll(RecordRoutes.all());
     return routes;

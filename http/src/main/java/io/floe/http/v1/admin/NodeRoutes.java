@@ -97,6 +97,7 @@ final class NodeRoutes {
   }
 
   private static ApiResponse change(Call call, ClusterChange change, String effect) {
+    call.requireNoBody();
     NodeId node = knownNode(call);
     return Change.of(
         call,
@@ -106,6 +107,7 @@ final class NodeRoutes {
   }
 
   private static ApiResponse setDraining(Call call, boolean isDraining) {
+    call.requireNoBody();
     NodeId node = call.registeredNode();
     NodeLoad load = call.metadata().load(node);
     return Change.of(
