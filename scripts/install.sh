@@ -147,3 +147,11 @@ unpack_prometheus() (
   rm -rf -- lists cache ./*.deb
   [[ -x usr/bin/promtool ]]
 )
+
+# Installs Chromium and its driver, if that is allowed. Without them the browser tests are skipped.
+ensure_chromium() {
+  local install_command=''
+  command -v chromium >/dev/null || command -v chromium-browser >/dev/null ||
+    install_package chromium chromium || return 0
+  command -v chromedriver >/dev/null || install_package chromium-driver chromedriver || true
+}

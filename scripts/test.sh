@@ -10,7 +10,8 @@ test_usage() {
 Usage: floe test [--full] [MAVEN OPTIONS]
 
 Builds everything and runs the tests, with a short form of each kind: unit tests, simulations,
-model checks, and real processes under faults. No test is retried.
+model checks, and real processes under faults. No test is retried. The web console's checks run
+alongside if Node.js is installed.
 
   --full    also run the long forms: more seeds, rounds and faults, and the tests tagged "full"
 
@@ -35,6 +36,7 @@ command_test() {
   if [[ " $* " == *' -Pfull '* ]]; then
     ensure_helm
     ensure_prometheus
+    ensure_chromium
   fi
   touch -- "$WORK_DIR/floe.stamp.new"
   # Independent modules are built and tested concurrently.
@@ -48,10 +50,12 @@ command_test() {
   printf '+ mvn verify%s\n' "${*:+ $*}" >&2
   # The tests fork nodes through this script while the build goes on.
   export FLOE_NO_BUILD=1
+  [[ $is_whole == 0 ]] || start_console_check
   set +e
   run_maven verify "$@" 2>&1 9>&- | tee "$WORK_DIR/test.log" | grep --line-buffered -E "$test_lines"
   status=${PIPESTATUS[0]}
   set -e
+  await_console_check || status=1
   if [[ $status == 0 ]]; then
     if [[ $is_whole == 1 ]]; then
       mv -- "$WORK_DIR/floe.stamp.new" "$WORK_DIR/floe.stamp"
