@@ -86,6 +86,8 @@ final class StatisticsRoutes {
   }
 
   private NodeStatistics measure(Call call, Query query) {
+    // A node without an HTTP listener has not measured its disk so far.
+    call.node().metrics().startRefreshing();
     // A step of the system clock must not distort a rate.
     long timestamp = startTime + (System.nanoTime() - startNanos) / 1_000_000;
     return NodeStatistics.measure(call.node(), query.topics(), startTime, timestamp);

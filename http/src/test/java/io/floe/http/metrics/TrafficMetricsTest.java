@@ -1,5 +1,6 @@
 package io.floe.http.metrics;
 
+import io.floe.http.testing.Client;
 import static io.floe.api.metrics.Metric.APPENDS_REFUSED_TOTAL;
 import static io.floe.api.metrics.Metric.APPEND_DURATION_SECONDS;
 import static io.floe.api.metrics.Metric.PEER_SENT_BYTES_TOTAL;
@@ -121,6 +122,22 @@ class TrafficMetricsTest {
                     .as(reason)
                     .isGreaterThanOrEqualTo(
                         before.sum(APPENDS_REFUSED_TOTAL, "reason", reason) + count));
+  }
+
+  @Test
+  void countsRecordsThatComeAndGoOverHttp() {
+    Traffic traffic = Traffic.create(cluster, "metrics-http", 1, Map.of());
+    String records = "/v1/topics/" + traffic.topic() + "/records";
+    Client follower = cluster.client(2);
+    follower.send("POST", records, "{\"records\": [{\"value\": 1}, {\"value\": 2}]}").json(200);
+    Eventually.holds(
+        () -> assertThat(follower.get(records).json(200).findValues("value")).hasSize(2));
+
+    Scrape leader = Scrape.of(cluster.client(traffic.leader(0)));
+    assertThat(leader.sum(TOPIC_IN_RECORDS_TOTAL, "topic", traffic.topic())).isEqualTo(2);
+    assertThat(leader.sum(TOPIC_OUT_BYTES_TOTAL, "topic", traffic.topic()))
+        .isPositive()
+        .isEqualTo(leader.sum(TOPIC_IN_BYTES_TOTAL, "topic", traffic.topic()));
   }
 
   @Test

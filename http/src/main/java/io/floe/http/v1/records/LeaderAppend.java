@@ -122,8 +122,9 @@ final class LeaderAppend {
     switch (checked) {
       case Admission.Admitted admitted ->
           admitted.appendTo(log, appended -> result.complete(result(partition, appended)));
-      case Admission.Refused refused ->
-          result.complete(Result.of(partition, Outcome.REFUSED, refused.message()));
+      case Admission.Refused refused -> {
+log.countInvalid();
+          result.complete(Result.of(partition, Outcome.REFUSED, refused.message()));}
     }
     String late = "too few replicas acknowledged within " + APPEND_TIMEOUT_SECONDS + " s";
     return result.completeOnTimeout(

@@ -142,6 +142,7 @@ final class PartitionScanner {
           }
           return;
         }
+        log.countDelivered(BatchHeader.sizeBytes(bytes, at));
         scanBatch(bytes, at, end, visitor);
         stopAtLimits();
       }
