@@ -1,5 +1,7 @@
 package io.floe.actors.node;
 
+import io.floe.model.batch.BatchInfo;
+import io.floe.api.metrics.Metric;
 import static io.floe.actors.node.TestNode.acked;
 import static io.floe.actors.node.TestNode.append;
 import static io.floe.actors.node.TestNode.createTopic;
@@ -92,6 +94,15 @@ class FloeNodeTest {
           expected.put(acked(append(partition, text)), text);
         }
         assertThat(recordsOf(partition, 0)).isEqualTo(expected);
+        assertThat(NodeMetrics.sum(node, Metric.SEALS_TOTAL, "restart")).isEqualTo(Math.min(life, 1));
+        assertThat(NodeMetrics.sum(node, Metric.PARTITIONS_LED)).isOne();
+        CompletableFuture<Boolean> recorded = new CompletableFuture<>();
+        partition.refused(BatchInfo.of(TestBatches.of(7, 0, "x"), 0), () -> recorded.complete(true));
+        recorded.get(60, TimeUnit.SECONDS);
+        assertThat(NodeMetrics.sum(node, Metric.APPENDS_REFUSED_TOTAL))
+            .as("the listener has counted its own refusal")
+            .isZero();
+        assertThat(NodeMetrics.sum(node, Metric.TOPIC_IN_RECORDS_TOTAL, "t")).isEqualTo(10);
       }
     }
     assertThat(expected.lastKey()).isEqualTo(39);
@@ -168,6 +179,18 @@ class FloeNodeTest {
       assertThat(values).hasSize(2_000);
       values.forEach((offset, value) -> assertThat(value).endsWith("x" + offset));
       assertThat(topic(node, "rolling").partitions().get(0).chain()).hasSizeGreaterThan(5);
+      // The last append may have started another roll.
+      ThreeNodes.eventually(
+          () -> {
+            int rolls = topic(node, "rolling").partitions().get(0).chain().size() - 1;
+            return NodeMetrics.sum(node, Metric.SEALS_TOTAL, "roll") == rolls
+                    && NodeMetrics.sum(node, Metric.SEAL_DURATION_SECONDS) == rolls
+                ? node
+                : null;
+          });
+      assertThat(NodeMetrics.sum(node, Metric.METADATA_COMMIT_DURATION_SECONDS)).isGreaterThan(5);
+      assertThat(NodeMetrics.sum(node, Metric.METADATA_APPLIED_INDEX)).isGreaterThan(5);
+      assertThat(NodeMetrics.sum(node, Metric.TOPIC_IN_RECORDS_TOTAL)).isEqualTo(2_000);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.floe.actors.node;
 
+import io.floe.api.metrics.Metric;
 import static io.floe.actors.node.TestNode.acked;
 import static io.floe.actors.node.TestNode.append;
 import static io.floe.actors.node.TestNode.recordsOf;
@@ -205,6 +206,7 @@ class ReplicatedNodesTest {
     }
     assertThat(last(partition).epoch()).isGreaterThan(first.epoch());
     assertThat(last(partition).writer().node().value()).isNotEqualTo(writer);
+    eventually(() -> NodeMetrics.sum(nodes.values(), Metric.SEALS_TOTAL, "failure") > 0 ? first : null);
     PartitionLog log = eventually(() -> leader(partition));
     assertThat(recordsOf(log, 0)).containsExactlyEntriesOf(expected);
     // It comes back, and the next segment has three copies again.

@@ -1,0 +1,98 @@
+package io.floe.actors.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.floe.api.admin.ClusterHealth;
+import io.floe.api.admin.PartitionName;
+import io.floe.api.metrics.Metric;
+import io.floe.api.metrics.MetricSink;
+import io.floe.api.metrics.MetricSource;
+import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.SegmentId;
+import io.floe.model.TopicId;
+import io.floe.model.metrics.DurationHistogram;
+import io.floe.transport.TransportStatistics;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class MetricSourcesTest {
+  /// The values by metric and labels; of a histogram, its sum.
+  private static Map<String, Double> values(MetricSource source) {
+    Map<String, Double> values = new HashMap<>();
+    source.collect(
+        new MetricSink() {
+          @Override
+          public void value(Metric metric, double value, String... labels) {
+            values.put(metric.name() + List.of(labels), value);
+          }
+
+          @Override
+          public void histogram(Metric metric, DurationHistogram histogram, String... labels) {
+            value(metric, histogram.sumSeconds(), labels);
+          }
+        });
+    return values;
+  }
+
+  @Test
+  void onlyTheLastSealerCountsASeal() {
+    PartitionId partition = new PartitionId(new TopicId(UUID.randomUUID()), 0);
+    SegmentId segment = new SegmentId(1);
+    List<MetadataEvent> events =
+        List.of(
+            new MetadataEvent.SegmentSealingBegun(partition, segment, 1, new NodeId(1)),
+            new MetadataEvent.SegmentSealsBegun(
+                new NodeId(2), List.of(new MetadataEvent.SealBegun(partition, segment, 2)), List.of()),
+            new MetadataEvent.SegmentsSealedAndOpened(
+                List.of(new MetadataEvent.SealedAndOpened(partition, segment, null, null)), List.of()));
+
+    for (int node = 1; node <= 2; node++) {
+      ReplicationMetrics metrics = new ReplicationMetrics();
+      FailoverSeals seals = new FailoverSeals(new NodeId(node), metrics);
+      for (int i = 0; i < events.size(); i++) {
+        seals.applied(events.get(i), i * 3_000_000_000L);
+      }
+      assertThat(values(metrics))
+          .containsEntry("SEALS_TOTAL[failure]", node == 2 ? 1.0 : 0.0)
+          .containsEntry("SEAL_DURATION_SECONDS[]", node == 2 ? 3.0 : 0.0);
+    }
+  }
+
+  @Test
+  void findingsReturnToZeroAndUnknownHealthIsAbsent() {
+    ClusterHealth.Finding down =
+        new ClusterHealth.Finding(
+            ClusterHealth.Severity.WARN, "NODE_DOWN", List.of(), 1, List.of(new PartitionName("t", 0)), "", "");
+    Queue<CompletableFuture<ClusterHealth>> answers = new ArrayDeque<>();
+    answers.add(CompletableFuture.completedFuture(new ClusterHealth(List.of(down, down), List.of())));
+    answers.add(CompletableFuture.completedFuture(new ClusterHealth(List.of(), List.of())));
+    answers.add(CompletableFuture.failedFuture(new IllegalStateException("planted")));
+    HealthMetrics health = new HealthMetrics(answers::remove);
+
+    health.refresh();
+    assertThat(values(health))
+        .containsEntry("DOCTOR_FINDINGS[NODE_DOWN, WARN]", 2.0)
+        .containsEntry("DOCTOR_PARTITIONS[NODE_DOWN]", 1.0);
+    health.refresh();
+    assertThat(values(health)).containsEntry("DOCTOR_FINDINGS[NODE_DOWN, WARN]", 0.0);
+    assertThatThrownBy(health::refresh).hasRootCauseMessage("planted");
+    assertThat(values(health)).isEmpty();
+  }
+
+  /// `NetworkFaultsTest` shows that the transport counts retransmissions.
+  @Test
+  void reportsRetransmissions() {
+    TransportStatistics statistics = new TransportStatistics(Map.of(), 1, 2, 3, 4, 5, 6, 7);
+    assertThat(values(new TransportMetrics(() -> statistics)))
+        .isEqualTo(Map.of("TRANSPORT_RETRANSMITS_TOTAL[]", 3.0));
+  }
+}
