@@ -1,5 +1,7 @@
 package io.floe.actors.metrics;
 
+import java.util.List;
+import java.util.ArrayList;
 import io.floe.api.log.AppendResult;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
@@ -45,18 +47,27 @@ public final class TrafficMetrics implements MetricSource {
 
   @Override
   public void collect(MetricSink sink) {
-    synchronized (this) {
-      topics.values().forEach(topic -> report(topic, sink));
-      report(deleted, sink);
+    for (Counts topic : counts()) {
+      sink.value(Metric.TOPIC_IN_BYTES_TOTAL, topic.inBytes(), topic.name());
+      sink.value(Metric.TOPIC_IN_RECORDS_TOTAL, topic.inRecords(), topic.name());
+      sink.value(Metric.TOPIC_OUT_BYTES_TOTAL, topic.outBytes(), topic.name());
     }
     sink.histogram(Metric.APPEND_DURATION_SECONDS, appendDurations);
     refusals.report(Metric.APPENDS_REFUSED_TOTAL, sink);
     sink.value(Metric.APPENDS_REFUSED_TOTAL, invalidBatches.doubleValue(), "invalid");
   }
 
-  private static void report(TopicTraffic topic, MetricSink sink) {
-    sink.value(Metric.TOPIC_IN_BYTES_TOTAL, topic.inBytes.doubleValue(), topic.name);
-    sink.value(Metric.TOPIC_IN_RECORDS_TOTAL, topic.inRecords.doubleValue(), topic.name);
-    sink.value(Metric.TOPIC_OUT_BYTES_TOTAL, topic.outBytes.doubleValue(), topic.name);
+  /// A copy, so that the actor that creates partitions never waits for a sink.
+  private synchronized List<Counts> counts() {
+    List<Counts> counts = new ArrayList<>(topics.size() + 1);
+    topics.values().forEach(topic -> counts.add(new Counts(topic)));
+    counts.add(new Counts(deleted));
+    return counts;
+  }
+
+  private record Counts(String name, double inBytes, double inRecords, double outBytes) {
+    Counts(TopicTraffic topic) {
+      this(topic.name, topic.inBytes.doubleValue(), topic.inRecords.doubleValue(), topic.outBytes.doubleValue());
+    }
   }
 }
