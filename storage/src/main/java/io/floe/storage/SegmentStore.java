@@ -130,6 +130,9 @@ public interface SegmentStore extends AutoCloseable {
     return null;
   }
 
+  /// Reads only memory.
+  StoreStatistics statistics();
+
   /// The directory that everything lies in.
   Path directory();
 

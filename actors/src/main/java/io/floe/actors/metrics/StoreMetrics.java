@@ -10,6 +10,7 @@ import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.storage.SegmentStore;
+import io.floe.storage.StoreStatistics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -65,6 +66,11 @@ public final class StoreMetrics implements MetricSource {
 
   @Override
   public void collect(MetricSink sink) {
+    StoreStatistics statistics = store.statistics();
+    sink.value(Metric.STORE_WRITTEN_BYTES_TOTAL, (double) statistics.writtenBytes());
+    sink.value(Metric.STORE_INFLIGHT_BYTES, (double) statistics.inflightBytes());
+    sink.histogram(Metric.STORE_SYNC_DURATION_SECONDS, statistics.syncDurations());
+
     Usage measured = usage;
     if (measured == null) {
       return;

@@ -1,14 +1,14 @@
 package io.floe.actors.metrics;
 
-import java.util.List;
-import java.util.ArrayList;
 import io.floe.api.log.AppendResult;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
 import io.floe.model.TopicId;
 import io.floe.model.metrics.DurationHistogram;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
@@ -67,7 +67,11 @@ public final class TrafficMetrics implements MetricSource {
 
   private record Counts(String name, double inBytes, double inRecords, double outBytes) {
     Counts(TopicTraffic topic) {
-      this(topic.name, topic.inBytes.doubleValue(), topic.inRecords.doubleValue(), topic.outBytes.doubleValue());
+      this(
+          topic.name,
+          topic.inBytes.doubleValue(),
+          topic.inRecords.doubleValue(),
+          topic.outBytes.doubleValue());
     }
   }
 }

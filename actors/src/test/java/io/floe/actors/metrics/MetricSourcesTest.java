@@ -51,9 +51,12 @@ class MetricSourcesTest {
         List.of(
             new MetadataEvent.SegmentSealingBegun(partition, segment, 1, new NodeId(1)),
             new MetadataEvent.SegmentSealsBegun(
-                new NodeId(2), List.of(new MetadataEvent.SealBegun(partition, segment, 2)), List.of()),
+                new NodeId(2),
+                List.of(new MetadataEvent.SealBegun(partition, segment, 2)),
+                List.of()),
             new MetadataEvent.SegmentsSealedAndOpened(
-                List.of(new MetadataEvent.SealedAndOpened(partition, segment, null, null)), List.of()));
+                List.of(new MetadataEvent.SealedAndOpened(partition, segment, null, null)),
+                List.of()));
 
     for (int node = 1; node <= 2; node++) {
       ReplicationMetrics metrics = new ReplicationMetrics();
@@ -71,9 +74,16 @@ class MetricSourcesTest {
   void findingsReturnToZeroAndUnknownHealthIsAbsent() {
     ClusterHealth.Finding down =
         new ClusterHealth.Finding(
-            ClusterHealth.Severity.WARN, "NODE_DOWN", List.of(), 1, List.of(new PartitionName("t", 0)), "", "");
+            ClusterHealth.Severity.WARN,
+            "NODE_DOWN",
+            List.of(),
+            1,
+            List.of(new PartitionName("t", 0)),
+            "",
+            "");
     Queue<CompletableFuture<ClusterHealth>> answers = new ArrayDeque<>();
-    answers.add(CompletableFuture.completedFuture(new ClusterHealth(List.of(down, down), List.of())));
+    answers.add(
+        CompletableFuture.completedFuture(new ClusterHealth(List.of(down, down), List.of())));
     answers.add(CompletableFuture.completedFuture(new ClusterHealth(List.of(), List.of())));
     answers.add(CompletableFuture.failedFuture(new IllegalStateException("planted")));
     HealthMetrics health = new HealthMetrics(answers::remove);

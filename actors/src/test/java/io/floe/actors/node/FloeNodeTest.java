@@ -1,7 +1,5 @@
 package io.floe.actors.node;
 
-import io.floe.model.batch.BatchInfo;
-import io.floe.api.metrics.Metric;
 import static io.floe.actors.node.TestNode.acked;
 import static io.floe.actors.node.TestNode.append;
 import static io.floe.actors.node.TestNode.createTopic;
@@ -20,11 +18,13 @@ import io.floe.api.Caller;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.metrics.Metric;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.engine.SegmentStores;
@@ -94,10 +94,12 @@ class FloeNodeTest {
           expected.put(acked(append(partition, text)), text);
         }
         assertThat(recordsOf(partition, 0)).isEqualTo(expected);
-        assertThat(NodeMetrics.sum(node, Metric.SEALS_TOTAL, "restart")).isEqualTo(Math.min(life, 1));
+        assertThat(NodeMetrics.sum(node, Metric.SEALS_TOTAL, "restart"))
+            .isEqualTo(Math.min(life, 1));
         assertThat(NodeMetrics.sum(node, Metric.PARTITIONS_LED)).isOne();
         CompletableFuture<Boolean> recorded = new CompletableFuture<>();
-        partition.refused(BatchInfo.of(TestBatches.of(7, 0, "x"), 0), () -> recorded.complete(true));
+        partition.refused(
+            BatchInfo.of(TestBatches.of(7, 0, "x"), 0), () -> recorded.complete(true));
         recorded.get(60, TimeUnit.SECONDS);
         assertThat(NodeMetrics.sum(node, Metric.APPENDS_REFUSED_TOTAL))
             .as("the listener has counted its own refusal")

@@ -10,6 +10,7 @@ import io.floe.api.admin.ReplicaCheck;
 import io.floe.api.admin.VerificationReport;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.metrics.Metric;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.ForcedGap;
@@ -100,6 +101,8 @@ class HealingNodesTest {
     eventually(() -> verifiedNow(victim).found().isEmpty() ? first : null);
     // One that was opened while a busy machine held the victim up has no copy there.
     eventually(() -> cluster.last(partition).replicas().size() == 3 ? first : null);
+    double damagedBefore = NodeMetrics.sum(cluster.node(victim), Metric.SCRUB_DAMAGED_TOTAL);
+    double repairedBefore = NodeMetrics.sum(cluster.node(victim), Metric.REPAIR_BYTES_TOTAL);
     cluster.flip(victim, first.id());
     VerificationReport report = verified(victim, "damaged");
     assertThat(report.total()).isPositive().isEqualTo(report.checked());
@@ -111,6 +114,10 @@ class HealingNodesTest {
             org.assertj.core.groups.Tuple.tuple(first.id(), ReplicaCheck.Verdict.DAMAGED));
     assertThat(report.found().getFirst().problem()).contains("offsets [0, ");
     eventually(() -> cluster.areEqual(victim, sound, first.id()) ? first : null);
+    assertThat(NodeMetrics.sum(cluster.node(victim), Metric.SCRUB_DAMAGED_TOTAL))
+        .isGreaterThan(damagedBefore);
+    assertThat(NodeMetrics.sum(cluster.node(victim), Metric.REPAIR_BYTES_TOTAL))
+        .isGreaterThan(repairedBefore + 10_000);
     // A look that met the copy while it was replaced could not verify it.
     eventually(() -> verifiedNow(victim).found().isEmpty() ? first : null);
     assertThat(verified(victim, "again").found()).isEmpty();
@@ -358,6 +365,11 @@ class HealingNodesTest {
     assertThat(cluster.record(partition).gaps())
         .extracting(ForcedGap::reason)
         .containsExactly("burnt", "its disk broke");
+    eventually(
+        () ->
+            NodeMetrics.sum(cluster.nodes.values(), Metric.SEALS_TOTAL, "forced") == 1
+                ? open
+                : null);
     assertThat(cluster.append(partition, 8, 0, "after the force"))
         .as("no offset is given twice")
         .isGreaterThanOrEqualTo(MetadataLimits.FORCED_JUMP_MIN);

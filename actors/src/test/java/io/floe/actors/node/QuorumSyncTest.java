@@ -9,6 +9,7 @@ import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.metrics.Metric;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.storage.ReplicaStatus;
@@ -109,9 +110,14 @@ class QuorumSyncTest {
 
     assertThat(result).as("synced only on node " + syncing).isNotDone();
     assertThat(log.highWatermark()).isEqualTo(offset);
+    FloeNode released = cluster.node(held.getFirst());
+    double syncs = NodeMetrics.sum(released, Metric.STORE_SYNC_DURATION_SECONDS);
+    assertThat(NodeMetrics.sum(released, Metric.STORE_INFLIGHT_BYTES)).isPositive();
 
     disks.of(held.getFirst()).syncs().release();
     assertThat(TestNode.acked(result)).isEqualTo(offset);
+    assertThat(NodeMetrics.sum(released, Metric.STORE_SYNC_DURATION_SECONDS)).isGreaterThan(syncs);
+    eventually(() -> NodeMetrics.sum(released, Metric.STORE_INFLIGHT_BYTES) == 0 ? log : null);
   }
 
   private void assertMetadataChangeNeedsASecondSync(int syncing) throws Exception {

@@ -1,6 +1,5 @@
 package io.floe.actors.node;
 
-import io.floe.api.metrics.Metric;
 import static io.floe.actors.node.TestNode.acked;
 import static io.floe.actors.node.TestNode.append;
 import static io.floe.actors.node.TestNode.recordsOf;
@@ -12,6 +11,7 @@ import io.floe.api.Caller;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.metrics.Metric;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.NodeId;
@@ -206,7 +206,8 @@ class ReplicatedNodesTest {
     }
     assertThat(last(partition).epoch()).isGreaterThan(first.epoch());
     assertThat(last(partition).writer().node().value()).isNotEqualTo(writer);
-    eventually(() -> NodeMetrics.sum(nodes.values(), Metric.SEALS_TOTAL, "failure") > 0 ? first : null);
+    eventually(
+        () -> NodeMetrics.sum(nodes.values(), Metric.SEALS_TOTAL, "failure") > 0 ? first : null);
     PartitionLog log = eventually(() -> leader(partition));
     assertThat(recordsOf(log, 0)).containsExactlyEntriesOf(expected);
     // It comes back, and the next segment has three copies again.

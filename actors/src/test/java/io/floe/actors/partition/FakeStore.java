@@ -17,6 +17,7 @@ import io.floe.storage.SegmentReads;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
+import io.floe.storage.StoreStatistics;
 import io.floe.storage.TailSlice;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -245,6 +246,11 @@ final class FakeStore implements SegmentStore {
   @Override
   public StoreIncarnation incarnation() {
     return new StoreIncarnation(1);
+  }
+
+  @Override
+  public StoreStatistics statistics() {
+    throw new UnsupportedOperationException();
   }
 
   @Override

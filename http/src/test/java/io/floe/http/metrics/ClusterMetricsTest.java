@@ -65,7 +65,8 @@ class ClusterMetricsTest {
     // The leader sends the consumer only to a follower that has the records.
     Eventually.holds(
         () ->
-            assertThat(cluster.node(1).log().partition(Caller.NODE, traffic.partition(0)).holders(0))
+            assertThat(
+                    cluster.node(1).log().partition(Caller.NODE, traffic.partition(0)).holders(0))
                 .contains(new NodeId(2)));
     try (var consumer = traffic.consumer(Map.of("client.rack", "rack-2"))) {
       Traffic.read(consumer, 10);
@@ -114,7 +115,8 @@ class ClusterMetricsTest {
               .containsExactly(0.0);
           assertThat(scrape.has(PEER_RTT_SECONDS, "peer", peer)).isFalse();
           assertThat(scrape.sum(DOCTOR_FINDINGS, "kind", "NODE_DOWN", "severity", "WARN")).isOne();
-          assertThat(scrape.sum(DOCTOR_PARTITIONS, "kind", "UNDER_REPLICATED")).isGreaterThanOrEqualTo(3);
+          assertThat(scrape.sum(DOCTOR_PARTITIONS, "kind", "UNDER_REPLICATED"))
+              .isGreaterThanOrEqualTo(3);
           assertThat(scrape.sum(METADATA_TERM)).isGreaterThan(term);
           assertThat(Scrape.of(cluster).sum(METADATA_IS_LEADER)).isOne();
           assertThat(survivor.get("/v1/statistics").json(200).findValues("available"))
@@ -146,7 +148,8 @@ class ClusterMetricsTest {
       socket.getOutputStream().write(length.putInt(0, request.length).array());
       socket.getOutputStream().write(request);
       length.put(0, socket.getInputStream().readNBytes(4));
-      return new String(socket.getInputStream().readNBytes(length.getInt(0)), StandardCharsets.UTF_8);
+      return new String(
+          socket.getInputStream().readNBytes(length.getInt(0)), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,9 +1,9 @@
 package io.floe.http.metrics;
 
-import io.floe.http.testing.Client;
 import static io.floe.api.metrics.Metric.APPENDS_REFUSED_TOTAL;
 import static io.floe.api.metrics.Metric.APPEND_DURATION_SECONDS;
 import static io.floe.api.metrics.Metric.PEER_SENT_BYTES_TOTAL;
+import static io.floe.api.metrics.Metric.STORE_WRITTEN_BYTES_TOTAL;
 import static io.floe.api.metrics.Metric.TOPIC_IN_BYTES_TOTAL;
 import static io.floe.api.metrics.Metric.TOPIC_IN_RECORDS_TOTAL;
 import static io.floe.api.metrics.Metric.TOPIC_OUT_BYTES_TOTAL;
@@ -20,6 +20,7 @@ import io.floe.api.wire.ReplyCodec;
 import io.floe.api.wire.Request;
 import io.floe.api.wire.RequestCodec;
 import io.floe.api.wire.Wire;
+import io.floe.http.testing.Client;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.Scrape;
 import io.floe.http.testing.TestCluster;
@@ -59,6 +60,8 @@ class TrafficMetricsTest {
             produced.sum(PEER_SENT_BYTES_TOTAL, "lane", "data")
                 - before.sum(PEER_SENT_BYTES_TOTAL, "lane", "data"))
         .isGreaterThan(sentBytes);
+    assertThat(produced.sum(STORE_WRITTEN_BYTES_TOTAL) - before.sum(STORE_WRITTEN_BYTES_TOTAL))
+        .isGreaterThan(2 * sentBytes);
     Eventually.holds(
         () ->
             assertThat(Scrape.of(cluster).sum(TOPIC_SIZE_BYTES, "topic", traffic.topic()))

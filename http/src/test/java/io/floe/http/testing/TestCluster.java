@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /// Whole nodes in this JVM, with ids from 1, each with Kafka and HTTP listeners on loopback.
 public final class TestCluster implements AutoCloseable {
   private final Path directory;
-  private final Config config;
+  private final String overrides;
   private final List<HostPort> seeds;
   private final Map<Integer, Node> nodes = new ConcurrentSkipListMap<>();
 
@@ -49,8 +49,7 @@ public final class TestCluster implements AutoCloseable {
 
   private TestCluster(int size, String settings) throws IOException {
     directory = Files.createTempDirectory("floe-http-test");
-    config =
-        NodeConfig.of(ConfigFactory.parseString("floe.http.listen = \"127.0.0.1:0\"\n" + settings));
+    overrides = "floe.http.listen = \"127.0.0.1:0\"\n" + settings;
     seeds = FreePorts.addresses(size);
   }
 
@@ -61,6 +60,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /// Returns when all nodes know each other and vote.
+  ///
+  /// @param settings in which `{id}` stands for the id of each node
   public static TestCluster start(int size, String settings) {
     TestCluster cluster;
     try {
@@ -86,6 +87,8 @@ public final class TestCluster implements AutoCloseable {
   /// Starts a node, or a stopped one again.
   public void start(int id) {
     HostPort any = new HostPort("127.0.0.1", 0);
+    Config config =
+        NodeConfig.of(ConfigFactory.parseString(overrides.replace("{id}", Integer.toString(id))));
     ServerSettings settings =
         new ServerSettings(
             directory.resolve("node-" + id),

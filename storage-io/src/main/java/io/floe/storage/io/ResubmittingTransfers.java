@@ -3,6 +3,7 @@ package io.floe.storage.io;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,7 @@ public final class ResubmittingTransfers {
   private final StorageIo.Completion onAttempt = this::onAttempt;
   private final Slot[] slots;
   private final ArrayDeque<Slot> free;
+  private final AtomicLong writtenBytes = new AtomicLong();
   private long pauseNanos;
   private boolean areWritesAbandoned;
 
@@ -101,6 +103,11 @@ public final class ResubmittingTransfers {
       LockSupport.parkNanos(this, pauseNanos);
       pauseNanos = 0;
     }
+  }
+
+  /// The bytes of the writes that have ended. Any thread may call it.
+  public long writtenBytes() {
+    return writtenBytes.get();
   }
 
   /// Resubmits no write from now on: the caller has failed and must leave its files as they are.
@@ -185,6 +192,9 @@ public final class ResubmittingTransfers {
   }
 
   private void end(Slot slot, int result) {
+    if (slot.kind == Kind.WRITE && result > 0) {
+      writtenBytes.addAndGet(result);
+    }
     slot.file = null;
     slot.memory = MemorySegment.NULL;
     free.addLast(slot);

@@ -17,6 +17,7 @@ import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.StoreStatistics;
 import io.floe.storage.StoreTuning;
 import io.floe.storage.files.BootMarker;
 import io.floe.storage.files.FileAllocator;
@@ -436,6 +437,11 @@ final class FileSegmentStore implements SegmentStore {
   @Override
   public @Nullable String shortage() {
     return allocator.shortage();
+  }
+
+  @Override
+  public StoreStatistics statistics() {
+    return thread.statistics();
   }
 
   @Override

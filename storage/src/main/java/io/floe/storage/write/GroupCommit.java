@@ -1,5 +1,6 @@
 package io.floe.storage.write;
 
+import io.floe.model.metrics.DurationHistogram;
 import io.floe.storage.StoreException;
 import io.floe.storage.format.TailJournal;
 import io.floe.storage.format.TailRecord;
@@ -63,6 +64,7 @@ final class GroupCommit {
   private final ManyToOneConcurrentLinkedQueue<Release> releases =
       new ManyToOneConcurrentLinkedQueue<>();
   private final AtomicLong inflightBytes = new AtomicLong();
+  private final DurationHistogram syncDurations = new DurationHistogram();
   private volatile long committedBytes;
 
   private @Nullable TailJournal journal;
@@ -83,6 +85,7 @@ final class GroupCommit {
   private int inFlight;
   private long frameBytes;
   private long groupStartNanos;
+  private long syncStartNanos;
   private long gatherUntilNanos = System.nanoTime();
   private long lastGroupBytes;
 
@@ -122,6 +125,14 @@ final class GroupCommit {
 
   long committedBytes() {
     return committedBytes;
+  }
+
+  long inflightBytes() {
+    return inflightBytes.get();
+  }
+
+  DurationHistogram syncDurations() {
+    return syncDurations;
   }
 
   // The store thread.
@@ -278,8 +289,13 @@ final class GroupCommit {
   private void startSettling(TailJournal journal) {
     isSettling = true;
     beginSync(journal.activeFile());
+    startSyncing();
+  }
+
+  private void startSyncing() {
     submitted = 0;
     phase = Phase.SYNCING;
+    syncStartNanos = System.nanoTime();
   }
 
   /// Adds a segment's bytes to the group.
@@ -342,8 +358,7 @@ final class GroupCommit {
       reset();
     } else if (phase == Phase.WRITING && submitted == groupWrites.size()) {
       if (isGroupSynced) {
-        phase = Phase.SYNCING;
-        submitted = 0;
+        startSyncing();
         submit(inFlightMax);
       } else {
         finishGroup();
@@ -358,6 +373,7 @@ final class GroupCommit {
   }
 
   private void endSync() {
+    syncDurations.record(System.nanoTime() - syncStartNanos);
     if (journal != null) {
       journal.synced();
     }

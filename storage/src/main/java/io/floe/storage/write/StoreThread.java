@@ -1,6 +1,7 @@
 package io.floe.storage.write;
 
 import io.floe.storage.StoreException;
+import io.floe.storage.StoreStatistics;
 import io.floe.storage.format.TailJournal;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.ResubmittingTransfers;
@@ -112,6 +113,11 @@ public final class StoreThread implements Runnable {
   /// Record bytes committed since the store was opened.
   public long committedBytes() {
     return commit.committedBytes();
+  }
+
+  public StoreStatistics statistics() {
+    return new StoreStatistics(
+        device.writtenBytes(), commit.inflightBytes(), commit.syncDurations());
   }
 
   public CompletableFuture<Integer> write(StorageFile file, long position, MemorySegment source) {

@@ -123,8 +123,9 @@ final class LeaderAppend {
       case Admission.Admitted admitted ->
           admitted.appendTo(log, appended -> result.complete(result(partition, appended)));
       case Admission.Refused refused -> {
-log.countInvalid();
-          result.complete(Result.of(partition, Outcome.REFUSED, refused.message()));}
+        log.countInvalid();
+        result.complete(Result.of(partition, Outcome.REFUSED, refused.message()));
+      }
     }
     String late = "too few replicas acknowledged within " + APPEND_TIMEOUT_SECONDS + " s";
     return result.completeOnTimeout(

@@ -113,9 +113,9 @@ final class ValueDownload {
     long offset = request.offset();
     return switch (Await.read(log.read(offset, PartitionScanner.ONE_BATCH))) {
       case LogRead.Batches batches -> {
-log.countDelivered(batches.slice().sizeBytes());
-yield ApiResponse.of(200, MEDIA_TYPE, copy(batches));
-}
+        log.countDelivered(batches.slice().sizeBytes());
+        yield ApiResponse.of(200, MEDIA_TYPE, copy(batches));
+      }
       case LogRead.AtEnd end when end.highWatermark() > offset ->
           throw Problem.unknown("record", offset);
       case LogRead.AtEnd _, LogRead.OutOfRange _ ->

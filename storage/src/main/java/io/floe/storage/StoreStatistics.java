@@ -1,0 +1,11 @@
+package io.floe.storage;
+
+import io.floe.model.metrics.DurationHistogram;
+
+/// What a store has done since it was opened.
+///
+/// @param writtenBytes of all completed writes: records, the tail journal and preallocation
+/// @param inflightBytes appended and not yet durable
+/// @param syncDurations of the commit groups; the store goes on recording into it
+public record StoreStatistics(
+    long writtenBytes, long inflightBytes, DurationHistogram syncDurations) {}
