@@ -122,7 +122,9 @@ final class DiagnosticsMultiJvmTest {
     assertThat(files.get("topics.json")).contains("orders");
     assertThat(files.get("manifest.json")).contains("nodes/3/");
     assertThat(files.get("nodes/2/metrics.txt")).contains("floe_build_info");
-    assertThat(files.get("nodes/2/logs.json")).contains("log level changed");
+    assertThat(files.get("nodes/2/logs.json"))
+        .contains("log level changed")
+        .doesNotContain("system properties");
     assertThat(files.get("nodes/2/config.json")).contains("key-password", "node-2", "--data-dir");
     assertThat(files.get("nodes/2/process.json")).contains("-Dvendor.licence=(redacted)");
   }
@@ -137,6 +139,8 @@ final class DiagnosticsMultiJvmTest {
             "--cluster=" + cluster.get(id - 1),
             "--kafka=" + kafka.get(id - 1),
             "--http=" + http.get(id - 1),
+            "--set=floe.log.libraries=info",
+            "--set=pekko.log-config-on-start=on",
             "--set=floe.log.repeats-max=2",
             "--set=floe.log.repeat-window=3s",
             "--set=floe.replication.authentication=hmac-sha256",

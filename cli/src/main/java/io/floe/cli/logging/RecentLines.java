@@ -33,8 +33,7 @@ final class RecentLines {
 
   synchronized void add(ILoggingEvent event) {
     Level level = LogEvents.level(event.getLevel());
-    // The debug output of libraries can hold the bytes of requests, and so of records.
-    if (level.compareTo(Level.INFO) < 0 && !event.getLoggerName().startsWith("io.floe.")) {
+    if (mayBeConfidential(event, level)) {
       return;
     }
     String stackTrace = LogEvents.stackTrace(event);
@@ -57,6 +56,14 @@ final class RecentLines {
         olderWarnings.remove();
       }
     }
+  }
+
+  /// The debug output of libraries can hold the bytes of requests, and so of records. With
+  /// `pekko.log-config-on-start`, the actor system logs all settings and system properties.
+  private static boolean mayBeConfidential(ILoggingEvent event, Level level) {
+    String logger = event.getLoggerName();
+    return (level.compareTo(Level.INFO) < 0 && !logger.startsWith("io.floe."))
+        || (level == Level.INFO && logger.equals("org.apache.pekko.actor.ActorSystemImpl"));
   }
 
   /// Oldest first.

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// A line repeats another if their level, logger, formatted message, key-value pairs and exception
 /// are all equal. Lines that only share a template are distinct: each may be the only one about its
 /// partition or peer. One difference is ignored, since it changes with every connection: the port
-/// of a client in the pair `peer`.
+/// of a client.
 ///
 /// Memory is bounded. Beyond [#WINDOWS_MAX] distinct lines the oldest window ends early, so more
 /// lines pass and no count is lost.
@@ -34,8 +33,12 @@ final class RepeatLimiter {
   private static final int FIELDS_MAX = 6;
   private static final int VALUE_CHARS_MAX = 260;
 
-  /// Kafka's connection id, `LOCAL:PORT-REMOTE:PORT-THREAD-COUNT`, or a socket's `NAME/IP:PORT`.
-  private static final Pattern CLIENT = Pattern.compile("(.*):\\d+-\\d+-\\d+|([^/]*/[^/]*):\\d+");
+  /// Kafka's `LOCAL:PORT-REMOTE:PORT-THREAD-COUNT`, which its own classes put into messages.
+  private static final Pattern CONNECTION_ID =
+      Pattern.compile("(:\\d{1,5}-[\\w.:%\\[\\]]{3,60}):\\d{1,5}-\\d+-\\d+");
+
+  /// A client's `NAME/IP:PORT`. Other nodes are logged by id, or by an address of another form.
+  private static final Pattern SOCKET_ADDRESS = Pattern.compile("^([^/]*/[^/]*):\\d+$");
 
   /// The end of a window in which lines were suppressed, with the shortened text of the first.
   record Summary(
@@ -136,11 +139,11 @@ final class RepeatLimiter {
         cause = cause.getCause()) {
       parts.add(cause.getClassName() + ": " + cause.getMessage());
     }
-    return UUID.nameUUIDFromBytes(String.join("\0", parts).getBytes(StandardCharsets.UTF_8));
+    String text = CONNECTION_ID.matcher(String.join("\0", parts)).replaceAll("$1");
+    return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
   }
 
   private static String host(String peer) {
-    Matcher client = CLIENT.matcher(peer);
-    return client.matches() ? client.replaceFirst("$1$2") : peer;
+    return SOCKET_ADDRESS.matcher(peer).replaceFirst("$1");
   }
 }

@@ -119,7 +119,8 @@ final class NodeLoggingTest {
     for (int i = 0; i < RecentLines.LINES_MAX + 5; i++) {
       logger.info("effect {}", i);
     }
-    context.getLogger("io.helidon").debug("the bytes of a request");
+    context.getLogger("org.eclipse.jetty").debug("the bytes of a request");
+    context.getLogger("org.apache.pekko.actor.ActorSystemImpl").info("all settings");
     logger
         .atInfo()
         .setCause(new IllegalStateException("hunter2"))
@@ -129,7 +130,7 @@ final class NodeLoggingTest {
     List<LogLine> recent = logging.recentLines();
     assertThat(recent).hasSize(RecentLines.OLDER_WARNINGS_MAX + RecentLines.LINES_MAX);
     assertThat(recent.getFirst().message()).isEqualTo("warning 5");
-    assertThat(recent.toString()).doesNotContain("hunter2", "bytes of a request");
+    assertThat(recent.toString()).doesNotContain("hunter2", "bytes of a request", "all settings");
     assertThat(recent.getLast().message()).startsWith("(redacted)x").hasSizeLessThan(3_000);
   }
 

@@ -73,6 +73,8 @@ final class RepeatLimiterTest {
     assertThat(admitted(50, i -> about("peer", "/10.0.0.7:" + i))).isEqualTo(3);
     assertThat(admitted(50, i -> about("peer", "10.0.0.1:9092-10.0.0.7:" + i + "-0-" + i)))
         .isEqualTo(3);
+    assertThat(admitted(50, i -> line(Level.WARN, "(channelId=[::1]:9092-[::1]:{}-0-{})", i, i)))
+        .isEqualTo(3);
   }
 
   @Test
