@@ -33,12 +33,14 @@ public final class KafkaGateway implements AutoCloseable {
   public static KafkaGateway start(
       LogService node, GatewaySettings settings, ConsumerGroups groups, ListenSocket... sockets) {
     ResponseMemory responseMemory = new ResponseMemory(settings.responseMemoryBytes());
-    KafkaRequests requests = new KafkaRequests(node, settings, groups, responseMemory);
     Map<String, ServerSocketChannel> listeners = new LinkedHashMap<>();
     for (ListenSocket socket : sockets) {
       listeners.put(socket.listener().name(), socket.channel());
     }
+    KafkaRequests requests =
+        new KafkaRequests(node, settings, groups, responseMemory, listeners.keySet());
     SocketServer server = new SocketServer(listeners, settings.network(), responseMemory, requests);
+    node.metrics().register(server);
     server.start();
     return new KafkaGateway(server, requests, sockets[0].address());
   }

@@ -3,6 +3,7 @@ package io.floe.gateway.kafka;
 import io.floe.actors.log.LogService;
 import io.floe.api.admin.Admin;
 import io.floe.api.log.Log;
+import io.floe.api.metrics.RequestMetrics;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.admin.BrokerConfigs;
 import io.floe.gateway.kafka.admin.ClusterRequests;
@@ -27,9 +28,14 @@ import io.floe.gateway.network.Answer;
 import io.floe.gateway.network.Exchange;
 import io.floe.gateway.network.RequestHandler;
 import io.floe.gateway.network.ResponseMemory;
+import io.floe.gateway.network.SocketServer;
 import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.batch.SharedReaders;
 import java.nio.BufferUnderflowException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -101,6 +107,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 ///
 /// Thread-safety: any thread.
 public final class KafkaRequests implements RequestHandler, AutoCloseable {
+  private final Map<String, RequestMetrics> metricsByListener = new HashMap<>();
   private final int otherRequestBytesMax;
   private final ThreadPoolExecutor readers;
   private final ExecutorService validators =
@@ -134,7 +141,15 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
       LogService node,
       GatewaySettings settings,
       ConsumerGroups coordinator,
-      ResponseMemory responseMemory) {
+      ResponseMemory responseMemory,
+      Set<String> listeners) {
+    for (String listener : listeners) {
+      RequestMetrics metrics =
+          new RequestMetrics(
+              SocketServer.metricLabel(listener), ApiKeys.PRODUCE.name, ApiKeys.FETCH.name);
+      metricsByListener.put(listener, metrics);
+      node.metrics().register(metrics);
+    }
     Log log = node.log();
     Admin admin = node.admin();
     this.coordinator = coordinator;
@@ -199,12 +214,16 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     RequestHeader header;
     RequestContext context;
     AbstractRequest request;
+    RequestMetrics metrics = Objects.requireNonNull(metricsByListener.get(exchange.listener()));
+    exchange.countAs(metrics, RequestMetrics.UNKNOWN_API);
     try {
       header = RequestHeader.parse(exchange.request());
+      exchange.countAs(metrics, header.apiKey().name);
       context = context(exchange, header);
       if (isUnparsable(header)) {
         exchange.answer(
             new Answer.Hangup(
+                Errors.UNSUPPORTED_VERSION.name(),
                 header.apiKey() + " version " + header.apiVersion() + " does not exist here"));
         return;
       }
@@ -212,6 +231,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
       if (header.apiKey() != ApiKeys.PRODUCE && bytes > otherRequestBytesMax) {
         exchange.answer(
             new Answer.Hangup(
+                Errors.INVALID_REQUEST.name(),
                 header.apiKey()
                     + " request of "
                     + bytes
@@ -226,7 +246,8 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
         | IllegalArgumentException
         | IllegalStateException
         | BufferUnderflowException e) {
-      exchange.answer(new Answer.Hangup("not a request: " + e.getMessage()));
+      exchange.answer(
+          new Answer.Hangup(Errors.INVALID_REQUEST.name(), "not a request: " + e.getMessage()));
       return;
     }
     Call<AbstractRequest> call = new Call<>(exchange, context, request);

@@ -78,7 +78,7 @@ final class Acceptor {
   }
 
   private boolean adopt(SocketChannel socket, NetworkThread thread) {
-    String refusal = counts.add(socket.socket().getInetAddress());
+    String refusal = counts.add(listener, socket.socket().getInetAddress());
     if (refusal != null) {
       logRefusal(socket, refusal);
       NetworkThread.closeQuietly(socket);
@@ -92,7 +92,7 @@ final class Acceptor {
         socket.setOption(StandardSocketOptions.SO_SNDBUF, settings.sendBufferBytes());
       }
     } catch (IOException e) {
-      counts.remove(socket.socket().getInetAddress());
+      counts.remove(listener, socket.socket().getInetAddress());
       NetworkThread.closeQuietly(socket);
       return false;
     }

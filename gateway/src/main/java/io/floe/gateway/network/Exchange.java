@@ -1,5 +1,6 @@
 package io.floe.gateway.network;
 
+import io.floe.api.metrics.RequestMetrics;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,6 +23,12 @@ public final class Exchange {
   private final int requestBytes;
   private final AtomicInteger holders = new AtomicInteger(1);
 
+  private final long receivedNanos = System.nanoTime();
+
+  /// Null once the request is counted.
+  private @Nullable RequestMetrics metrics;
+
+  private String api = RequestMetrics.UNKNOWN_API;
   private @Nullable Answer answer;
   private boolean isAbandoned;
   private @Nullable Runnable whenFirst;
@@ -76,10 +83,21 @@ public final class Exchange {
     }
   }
 
+  /// Has the request counted at its first answer, even if it is abandoned by then: a producer with
+  /// `acks=0` need not stay. Call it before the request goes to another thread.
+  public void countAs(RequestMetrics listenerMetrics, String apiName) {
+    metrics = listenerMetrics;
+    api = apiName;
+  }
+
   /// Answers. The first answer counts; later ones, and one to an abandoned exchange, are dropped.
   public void answer(Answer given) {
     boolean isTaken;
     synchronized (this) {
+      if (metrics != null) {
+        metrics.record(api, given.error(), receivedNanos);
+        metrics = null;
+      }
       isTaken = answer == null && !isAbandoned;
       if (isTaken) {
         answer = given;

@@ -187,7 +187,7 @@ final class NetworkThread implements Runnable {
             id, new Connection(id, accepted.listener(), address, this, selector, settings));
       } catch (IOException | RuntimeException e) {
         LOG.atDebug().addKeyValue("peer", address).setCause(e).log("connection lost during setup");
-        counts.remove(address);
+        counts.remove(accepted.listener(), address);
         closeQuietly(socket);
       }
     }
@@ -240,7 +240,7 @@ final class NetworkThread implements Runnable {
   private void forget(String id) {
     Connection connection = connections.remove(id);
     if (connection != null) {
-      counts.remove(connection.clientAddress());
+      counts.remove(connection.listener(), connection.clientAddress());
       connection.abandon();
     }
   }
@@ -275,7 +275,7 @@ final class NetworkThread implements Runnable {
     Accepted accepted;
     while ((accepted = adopted.poll()) != null) {
       SocketChannel socket = accepted.socket();
-      counts.remove(socket.socket().getInetAddress());
+      counts.remove(accepted.listener(), socket.socket().getInetAddress());
       closeQuietly(socket);
     }
     selector.close();

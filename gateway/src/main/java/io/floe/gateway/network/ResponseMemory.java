@@ -80,6 +80,10 @@ public final class ResponseMemory {
     }
   }
 
+  long totalBytes() {
+    return totalBytes;
+  }
+
   public long usedBytes() {
     synchronized (line) {
       return usedBytes;

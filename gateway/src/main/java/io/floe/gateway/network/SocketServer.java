@@ -1,5 +1,9 @@
 package io.floe.gateway.network;
 
+import io.floe.api.metrics.Metric;
+import io.floe.api.metrics.MetricSink;
+import io.floe.api.metrics.MetricSource;
+import io.floe.model.metadata.KafkaEndpoint;
 import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,10 +25,12 @@ import org.apache.kafka.common.utils.Time;
 /// configuration here and nothing elsewhere.
 ///
 /// Thread-safety: any thread.
-public final class SocketServer implements AutoCloseable {
+public final class SocketServer implements MetricSource, AutoCloseable {
   private final NetworkSettings settings;
   private final ConnectionCount counts;
   private final RequestMemory memory;
+  private final ResponseMemory responseMemory;
+  private final List<String> listenerNames;
   private final Metrics metrics = new Metrics();
   private final List<NetworkThread> threads = new ArrayList<>();
   private final List<Acceptor> acceptors = new ArrayList<>();
@@ -38,6 +44,8 @@ public final class SocketServer implements AutoCloseable {
       ResponseMemory responseMemory,
       RequestHandler handler) {
     this.settings = settings;
+    this.responseMemory = responseMemory;
+    this.listenerNames = List.copyOf(listeners.keySet());
     this.counts =
         new ConnectionCount(settings.connectionsMax(), settings.connectionsPerAddressMax());
     memory =
@@ -94,6 +102,20 @@ public final class SocketServer implements AutoCloseable {
   /// Bytes of requests that are being received or handled.
   public long requestMemoryUsed() {
     return memory.usedBytes();
+  }
+
+  /// The label `listener` of a Kafka listener's metrics.
+  public static String metricLabel(String listener) {
+    return listener.equals(KafkaEndpoint.DEFAULT_LISTENER) ? "kafka" : "kafka:" + listener;
+  }
+
+  @Override
+  public void collect(MetricSink sink) {
+    listenerNames.forEach(listener -> counts.collect(sink, listener));
+    sink.value(Metric.BUFFER_USED_BYTES, (double) memory.usedBytes(), "kafka-requests");
+    sink.value(Metric.BUFFER_LIMIT_BYTES, (double) memory.size(), "kafka-requests");
+    sink.value(Metric.BUFFER_USED_BYTES, (double) responseMemory.usedBytes(), "kafka-responses");
+    sink.value(Metric.BUFFER_LIMIT_BYTES, (double) responseMemory.totalBytes(), "kafka-responses");
   }
 
   /// Stops accepting and reading, waits until everything in flight was answered, for at most the

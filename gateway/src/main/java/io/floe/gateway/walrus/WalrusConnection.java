@@ -1,6 +1,7 @@
 package io.floe.gateway.walrus;
 
 import io.floe.api.Caller;
+import io.floe.api.metrics.RequestMetrics;
 import io.floe.model.TopicId;
 import java.io.EOFException;
 import java.io.IOException;
@@ -34,6 +35,7 @@ final class WalrusConnection implements Runnable {
   private final WalrusCommands commands;
   private final WalrusSettings settings;
   private final Counters counters;
+  private final RequestMetrics metrics;
   private final Holder holder;
 
   /// The protocol has no authentication.
@@ -60,11 +62,16 @@ final class WalrusConnection implements Runnable {
   private volatile long writingSinceNanos;
 
   WalrusConnection(
-      SocketChannel channel, WalrusCommands commands, WalrusSettings settings, Counters counters) {
+      SocketChannel channel,
+      WalrusCommands commands,
+      WalrusSettings settings,
+      Counters counters,
+      RequestMetrics metrics) {
     this.channel = channel;
     this.commands = commands;
     this.settings = settings;
     this.counters = counters;
+    this.metrics = metrics;
     this.holder = commands.connections().begin();
   }
 
@@ -140,9 +147,6 @@ final class WalrusConnection implements Runnable {
     try {
       arrived();
       Reply reply = execute(frame);
-      if (reply.bytes().remaining() >= 3 && isError(reply.bytes())) {
-        counters.errors.increment();
-      }
       current = reply.delivery();
       write(reply.bytes());
     } finally {
@@ -153,21 +157,47 @@ final class WalrusConnection implements Runnable {
   /// A command that throws gets an error reply, and then ends the connection: that returns a record
   /// which the command may have taken for this connection and not delivered.
   private Reply execute(ByteBuffer frame) throws IOException {
+    long receivedNanos = System.nanoTime();
+    String api = RequestMetrics.UNKNOWN_API;
     try {
       WalrusCommand command = CommandParser.parse(frame);
-      return command instanceof WalrusCommand.Get get
-          ? get(get)
-          : commands.execute(caller, command);
+      api = api(command);
+      Reply reply =
+          command instanceof WalrusCommand.Get get ? get(get) : commands.execute(caller, command);
+      count(api, isError(reply.bytes()), receivedNanos);
+      return reply;
     } catch (RuntimeException | Error e) {
-      counters.errors.increment();
+      count(api, true, receivedNanos);
       write(Reply.error("internal error; the command may have been carried out").bytes());
       throw e;
     }
   }
 
+  private static String api(WalrusCommand command) {
+    return switch (command) {
+      case WalrusCommand.Register _ -> "REGISTER";
+      case WalrusCommand.Put _ -> "PUT";
+      case WalrusCommand.Get _ -> "GET";
+      case WalrusCommand.State _ -> "STATE";
+      case WalrusCommand.Metrics _ -> "METRICS";
+      case WalrusCommand.Fetch _ -> "FETCH";
+      case WalrusCommand.Invalid _ -> RequestMetrics.UNKNOWN_API;
+    };
+  }
+
+  private void count(String api, boolean isError, long receivedNanos) {
+    if (isError) {
+      counters.errors.increment();
+    }
+    metrics.record(api, isError ? "ERR" : RequestMetrics.NO_ERROR, receivedNanos);
+  }
+
   private static boolean isError(ByteBuffer bytes) {
     int at = bytes.position();
-    return bytes.get(at) == 'E' && bytes.get(at + 1) == 'R' && bytes.get(at + 2) == 'R';
+    return bytes.remaining() >= 3
+        && bytes.get(at) == 'E'
+        && bytes.get(at + 1) == 'R'
+        && bytes.get(at + 2) == 'R';
   }
 
   private Reply get(WalrusCommand.Get get) {
@@ -195,7 +225,7 @@ final class WalrusConnection implements Runnable {
   private void refuse() throws IOException {
     arrived();
     counters.badFrames.increment();
-    counters.errors.increment();
+    count(RequestMetrics.UNKNOWN_API, true, System.nanoTime());
     write(Reply.error("invalid frame length").bytes());
   }
 

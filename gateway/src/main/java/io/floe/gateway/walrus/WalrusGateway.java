@@ -1,6 +1,9 @@
 package io.floe.gateway.walrus;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.metrics.Metric;
+import io.floe.api.metrics.MetricSink;
+import io.floe.api.metrics.RequestMetrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -19,6 +22,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safety: any thread.
 public final class WalrusGateway implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WalrusGateway.class);
+  private static final String LISTENER = "walrus";
   private static final int BACKLOG = 1_024;
   private static final Duration SWEEP_PAUSE = Duration.ofSeconds(1);
 
@@ -29,6 +33,7 @@ public final class WalrusGateway implements AutoCloseable {
   private final InetSocketAddress address;
   private final WalrusSettings settings;
   private final Counters counters = new Counters();
+  private final RequestMetrics metrics = new RequestMetrics(LISTENER, "PUT", "GET");
   private final WalrusCommands commands;
   private final Set<WalrusConnection> connections = ConcurrentHashMap.newKeySet();
   private final Thread acceptor;
@@ -54,6 +59,7 @@ public final class WalrusGateway implements AutoCloseable {
       LogService node, WalrusSettings settings, WriterSide here, ServerSocketChannel listening)
       throws IOException {
     WalrusGateway gateway = new WalrusGateway(listening, node, settings, here);
+    node.metrics().register(gateway::collect);
     gateway.acceptor.start();
     gateway.sweeper.start();
     return gateway;
@@ -98,6 +104,16 @@ public final class WalrusGateway implements AutoCloseable {
     return connections.size();
   }
 
+  private void collect(MetricSink sink) {
+    metrics.collect(sink);
+    sink.value(Metric.CONNECTIONS, connections.size(), LISTENER);
+    sink.value(
+        Metric.CONNECTIONS_REJECTED_TOTAL,
+        counters.refusedConnections.doubleValue(),
+        LISTENER,
+        "connections-max");
+  }
+
   private void accept() {
     while (!isClosing) {
       try {
@@ -130,7 +146,8 @@ public final class WalrusGateway implements AutoCloseable {
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
     counters.connections.increment();
-    WalrusConnection connection = new WalrusConnection(channel, commands, settings, counters);
+    WalrusConnection connection =
+        new WalrusConnection(channel, commands, settings, counters, metrics);
     connections.add(connection);
     Thread.ofVirtual()
         .name("walrus-connection")

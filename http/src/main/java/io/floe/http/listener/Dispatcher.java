@@ -3,6 +3,7 @@ package io.floe.http.listener;
 import io.floe.api.Caller;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
+import io.floe.api.metrics.RequestMetrics;
 import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Problem;
@@ -38,7 +39,7 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
   private final boolean isLoopback;
   private final Connections connections;
   private final RequestBodies bodies;
-  private final RequestCounts counts = new RequestCounts();
+  private final RequestMetrics counts = new RequestMetrics(io.floe.http.listener.Listener.NAME);
   private final ConsoleFiles files = new ConsoleFiles();
   private final Semaphore requests;
   private final Semaphore scrapes = new Semaphore(Limits.SCRAPES_MAX);

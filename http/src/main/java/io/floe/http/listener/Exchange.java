@@ -1,5 +1,6 @@
 package io.floe.http.listener;
 
+import io.floe.api.metrics.RequestMetrics;
 import io.floe.http.rest.ApiResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,7 +32,7 @@ final class Exchange {
   private final String route;
   private final Connection connection;
   private final Connections connections;
-  private final RequestCounts counts;
+  private final RequestMetrics counts;
   private final long startNanos = System.nanoTime();
   private final AtomicBoolean isAnswered = new AtomicBoolean();
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -43,7 +44,7 @@ final class Exchange {
       Callback callback,
       String route,
       Connections connections,
-      RequestCounts counts) {
+      RequestMetrics counts) {
     this.request = request;
     this.response = response;
     this.callback = callback;
@@ -78,7 +79,9 @@ final class Exchange {
     if (isAnswered.getAndSet(true)) {
       return;
     }
-    counts.record(route, answer.status(), System.nanoTime() - startNanos);
+    String error =
+        answer.status() < 400 ? RequestMetrics.NO_ERROR : Integer.toString(answer.status());
+    counts.record(route, error, startNanos);
     try {
       ByteBuffer body = ByteBuffer.wrap(prepare(answer));
       connections.sending(connection);

@@ -1,6 +1,7 @@
 package io.floe.server.listener;
 
 import io.floe.api.log.PartitionLog;
+import io.floe.api.metrics.RequestMetrics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,11 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: any thread.
 final class Awaits {
   private static final class Slot {
+    final long receivedNanos = System.nanoTime();
     PartitionLog.@Nullable Wait wait;
     boolean isWoken;
   }
 
   private final int max;
+  private final RequestMetrics metrics;
 
   /// Called on a thread of the log when a wait is over; must not block.
   private final IntConsumer woken;
@@ -24,7 +27,8 @@ final class Awaits {
   private final Map<Integer, Slot> slots = new HashMap<>();
   private boolean isClosed;
 
-  Awaits(int max, IntConsumer woken) {
+  Awaits(int max, RequestMetrics metrics, IntConsumer woken) {
+    this.metrics = metrics;
     this.max = max;
     this.woken = woken;
   }
@@ -92,6 +96,7 @@ final class Awaits {
       slot = slots.remove(correlation);
     }
     if (slot != null) {
+      metrics.record(RequestLabels.AWAIT, RequestMetrics.NO_ERROR, slot.receivedNanos);
       letGo(slot);
     }
   }

@@ -2,6 +2,9 @@ package io.floe.server.listener;
 
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
+import io.floe.api.metrics.Metric;
+import io.floe.api.metrics.MetricSink;
+import io.floe.api.metrics.RequestMetrics;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ClosedChannelException;
@@ -11,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +40,9 @@ public final class NativeServer implements AutoCloseable {
   private final NativeListener listener;
   private final ByteBound requestMemory;
   private final Set<ServerConnection> connections = ConcurrentHashMap.newKeySet();
+  private final RequestMetrics metrics =
+      new RequestMetrics(RequestLabels.LISTENER, RequestLabels.PRODUCE, RequestLabels.FETCH);
+  private final LongAdder refusedConnections = new LongAdder();
   private final Semaphore changed = new Semaphore(0);
   private final Thread accepting;
   private final Thread updating;
@@ -59,6 +66,7 @@ public final class NativeServer implements AutoCloseable {
       LogService node, NativeServerSettings settings, NativeListener listener) {
     NativeServer server = new NativeServer(node, settings, listener);
     node.log().onMetadataChange(server.changed::release);
+    node.metrics().register(server::collect);
     server.accepting.start();
     server.updating.start();
     return server;
@@ -77,6 +85,19 @@ public final class NativeServer implements AutoCloseable {
   /// Bytes of appends that are being received or written.
   public long requestMemoryUsed() {
     return requestMemory.usedBytes();
+  }
+
+  private void collect(MetricSink sink) {
+    metrics.collect(sink);
+    sink.value(Metric.CONNECTIONS, connections.size(), RequestLabels.LISTENER);
+    sink.value(
+        Metric.CONNECTIONS_REJECTED_TOTAL,
+        refusedConnections.doubleValue(),
+        RequestLabels.LISTENER,
+        "connections-max");
+    sink.value(Metric.BUFFER_USED_BYTES, (double) requestMemory.usedBytes(), "native-requests");
+    sink.value(
+        Metric.BUFFER_LIMIT_BYTES, (double) settings.requestMemoryBytes(), "native-requests");
   }
 
   private void accept() {
@@ -98,6 +119,7 @@ public final class NativeServer implements AutoCloseable {
     ServerConnection connection;
     try {
       if (connections.size() >= settings.connectionsMax()) {
+        refusedConnections.increment();
         logRefusal();
         channel.close();
         return;
@@ -112,6 +134,7 @@ public final class NativeServer implements AutoCloseable {
               settings,
               channel,
               requestMemory,
+              metrics,
               () -> connections.remove(self[0]));
     } catch (IOException e) {
       // The client went away at once: its business.

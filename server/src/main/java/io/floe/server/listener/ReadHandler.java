@@ -5,6 +5,7 @@ import io.floe.api.log.Log;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.LogReadException;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.metrics.RequestMetrics;
 import io.floe.api.wire.FrameWriter;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.ReplyCodec;
@@ -44,6 +45,7 @@ final class ReadHandler {
   private final FrameWriter out;
   private final IntConsumer onLarge;
   private final Consumer<Job> writer;
+  private final RequestMetrics metrics;
   private final Runnable onAnswered;
 
   /// The results that deferred jobs wait for.
@@ -60,7 +62,9 @@ final class ReadHandler {
       FrameWriter out,
       IntConsumer onLarge,
       Consumer<Job> writer,
+      RequestMetrics metrics,
       Runnable onAnswered) {
+    this.metrics = metrics;
     this.writer = writer;
     this.onAnswered = onAnswered;
     this.onLarge = onLarge;
@@ -71,16 +75,16 @@ final class ReadHandler {
     this.out = out;
   }
 
-  void fetch(int correlation, Request.Fetch fetch) throws IOException {
+  void fetch(int correlation, long receivedNanos, Request.Fetch fetch) throws IOException {
     PartitionLog partition = log.partition(caller, fetch.partition());
     if (partition == null) {
-      out.put(ReplyCodec.encode(correlation, notServed(log, fetch.partition())));
+      reply(correlation, RequestLabels.FETCH, receivedNanos, notServed(log, fetch.partition()));
       onAnswered.run();
       return;
     }
     int bytesMax = Math.max(1, Math.min(fetch.bytesMax(), fetchBytesMax));
     CompletableFuture<LogRead> read = partition.read(fetch.offset(), bytesMax);
-    answerWhen(read, () -> answer(correlation, fetch, partition, read.join()));
+    answerWhen(read, () -> answer(correlation, receivedNanos, fetch, partition, read.join()));
   }
 
   private void answerWhen(CompletableFuture<?> result, Job answer) throws IOException {
@@ -116,19 +120,27 @@ final class ReadHandler {
     }
   }
 
-  private void answer(int correlation, Request.Fetch fetch, PartitionLog partition, LogRead read)
+  private void answer(
+      int correlation,
+      long receivedNanos,
+      Request.Fetch fetch,
+      PartitionLog partition,
+      LogRead read)
       throws IOException {
     long kept = partition.keptEnd(fetch.offset(), fetch.epoch());
     if (kept < fetch.offset()) {
       read.discard();
-      out.put(
-          ReplyCodec.encode(
-              correlation, new Reply.NotRead(Reply.ReadError.EPOCH_ENDED, 0, 0, kept, "")));
+      reply(
+          correlation,
+          RequestLabels.FETCH,
+          receivedNanos,
+          new Reply.NotRead(Reply.ReadError.EPOCH_ENDED, 0, 0, kept, ""));
       return;
     }
     Reply reply =
         switch (read) {
           case LogRead.Batches found -> {
+            metrics.record(RequestLabels.FETCH, RequestMetrics.NO_ERROR, receivedNanos);
             send(correlation, partition, found);
             yield null;
           }
@@ -146,8 +158,14 @@ final class ReadHandler {
           case LogRead.Failed failed -> Reply.NotRead.of(Reply.ReadError.FAILED, failed.message());
         };
     if (reply != null) {
-      out.put(ReplyCodec.encode(correlation, reply));
+      reply(correlation, RequestLabels.FETCH, receivedNanos, reply);
     }
+  }
+
+  private void reply(int correlation, String api, long receivedNanos, Reply reply)
+      throws IOException {
+    metrics.record(api, RequestLabels.error(reply), receivedNanos);
+    out.put(ReplyCodec.encode(correlation, reply));
   }
 
   private void send(int correlation, PartitionLog partition, LogRead.Batches found)
@@ -169,9 +187,9 @@ final class ReadHandler {
     }
   }
 
-  void locate(int correlation, Request.Locate locate) throws IOException {
+  void locate(int correlation, long receivedNanos, Request.Locate locate) throws IOException {
     CompletableFuture<Reply> reply = located(locate);
-    answerWhen(reply, () -> out.put(ReplyCodec.encode(correlation, reply.join())));
+    answerWhen(reply, () -> reply(correlation, RequestLabels.LOCATE, receivedNanos, reply.join()));
   }
 
   private CompletableFuture<Reply> located(Request.Locate locate) {

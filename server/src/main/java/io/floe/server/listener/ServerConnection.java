@@ -4,6 +4,7 @@ import io.floe.api.Caller;
 import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.metrics.RequestMetrics;
 import io.floe.api.wire.FrameReader;
 import io.floe.api.wire.FrameWriter;
 import io.floe.api.wire.Reply;
@@ -48,6 +49,7 @@ final class ServerConnection {
   private final String peer;
   private final ByteBound allBytes;
   private final ByteBound ownBytes;
+  private final RequestMetrics metrics;
   private final Runnable onEnd;
   private final AppendHandler appends;
   private final FrameReader in;
@@ -63,6 +65,7 @@ final class ServerConnection {
   private final Thread writing;
 
   private @Nullable Integer topicsWaiting;
+  private long topicsWaitingSinceNanos;
   private boolean isHandshakeDone;
   private int version;
   private boolean isEnding;
@@ -84,6 +87,7 @@ final class ServerConnection {
       NativeServerSettings settings,
       SocketChannel channel,
       ByteBound allBytes,
+      RequestMetrics metrics,
       Runnable onEnd)
       throws IOException {
     this.log = log;
@@ -92,6 +96,7 @@ final class ServerConnection {
     this.peer = String.valueOf(channel.getRemoteAddress());
     this.allBytes = allBytes;
     this.ownBytes = new ByteBound(settings.connectionBytesMax());
+    this.metrics = metrics;
     this.onEnd = onEnd;
     this.appends = new AppendHandler(caller, log, settings.batchBytesMax());
     this.in = new FrameReader(this::receive, settings.frameBytesMax(), this::admit);
@@ -106,8 +111,9 @@ final class ServerConnection {
             out,
             this::sending,
             jobs::add,
+            metrics,
             requests::release);
-    this.awaits = new Awaits(settings.awaitsMax(), this::woken);
+    this.awaits = new Awaits(settings.awaitsMax(), metrics, this::woken);
     this.topics = new TopicUpdates(log);
     this.groups = new GroupHandler(caller, groups);
     this.reading = thread(this::read, "floe-native-" + number + "-in");
@@ -189,6 +195,7 @@ final class ServerConnection {
           .addKeyValue("peer", peer)
           .addKeyValue("cause", e.getMessage())
           .log("native connection closed: malformed request");
+      metrics.record(RequestMetrics.UNKNOWN_API, RequestLabels.INVALID_REQUEST, System.nanoTime());
       end(new Reply.Failed(true, String.valueOf(e.getMessage())));
       return;
     } catch (IOException e) {
@@ -208,12 +215,14 @@ final class ServerConnection {
 
   private void handle(RequestCodec.Received received, int bytes) {
     int correlation = received.correlation();
+    String api = RequestLabels.api(received.request());
+    long startNanos = receivedNanos;
     if (!isHandshakeDone && !(received.request() instanceof Request.Hello)) {
       throw new WireException("the first request must be a hello");
     }
     switch (received.request()) {
       case Request.Hello hello -> handshake(correlation, hello);
-      case Request.Ping _ -> reply(correlation, new Reply.Pong());
+      case Request.Ping _ -> reply(correlation, api, startNanos, new Reply.Pong());
       case Request.Topics wanted -> topics(correlation, wanted.mayWait());
       case Request.ProducerId _ ->
           log.nextProducerId(caller)
@@ -221,6 +230,8 @@ final class ServerConnection {
                   (id, failure) ->
                       reply(
                           correlation,
+                          api,
+                          startNanos,
                           id == null
                               ? new Reply.Failed(false, "no producer id is available: " + failure)
                               : new Reply.ProducerId(id)));
@@ -230,20 +241,23 @@ final class ServerConnection {
             version,
             answer -> {
               release(bytes);
-              reply(correlation, answer);
+              reply(correlation, api, startNanos, answer);
             });
         // The bytes are the log's until it answers. If the append threw, they are still ours.
         unfinishedBytes = 0;
       }
-      case Request.Locate locate -> locate(correlation, locate);
-      case Request.Fetch fetch -> jobs.add(() -> reads.fetch(correlation, fetch));
+      case Request.Locate locate -> locate(correlation, startNanos, locate);
+      case Request.Fetch fetch -> jobs.add(() -> reads.fetch(correlation, startNanos, fetch));
       case Request.Await await -> await(correlation, await);
-      case Request.Commit commit -> groups.commit(commit, answer -> reply(correlation, answer));
+      case Request.Commit commit ->
+          groups.commit(commit, answer -> reply(correlation, api, startNanos, answer));
       case Request.Committed committed ->
-          groups.committed(committed, answer -> reply(correlation, answer));
-      case Request.Heartbeat beat -> groups.heartbeat(beat, answer -> reply(correlation, answer));
+          groups.committed(committed, answer -> reply(correlation, api, startNanos, answer));
+      case Request.Heartbeat beat ->
+          groups.heartbeat(beat, answer -> reply(correlation, api, startNanos, answer));
       case Request.Cancel _ -> {
         awaits.cancel(correlation);
+        metrics.record(api, RequestMetrics.NO_ERROR, startNanos);
         requests.release();
       }
     }
@@ -255,6 +269,7 @@ final class ServerConnection {
     }
     version = Math.min(hello.versionMax(), Wire.VERSION_MAX);
     if (version < hello.versionMin() || version < Wire.VERSION_MIN) {
+      metrics.record(RequestLabels.HELLO, "UNSUPPORTED_VERSION", receivedNanos);
       isEnding = true;
       end(
           new Reply.Failed(
@@ -272,14 +287,16 @@ final class ServerConnection {
     isHandshakeDone = true;
     reply(
         correlation,
+        RequestLabels.HELLO,
+        receivedNanos,
         new Reply.Welcome(
             version, log.metadata().clusterId(), log.nodeId(), settings.frameBytesMax()));
   }
 
-  private void locate(int correlation, Request.Locate locate) {
+  private void locate(int correlation, long startNanos, Request.Locate locate) {
     PartitionLog partition = log.partition(caller, locate.partition());
     if (partition == null || locate.position() != Request.Position.LATEST) {
-      jobs.add(() -> reads.locate(correlation, locate));
+      jobs.add(() -> reads.locate(correlation, startNanos, locate));
       return;
     }
     // The end is only worth something if no other node can have committed behind it.
@@ -288,10 +305,12 @@ final class ServerConnection {
         .whenComplete(
             (isConfirmed, failure) -> {
               if (Boolean.TRUE.equals(isConfirmed)) {
-                jobs.add(() -> reads.locate(correlation, locate));
+                jobs.add(() -> reads.locate(correlation, startNanos, locate));
               } else {
                 reply(
                     correlation,
+                    RequestLabels.LOCATE,
+                    startNanos,
                     Reply.NotRead.of(
                         Reply.ReadError.NOT_SERVED, "another node may write the partition by now"));
               }
@@ -302,7 +321,7 @@ final class ServerConnection {
     PartitionLog partition = log.partition(caller, await.partition());
     if (partition == null || awaits.isFull()) {
       // Let the client look: its fetch hears why, or finds nothing and comes back after a pause.
-      reply(correlation, new Reply.Woken());
+      reply(correlation, RequestLabels.AWAIT, receivedNanos, new Reply.Woken());
       return;
     }
     // An await is bounded by its own limit.
@@ -332,6 +351,7 @@ final class ServerConnection {
         piece = topics.next();
         if (piece == null) {
           topicsWaiting = correlation;
+          topicsWaitingSinceNanos = receivedNanos;
         }
       } else {
         piece = topics.nextOrNothing();
@@ -340,7 +360,7 @@ final class ServerConnection {
         // As an await, it holds nothing.
         requests.release();
       } else {
-        reply(correlation, piece);
+        reply(correlation, RequestLabels.TOPICS, receivedNanos, piece);
       }
     }
   }
@@ -352,6 +372,7 @@ final class ServerConnection {
       Reply.Topics piece = correlation == null ? null : topics.next();
       if (correlation != null && piece != null) {
         topicsWaiting = null;
+        metrics.record(RequestLabels.TOPICS, RequestMetrics.NO_ERROR, topicsWaitingSinceNanos);
         jobs.add(() -> out.put(ReplyCodec.encode(correlation, piece)));
       }
     }
@@ -370,7 +391,8 @@ final class ServerConnection {
     }
   }
 
-  private void reply(int correlation, Reply reply) {
+  private void reply(int correlation, String api, long startNanos, Reply reply) {
+    metrics.record(api, RequestLabels.error(reply), startNanos);
     jobs.add(
         () -> {
           out.put(ReplyCodec.encode(correlation, reply));

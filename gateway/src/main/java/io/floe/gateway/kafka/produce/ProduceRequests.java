@@ -156,7 +156,9 @@ public final class ProduceRequests {
           try {
             step.run();
           } catch (RuntimeException | Error e) {
-            exchange.answer(new Answer.Hangup("a produce request failed: " + e));
+            exchange.answer(
+                new Answer.Hangup(
+                    Errors.UNKNOWN_SERVER_ERROR.name(), "a produce request failed: " + e));
             LOG.atWarn()
                 .addKeyValue("peer", exchange.connectionId())
                 .setCause(e)
@@ -419,11 +421,9 @@ public final class ProduceRequests {
         }
         PartitionProduceResponse response = response(i, new ProduceResponseData());
         if (response.errorCode() != Errors.NONE.code()) {
+          Errors error = Errors.forCode(response.errorCode());
           return new Answer.Hangup(
-              "produce with acks=0 failed: "
-                  + Errors.forCode(response.errorCode())
-                  + " "
-                  + response.errorMessage());
+              error.name(), "produce with acks=0 failed: " + error + " " + response.errorMessage());
         }
       }
       return new Answer.Silence();

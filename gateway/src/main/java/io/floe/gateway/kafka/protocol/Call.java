@@ -56,7 +56,9 @@ public record Call<R extends AbstractRequest>(
   ///
   /// @param release run once when the response was sent or dropped
   public void answer(AbstractResponse response, Runnable release) {
-    exchange.answer(new Answer.Message(context.buildResponseSend(response), release));
+    exchange.answer(
+        new Answer.Message(
+            context.buildResponseSend(response), release, ResponseErrors.label(response)));
   }
 
   /// Answers on the network thread when it is this request's turn: for responses that are made on
@@ -122,7 +124,10 @@ public record Call<R extends AbstractRequest>(
   public void refuse(Throwable error) {
     AbstractResponse response = request.getErrorResponse(error);
     if (response == null) {
-      exchange.answer(new Answer.Hangup("no error response for " + context.header.apiKey()));
+      exchange.answer(
+          new Answer.Hangup(
+              Errors.forException(error).name(),
+              "no error response for " + context.header.apiKey()));
     } else {
       answer(response);
     }
@@ -141,7 +146,9 @@ public record Call<R extends AbstractRequest>(
       }
       refuse(cause);
     } catch (RuntimeException | Error e) {
-      exchange.answer(new Answer.Hangup("an error response could not be encoded: " + e));
+      exchange.answer(
+          new Answer.Hangup(
+              Errors.UNKNOWN_SERVER_ERROR.name(), "an error response could not be encoded: " + e));
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.floe.http.v1.records;
 
 import io.floe.api.log.Admission;
+import io.floe.api.log.PartitionLog;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.Problem;
@@ -56,6 +57,10 @@ final class Produce {
         (partition, members) -> {
           ByteBuffer batch = batch(records, members);
           if (admission.checkRetained(topic, batch) instanceof Admission.Refused refused) {
+            PartitionLog log = Leaders.local(call, topic.id().value(), partition);
+            if (log != null) {
+              log.countInvalid();
+            }
             throw problem(call, topic, partition, members, refused);
           }
           batches.put(partition, batch);
