@@ -4,6 +4,7 @@ import io.floe.api.Caller;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /// The cluster's consumer groups, from any of its nodes: the same groups that Kafka's clients see.
 /// A native member and a Kafka consumer can share one.
@@ -63,6 +64,11 @@ public interface Groups {
   /// [GroupError#FENCED_EPOCH] and [GroupError#UNKNOWN_MEMBER]: the member is out; it stops reading
   /// at once and joins anew with epoch 0. What it had not committed may be read again by others.
   CompletionStage<Membership> heartbeat(Caller caller, GroupHeartbeat heartbeat);
+
+  /// The administration of this node's groups. Null unless a coordinator runs in this process.
+  default @Nullable GroupAdmin admin() {
+    return null;
+  }
 
   /// Refuses everything.
   final class NoGroups implements Groups {

@@ -17,7 +17,9 @@ public enum PeerService {
   /// The partitions: which copies of what a node writes are behind, and whether its disk is full.
   STATUS(5, true),
   /// Requests of the HTTP API that only the other node can answer.
-  HTTP(6, false);
+  HTTP(6, false),
+  /// A group coordinator asks a leader for the offsets and timestamps of partitions.
+  LOG_RANGES(7, false);
 
   private final int code;
   private final boolean isUrgent;

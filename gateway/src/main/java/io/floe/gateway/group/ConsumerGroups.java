@@ -7,6 +7,7 @@ import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
+import io.floe.gateway.lag.LogRangeServer;
 import io.floe.gateway.walrus.GroupCursorStore;
 import io.floe.gateway.walrus.WriterSide;
 import io.floe.model.PartitionId;
@@ -104,6 +105,7 @@ public final class ConsumerGroups implements AutoCloseable {
   private final CursorMoves cursorMoves;
   private final CursorCommits cursorCommits;
   private final HeartbeatPace pace;
+  private final LogRangeServer logRanges;
 
   /// The creation of the topic that is under way.
   private @Nullable CompletableFuture<@Nullable TopicRecord> creation;
@@ -150,6 +152,7 @@ public final class ConsumerGroups implements AutoCloseable {
     cursorMoves = new CursorMoves(log, cursors);
     cursorCommits = new CursorCommits(service);
     pace = new HeartbeatPace(settings.rebalanceHeartbeatInterval(), System.nanoTime());
+    logRanges = LogRangeServer.start(log, node.peers());
   }
 
   private GroupCoordinatorService service(
@@ -192,6 +195,9 @@ public final class ConsumerGroups implements AutoCloseable {
     ConsumerGroups groups = new ConsumerGroups(node, settings, clockMillis);
     groups.groups.serve();
     node.provideGroups(groups.groups);
+    GroupMetrics metrics = new GroupMetrics(groups.groups.admin().listings(), groups.metrics);
+    node.metrics().register(metrics);
+    node.metrics().refreshInBackground("group-lag", metrics::refresh);
     node.log().onMetadataChange(groups::followSoon);
     groups.followSoon();
     return groups;
@@ -232,6 +238,11 @@ public final class ConsumerGroups implements AutoCloseable {
   /// Which partition of the internal topic a group's state is in; the topic must exist.
   static int partitionOf(String groupId, TopicRecord topic) {
     return Utils.abs(groupId.hashCode()) % topic.partitions().size();
+  }
+
+  /// Null unless this node is the coordinator of that partition of the internal topic.
+  OffsetsLog.@Nullable Elected election(int partition) {
+    return offsets.elected(partition);
   }
 
   /// The node to ask about a group, or null while there is none: the topic does not exist, or its
@@ -534,6 +545,7 @@ public final class ConsumerGroups implements AutoCloseable {
       return;
     }
     cursors.close();
+    logRanges.close();
     thread.shutdownNow();
     if (!isStarted) {
       // Kafka's threads end only with a service that was started.

@@ -52,11 +52,18 @@ final class NodeGroups implements Groups {
   private final MetadataView log;
   private final PeerRpc peers;
   private final ConsumerGroups groups;
+  private final NodeGroupAdmin admin;
 
   NodeGroups(MetadataView log, PeerRpc peers, ConsumerGroups groups) {
     this.log = log;
     this.peers = peers;
     this.groups = groups;
+    admin = new NodeGroupAdmin(log, peers, groups, this);
+  }
+
+  @Override
+  public NodeGroupAdmin admin() {
+    return admin;
   }
 
   /// From now on this node answers the others.

@@ -3,6 +3,7 @@ package io.floe.http.v1;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Route;
 import io.floe.http.v1.admin.AdminRoutes;
+import io.floe.http.v1.groups.GroupRoutes;
 import io.floe.http.v1.records.RecordRoutes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +26,7 @@ public final class Routes {
     routes.addAll(AdminRoutes.all(defaultReplicationFactor));
     routes.addAll(StatisticsRoutes.all());
     routes.addAll(RecordRoutes.all());
+    routes.addAll(GroupRoutes.all());
     return routes;
   }
 

@@ -1,0 +1,227 @@
+package io.floe.gateway.group;
+
+import io.floe.api.Caller;
+import io.floe.api.group.GroupAdmin;
+import io.floe.api.group.GroupAdminException;
+import io.floe.api.group.GroupAdminException.Reason;
+import io.floe.api.group.GroupDescription;
+import io.floe.api.group.GroupListing;
+import io.floe.api.group.GroupPartition;
+import io.floe.api.group.Groups;
+import io.floe.api.group.OffsetChange;
+import io.floe.api.group.OffsetReset;
+import io.floe.api.log.MetadataView;
+import io.floe.api.peer.PeerRpc;
+import io.floe.gateway.lag.Leaders;
+import io.floe.gateway.lag.Lookup;
+import io.floe.gateway.walrus.GroupCursorStore;
+import io.floe.model.NodeId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.TopicNames;
+import io.floe.model.metadata.TopicRecord;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The [GroupAdmin] of a node. Each operation blocks a virtual thread of its own.
+final class NodeGroupAdmin implements GroupAdmin {
+  /// How long a leader may read timestamps while a caller waits.
+  private static final Duration LAG_BUDGET = Duration.ofSeconds(1);
+
+  private static final Duration RESET_BUDGET = Duration.ofSeconds(10);
+  private static final int QUOTED_CHARS_MAX = 300;
+
+  private final MetadataView log;
+  private final ConsumerGroups groups;
+  private final Leaders leaders;
+  private final GroupReader reader;
+  private final GroupWriter writer;
+  private final GroupListings listings;
+
+  NodeGroupAdmin(MetadataView log, PeerRpc peers, ConsumerGroups groups, Groups anyCoordinator) {
+    this.log = log;
+    this.groups = groups;
+    leaders = new Leaders(log, peers);
+    reader = new GroupReader(groups);
+    writer = new GroupWriter(groups, anyCoordinator);
+    listings = new GroupListings(log, groups, reader, leaders);
+  }
+
+  GroupListings listings() {
+    return listings;
+  }
+
+  @Override
+  public List<NodeId> coordinators() {
+    TopicRecord topic = log.metadata().topic(TopicNames.GROUP_OFFSETS);
+    return topic == null
+        ? List.of()
+        : topic.partitions().stream().map(each -> each.last().writer().node()).toList();
+  }
+
+  @Override
+  public @Nullable NodeId coordinator(String groupId) {
+    if (!groups.hasTopic()) {
+      return log.nodeId();
+    }
+    NodeRecord node = groups.coordinatorOf(groupId);
+    return node == null ? null : node.id();
+  }
+
+  @Override
+  public CompletionStage<GroupListing> list(Caller caller) {
+    return listings.recent(LAG_BUDGET);
+  }
+
+  @Override
+  public CompletionStage<GroupDescription> describe(Caller caller, String groupId) {
+    return run(
+        state -> {
+          StoredGroup group = existing(groupId, state);
+          return GroupLags.measure(List.of(group), state, leaders, LAG_BUDGET).description(group);
+        });
+  }
+
+  @Override
+  public CompletionStage<List<OffsetChange>> resetOffsets(
+      Caller caller, String groupId, List<OffsetReset> resets, boolean isDryRun) {
+    return run(
+        state -> {
+          requireWritable(groupId);
+          boolean namesTopics = resets.stream().allMatch(reset -> reset.topic() != null);
+          StoredGroup group = namesTopics ? reader.find(groupId, state) : existing(groupId, state);
+          if (group != null) {
+            requireEmpty(group);
+          }
+          ResetPlan plan = new ResetPlan(resets, group == null ? Map.of() : group.offsets(), state);
+          List<OffsetChange> changes =
+              plan.changes(leaders.ask(Lookup.OFFSET_AT_TIMESTAMP, plan.lookups(), RESET_BUDGET));
+          if (groupId.equals(GroupCursorStore.GROUP)
+              && changes.stream().anyMatch(change -> change.partition().index() != 0)) {
+            throw new GroupAdminException(
+                Reason.INVALID_REQUEST, "only partition 0 of a topic has a Walrus cursor");
+          }
+          apply(isDryRun, () -> writer.commit(caller, groupId, changes));
+          return changes;
+        });
+  }
+
+  @Override
+  public CompletionStage<List<OffsetChange>> deleteOffsets(
+      Caller caller, String groupId, String topic, @Nullable Integer partition, boolean isDryRun) {
+    return run(
+        state -> {
+          requireWritable(groupId);
+          StoredGroup group = existing(groupId, state);
+          List<OffsetChange> changes = deletions(group, ResetPlan.select(state, topic, partition));
+          Set<String> subscriptions = group.roster().subscriptions();
+          if (subscriptions == null) {
+            requireEmpty(group);
+          } else if (subscriptions.contains(topic)) {
+            throw new GroupAdminException(
+                Reason.GROUP_HAS_MEMBERS,
+                "active members of the group subscribe to " + quote(topic) + "; stop them first");
+          }
+          if (changes.isEmpty()) {
+            throw new GroupAdminException(
+                Reason.NO_COMMITTED_OFFSET,
+                "the group has committed nothing in "
+                    + quote(partition == null ? topic : topic + "-" + partition));
+          }
+          apply(isDryRun, () -> writer.deleteOffsets(groupId, topic, changes));
+          return changes;
+        });
+  }
+
+  @Override
+  public CompletionStage<List<OffsetChange>> delete(
+      Caller caller, String groupId, boolean isDryRun) {
+    return run(
+        state -> {
+          StoredGroup group = existing(groupId, state);
+          requireEmpty(group);
+          List<OffsetChange> changes = new ArrayList<>();
+          for (String topic : group.offsets().keySet()) {
+            changes.addAll(deletions(group, ResetPlan.select(state, topic, null)));
+          }
+          apply(isDryRun, () -> writer.delete(groupId));
+          return changes;
+        });
+  }
+
+  private <T> CompletionStage<T> run(Function<MetadataState, T> operation) {
+    return CompletableFuture.supplyAsync(
+        () -> operation.apply(log.metadata()), Thread::startVirtualThread);
+  }
+
+  private void apply(boolean isDryRun, Runnable change) {
+    if (isDryRun) {
+      return;
+    }
+    try {
+      change.run();
+    } finally {
+      listings.invalidate();
+    }
+  }
+
+  private static List<OffsetChange> deletions(StoredGroup group, List<GroupPartition> partitions) {
+    List<OffsetChange> changes = new ArrayList<>();
+    for (GroupPartition partition : partitions) {
+      Long committed = group.committed(partition);
+      if (committed != null) {
+        changes.add(OffsetChange.deletion(partition, committed));
+      }
+    }
+    return changes;
+  }
+
+  private StoredGroup existing(String groupId, MetadataState state) {
+    StoredGroup group = reader.find(groupId, state);
+    if (group == null) {
+      throw unknownGroup(groupId);
+    }
+    return group;
+  }
+
+  private static void requireEmpty(StoredGroup group) {
+    int count = group.roster().members().size();
+    if (count > 0) {
+      throw new GroupAdminException(
+          Reason.GROUP_HAS_MEMBERS,
+          count == 1
+              ? "the group has 1 active member; stop it first"
+              : "the group has " + count + " active members; stop them first");
+    }
+  }
+
+  /// Old clients could commit with the empty id. Such a group can only be read and deleted.
+  private static void requireWritable(String groupId) {
+    int sizeBytes = groupId.getBytes(StandardCharsets.UTF_8).length;
+    if (sizeBytes == 0 || sizeBytes > Short.MAX_VALUE) {
+      throw new GroupAdminException(
+          Reason.INVALID_REQUEST,
+          "the group's id has %d bytes, and must have 1 to %d"
+              .formatted(sizeBytes, Short.MAX_VALUE));
+    }
+  }
+
+  static GroupAdminException unknownGroup(String groupId) {
+    return new GroupAdminException(Reason.UNKNOWN_GROUP, "there is no group " + quote(groupId));
+  }
+
+  /// A caller's text for a message, of bounded length.
+  static String quote(String text) {
+    return text.codePointCount(0, text.length()) <= QUOTED_CHARS_MAX
+        ? "'" + text + "'"
+        : "'" + text.substring(0, text.offsetByCodePoints(0, QUOTED_CHARS_MAX)) + "…'";
+  }
+}

@@ -1,0 +1,32 @@
+package io.floe.gateway.group;
+
+import io.floe.api.group.GroupDescription.Member;
+import io.floe.api.group.GroupPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/// What the coordinator holds about a group, limited to the partitions that exist.
+///
+/// @param offsets committed offsets by topic and partition. A topic that is only assigned has an
+///   empty map
+record StoredGroup(Roster roster, SortedMap<String, SortedMap<Integer, Long>> offsets) {
+
+  /// A group without its offsets.
+  ///
+  /// @param subscriptions the topics whose offsets must not be deleted; null for all
+  record Roster(
+      String id,
+      String type,
+      String state,
+      @Nullable String assignor,
+      List<Member> members,
+      @Nullable Set<String> subscriptions) {}
+
+  @Nullable Long committed(GroupPartition partition) {
+    Map<Integer, Long> ofTopic = offsets.get(partition.topic());
+    return ofTopic == null ? null : ofTopic.get(partition.index());
+  }
+}

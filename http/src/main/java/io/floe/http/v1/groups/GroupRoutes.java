@@ -1,0 +1,175 @@
+package io.floe.http.v1.groups;
+
+import io.floe.api.group.GroupAdmin;
+import io.floe.api.group.GroupAdminException;
+import io.floe.api.group.GroupDescription;
+import io.floe.api.group.GroupDescription.PartitionLag;
+import io.floe.api.group.OffsetChange;
+import io.floe.api.group.OffsetReset;
+import io.floe.http.rest.ApiResponse;
+import io.floe.http.rest.Await;
+import io.floe.http.rest.Call;
+import io.floe.http.rest.Page;
+import io.floe.http.rest.Problem;
+import io.floe.http.rest.Route;
+import io.floe.model.NodeId;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/// The routes of consumer groups. A request about one group runs on its coordinator.
+public final class GroupRoutes {
+  private static final String GROUP = "/v1/groups/{group}";
+
+  /// Stands in the path for an id that the parameter `id` gives.
+  private static final String PLACEHOLDER = "-";
+
+  private GroupRoutes() {}
+
+  public static List<Route> all() {
+    return List.of(
+        Route.of(
+            "GET",
+            "/v1/groups",
+            GroupList::handle,
+            "search",
+            "topic",
+            "state",
+            "sort",
+            "after",
+            "limit"),
+        GroupList.SHARE.route(),
+        Route.of("GET", GROUP, GroupRoutes::describe, "id"),
+        Route.of("DELETE", GROUP, GroupRoutes::delete, "id", "dryRun"),
+        Route.of("GET", GROUP + "/offsets", GroupRoutes::offsets, "id", "topic", "after", "limit"),
+        Route.of(
+            "DELETE",
+            GROUP + "/offsets",
+            GroupRoutes::deleteOffsets,
+            "id",
+            "topic",
+            "partition",
+            "dryRun"),
+        Route.of("POST", GROUP + "/offsets/reset", GroupRoutes::reset, "id", "dryRun"));
+  }
+
+  private static ApiResponse describe(Call call) {
+    return onCoordinator(
+        call, (admin, id) -> GroupJson.Group.of(description(call, admin, id), call.self()));
+  }
+
+  private static ApiResponse offsets(Call call) {
+    String topic = call.query("topic");
+    if (topic != null && call.metadata().topic(topic) == null) {
+      throw Problem.unknown("topic", topic);
+    }
+    return onCoordinator(
+        call,
+        (admin, id) -> {
+          List<PartitionLag> partitions =
+              description(call, admin, id).partitions().stream()
+                  .filter(each -> topic == null || each.partition().topic().equals(topic))
+                  .toList();
+          return Page.byName(call, partitions, GroupRoutes::sortKey).map(GroupJson.Offset::of);
+        });
+  }
+
+  /// A comma sorts before every character of a topic's name.
+  private static String sortKey(PartitionLag row) {
+    String index = Integer.toString(row.partition().index());
+    return row.partition().topic() + "," + "0".repeat(10 - index.length()) + index;
+  }
+
+  private static GroupDescription description(Call call, GroupAdmin admin, String id) {
+    return Await.read(withProblems(admin.describe(call.caller(), id)));
+  }
+
+  private static ApiResponse reset(Call call) {
+    List<OffsetReset> resets = ResetRequest.parse(call);
+    return change(
+        call, (admin, id) -> admin.resetOffsets(call.caller(), id, resets, call.isDryRun()));
+  }
+
+  private static ApiResponse deleteOffsets(Call call) {
+    String topic = call.query("topic");
+    if (topic == null) {
+      throw Problem.invalid("topic", "is required");
+    }
+    int index = (int) call.queryNumber("partition", 0, Integer.MAX_VALUE, -1);
+    Integer partition = index < 0 ? null : index;
+    return change(
+        call,
+        (admin, id) -> admin.deleteOffsets(call.caller(), id, topic, partition, call.isDryRun()));
+  }
+
+  private static ApiResponse delete(Call call) {
+    return change(call, (admin, id) -> admin.delete(call.caller(), id, call.isDryRun()));
+  }
+
+  private static ApiResponse change(
+      Call call, BiFunction<GroupAdmin, String, CompletionStage<List<OffsetChange>>> operation) {
+    boolean isDryRun = call.isDryRun();
+    return onCoordinator(
+        call,
+        (admin, id) -> {
+          var changes = withProblems(operation.apply(admin, id));
+          return GroupJson.Changes.of(
+              id, isDryRun, isDryRun ? Await.read(changes) : Await.change(changes));
+        });
+  }
+
+  private static ApiResponse onCoordinator(
+      Call call, BiFunction<GroupAdmin, String, Object> handler) {
+    String id = groupId(call);
+    GroupAdmin admin = admin(call);
+    NodeId coordinator = admin.coordinator(id);
+    if (coordinator == null) {
+      throw Problem.unavailable(
+          "the coordinator of group " + Problem.quote(id) + " is down or being replaced");
+    }
+    return call.on(coordinator, _ -> ApiResponse.ok(handler.apply(admin, id)));
+  }
+
+  private static String groupId(Call call) {
+    String id = call.query("id");
+    if (id == null) {
+      return call.path("group");
+    }
+    if (!call.path("group").equals(PLACEHOLDER)) {
+      throw Problem.invalid("id", "needs a path with '-' in place of the group");
+    }
+    return id;
+  }
+
+  static GroupAdmin admin(Call call) {
+    GroupAdmin admin = call.node().groups().admin();
+    if (admin == null) {
+      throw Problem.unavailable("node " + call.self() + " runs no group coordinator");
+    }
+    return admin;
+  }
+
+  private static <T> CompletionStage<T> withProblems(CompletionStage<T> stage) {
+    return stage.exceptionally(
+        failure -> {
+          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          throw cause instanceof GroupAdminException known
+              ? problem(known)
+              : new CompletionException(cause);
+        });
+  }
+
+  private static Problem problem(GroupAdminException failure) {
+    String detail = String.valueOf(failure.getMessage());
+    String code = failure.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return switch (failure.reason()) {
+      case INVALID_REQUEST -> new Problem(400, code, detail);
+      case UNKNOWN_GROUP, UNKNOWN_TOPIC, UNKNOWN_PARTITION -> new Problem(404, code, detail);
+      case GROUP_HAS_MEMBERS, NO_COMMITTED_OFFSET -> new Problem(409, code, detail);
+      case UNAVAILABLE -> Problem.unavailable(detail);
+      case OUTCOME_UNKNOWN -> Problem.outcomeUnknown(detail);
+    };
+  }
+}
