@@ -55,7 +55,12 @@ public final class JsonBody {
 
   public String string() {
     require(value.isTextual(), "a string");
-    return value.textValue();
+    String text = value.textValue();
+    // JSON can spell half of a surrogate pair, which UTF-8 would store as a question mark.
+    if (text.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
+      throw invalid("has an unpaired surrogate, so it is not Unicode text");
+    }
+    return text;
   }
 
   public boolean flag() {

@@ -1292,6 +1292,12 @@ components:
           description: A refused request changed nothing. Otherwise it may have taken effect.
         field: {type: string, description: "The field, parameter or header that is wrong."}
         limit: {type: integer, format: int64, description: The limit that the request exceeds.}
+        logStartOffset: {type: integer, format: int64, description: For an offset outside the log.}
+        highWatermark: {type: integer, format: int64, description: For an offset outside the log.}
+        records:
+          type: array
+          description: What became of each record that was to be produced.
+          items: {$ref: "#/components/schemas/ProducedRecord"}
 
     # Cluster
 
