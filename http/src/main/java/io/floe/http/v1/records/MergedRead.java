@@ -82,8 +82,8 @@ final class MergedRead {
               ReadOptions share = options.withScanBytes(Math.max(1, scanBytesEach * led.size()));
               LeaderRead.Request request =
                   new LeaderRead.Request(topic.id().value(), starts, share);
-              return LeaderRead.OPERATION
-                  .send(call, leader, request, LeaderRead.TIMEOUT)
+              return ReadSlots.SHARED
+                  .start(() -> LeaderRead.OPERATION.send(call, leader, request, LeaderRead.TIMEOUT))
                   .thenApply(LeaderRead.Response::partitions);
             });
     Selection selection = new Selection(options);

@@ -16,6 +16,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Steps through the records of a partition that this node leads, and notes the offsets that it
@@ -40,6 +42,7 @@ final class PartitionScanner {
   private long scannedRecords;
   private long scannedBytes;
   private long offset;
+  private long awaitedOffset = -1;
   private boolean isStopped;
 
   /// Receives records, which are valid only during the call.
@@ -71,10 +74,9 @@ final class PartitionScanner {
     while (offset < end && !isStopped) {
       switch (Await.read(log.read(offset, readBytes))) {
         case LogRead.Batches batches -> scan(batches, end, visitor);
-        case LogRead.AtEnd atEnd -> {
-          skipGap(Math.min(end, atEnd.highWatermark()));
-          isStopped = true;
-        }
+        case LogRead.AtEnd atEnd when atEnd.highWatermark() > offset ->
+            skipGap(Math.min(end, atEnd.highWatermark()));
+        case LogRead.AtEnd _ -> isStopped = !awaitReadable();
         case LogRead.OutOfRange range -> {
           isStopped = range.logStartOffset() <= offset;
           skip(range.logStartOffset(), Skipped.DELETED, "the records were deleted");
@@ -106,6 +108,20 @@ final class PartitionScanner {
 
   List<Skipped> skipped() {
     return skipped;
+  }
+
+  /// Other replicas can commit a record before it is readable here. Without this wait, a client
+  /// could miss the record that it has just produced. False if waiting did not help.
+  private boolean awaitReadable() {
+    if (awaitedOffset == offset) {
+      return false;
+    }
+    awaitedOffset = offset;
+    CompletableFuture<Boolean> woken = new CompletableFuture<>();
+    try (var _ = log.awaitBeyond(offset, () -> woken.complete(true))) {
+      long leftNanos = deadlineNanos - System.nanoTime();
+      return Await.read(woken.completeOnTimeout(false, leftNanos, TimeUnit.NANOSECONDS));
+    }
   }
 
   /// An offset above the high watermark is valid if a new leader is about to commit it.

@@ -51,7 +51,8 @@ final class ValueDownload {
                 List.of(partition),
                 Leaders.UNTIL_FAILOVER,
                 (leader, _) ->
-                    call.send(leader, request, LeaderRead.TIMEOUT)
+                    ReadSlots.SHARED
+                        .start(() -> call.send(leader, request, LeaderRead.TIMEOUT))
                         .thenApply(response -> List.of(batch(partition, response))))
             .require(partition)
             .response();
@@ -118,6 +119,8 @@ final class ValueDownload {
       }
       case LogRead.AtEnd end when end.highWatermark() > offset ->
           throw Problem.unknown("record", offset);
+      case LogRead.AtEnd _ when log.highWatermark() > offset ->
+          throw Problem.unavailable("offset " + offset + " is not on the leader's disk yet");
       case LogRead.AtEnd _, LogRead.OutOfRange _ ->
           throw Partitions.outOfRange("offset", offset, log.logStartOffset(), log.highWatermark());
       case LogRead.Damaged damaged -> throw damaged(offset, damaged.message());

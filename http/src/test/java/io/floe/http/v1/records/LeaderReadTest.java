@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.log.LogRead;
 import io.floe.http.rest.Json;
+import io.floe.http.testing.Eventually;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.Compression;
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -68,6 +70,28 @@ class LeaderReadTest {
     ReadOptions options = options(false, 10, 1024);
     assertThat(read(log, Start.EARLIEST, options).nextOffset()).isEqualTo(2);
     assertThat(read(log, Start.offset(2), options).failure()).isEqualTo("no replica answers");
+  }
+
+  @Test
+  void waitsForARecordThatOtherReplicasCommittedFirst() {
+    StoredBatches log = new StoredBatches(0);
+    log.append(1, 1);
+    log.fault(next -> new LogRead.AtEnd(next - 1));
+    assertThat(read(log, Start.EARLIEST, options(false, 10, 1024)).records()).hasSize(2);
+  }
+
+  @Test
+  void startsAReadWhenAnEarlierOneHasEnded() throws InterruptedException {
+    ReadSlots slots = new ReadSlots(1);
+    CompletableFuture<String> first = new CompletableFuture<>();
+    var _ = slots.start(() -> first);
+    CompletableFuture<String> second = CompletableFuture.completedFuture("");
+    Thread waiting = Thread.startVirtualThread(() -> slots.start(() -> second).join());
+    Eventually.holds(
+        () -> assertThat(waiting.getState()).isIn(Thread.State.WAITING, Thread.State.TERMINATED));
+    assertThat(waiting.isAlive()).isTrue();
+    first.completeExceptionally(new IllegalStateException());
+    waiting.join();
   }
 
   @Test

@@ -57,7 +57,7 @@ final class StoredBatches {
     end += offsets;
   }
 
-  /// Appends one offset whose reads have this result.
+  /// Appends one offset whose reads have this result. An `AtEnd` lasts until a reader waits.
   void fault(Function<Long, LogRead> byNextOffset) {
     append(0, 0);
     faultsByEnd.put(end, byNextOffset.apply(end));
@@ -74,6 +74,11 @@ final class StoredBatches {
                       case "id" -> new PartitionId(new TopicId(new UUID(1, 1)), partition);
                       case "logStartOffset" -> 0L;
                       case "highWatermark" -> end;
+                      case "awaitBeyond" -> {
+                        faultsByEnd.values().removeIf(LogRead.AtEnd.class::isInstance);
+                        ((Runnable) arguments[1]).run();
+                        yield (PartitionLog.Wait) () -> {};
+                      }
                       case "read" ->
                           CompletableFuture.completedFuture(
                               read((long) arguments[0], (int) arguments[1]));
