@@ -251,6 +251,6 @@ class ReadRecordsTest {
 
   @Test
   void hidesTheRoutesBetweenNodesFromClients() {
-    numbers.cluster().client(1).send("POST", "/peer/read", "{}").json(404);
+    numbers.cluster().client(1).send("POST", "/peer/read", "{}").json(405);
   }
 }

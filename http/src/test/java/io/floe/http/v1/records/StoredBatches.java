@@ -74,6 +74,7 @@ final class StoredBatches {
                       case "id" -> new PartitionId(new TopicId(new UUID(1, 1)), partition);
                       case "logStartOffset" -> 0L;
                       case "highWatermark" -> end;
+                      case "countDelivered" -> null;
                       case "awaitBeyond" -> {
                         faultsByEnd.values().removeIf(LogRead.AtEnd.class::isInstance);
                         ((Runnable) arguments[1]).run();
