@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { oneLine, shorten, visible, words } from '../../main/resources/io/floe/http/console/lib/text.js';
+import { oneLine, sentence, shorten, visible, words } from '../../main/resources/io/floe/http/console/lib/text.js';
 
 test('control, bidirectional and invisible characters become signs', () => {
   assert.equal(visible('a\u0000b\u001b[0m\r'), 'a␀b␛[0m␍');
@@ -24,4 +24,9 @@ test('shortening does not split a character', () => {
 
 test('constants become words', () => {
   assert.deepEqual(['NODE_DOWN', 'PreparingRebalance', 'create-time'].map(words), ['Node down', 'Preparing rebalance', 'Create time']);
+});
+
+test('a message becomes a sentence, and a name at its start keeps its case', () => {
+  assert.deepEqual(['node 3 is down', 'retention.ms is too low', 'maxBytes is too high.'].map(sentence),
+    ['Node 3 is down.', 'retention.ms is too low.', 'maxBytes is too high.']);
 });

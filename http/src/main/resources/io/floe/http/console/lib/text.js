@@ -47,6 +47,15 @@ export function words(constant) {
   return capitalize(lower);
 }
 
+/**
+ * Gives a message a capital and a full stop. A name such as `retention.ms` keeps its case.
+ * @param {string} message
+ */
+export function sentence(message) {
+  const text = /^[a-z]+[ ,:]/.test(message) ? capitalize(message) : message;
+  return /[.?!]$/.test(text) ? text : `${text}.`;
+}
+
 /** @param {string} text */
 export function capitalize(text) {
   return text.charAt(0).toUpperCase() + text.slice(1);

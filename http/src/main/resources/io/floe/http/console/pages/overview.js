@@ -40,13 +40,12 @@ export function overviewPage({ signal }) {
 /** @param {Schema<'Health'>} report */
 function healthSummary(report) {
   const { tone, label } = verdict(report);
-  const problems = report.findings.filter(({ severity }) => severity !== 'INFO').length;
   return [
     h('div', { class: `verdict ${tone}` }, icon(tone), h('div', {},
       h('h2', {}, `The cluster is ${label.toLowerCase()}`),
       h('p', {}, report.healthy
         ? 'All nodes are up, and all partitions can be written and read.'
-        : `${plural(problems, 'finding')} ${problems === 1 ? 'needs' : 'need'} attention.`))),
+        : 'These findings need attention. The worst comes first.'))),
     report.findings.length > 0 && findingList(report.findings),
   ];
 }

@@ -1,9 +1,9 @@
 // The dialog for routes that describe their effect in a sentence.
 
 import { h } from '../lib/dom.js';
-import { notice } from './content.js';
+import { sentence } from '../lib/text.js';
+import { notice, prose } from './content.js';
 import { previewDialog } from './dialog.js';
-import { prose } from './findings.js';
 
 /** @import { DialogOptions } from './dialog.js' */
 
@@ -25,7 +25,7 @@ export function changeDialog({ call, done, ...options }) {
         apply: async () => {
           const change = await call({ query: { dryRun: false } });
           done();
-          return change.message;
+          return sentence(change.message);
         },
       };
     },

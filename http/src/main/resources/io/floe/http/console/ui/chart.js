@@ -66,7 +66,7 @@ export function chart({ title, labels, format, idleMax, isBinary }, signal) {
       {
         ...axis,
         size: 76,
-        gap: 0,
+        gap: 6,
         grid: { stroke: colour('--line'), width: 1 },
         values: (_, ticks) => ticks.map((value) => (value === 0 ? '0' : format(value))),
         ...(isBinary && { incrs: BINARY_STEPS }),

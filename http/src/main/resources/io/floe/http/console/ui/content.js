@@ -1,7 +1,7 @@
 // The building blocks of a page.
 
 import { h, svg } from '../lib/dom.js';
-import { oneLine } from '../lib/text.js';
+import { oneLine, sentence } from '../lib/text.js';
 import { icon } from './icons.js';
 
 /** @import { Child } from '../lib/dom.js' */
@@ -84,6 +84,14 @@ export function muted(...content) {
  */
 export function notice(tone, ...content) {
   return h('div', { class: `notice ${tone}`, 'data-key': `notice-${tone}` }, icon(tone), h('div', {}, content));
+}
+
+/**
+ * A message from the node as a sentence, with its quoted `floe` commands set as code.
+ * @param {string} message
+ */
+export function prose(message) {
+  return sentence(message).split(/'(floe [^']*)'/).map((part, index) => (index % 2 === 1 ? h('code', {}, part) : part));
 }
 
 /**

@@ -3,9 +3,10 @@
 import { Problem } from '../lib/api.js';
 import { h, patch, uniqueId } from '../lib/dom.js';
 import { debounced } from '../lib/poll.js';
+import { sentence } from '../lib/text.js';
 import { notice } from './content.js';
 import { button, field, iconButton, input } from './controls.js';
-import { loading, sentence } from './live.js';
+import { loading } from './live.js';
 import { toast } from './toast.js';
 
 /** @import { Child } from '../lib/dom.js' */
@@ -144,14 +145,14 @@ class Dialog {
   report(error, wasSubmitted) {
     if (!(error instanceof Problem)) throw error;
     const doubt = wasSubmitted && error.mayHaveTakenEffect && ' The change may have taken effect; check before you repeat it.';
-    patch(this.#errors, notice('critical', sentence(error), doubt));
+    patch(this.#errors, notice('critical', sentence(error.message), doubt));
     const control = error.field && this.fields.querySelector(`[name="${CSS.escape(error.field)}"]`);
     if (control instanceof HTMLElement) {
       control.setAttribute('aria-invalid', 'true');
       if (wasSubmitted) control.focus();
     }
     // Nobody would learn of a failure after the dialog was closed.
-    if (wasSubmitted && this.closed.aborted) toast(sentence(error), 'critical');
+    if (wasSubmitted && this.closed.aborted) toast(sentence(error.message), 'critical');
   }
 
   #clearErrors() {

@@ -2,8 +2,8 @@
 
 import { h } from '../lib/dom.js';
 import { count } from '../lib/format.js';
-import { capitalize, words } from '../lib/text.js';
-import { badge, muted } from './content.js';
+import { words } from '../lib/text.js';
+import { badge, muted, prose } from './content.js';
 import { nodeLink, partitionLink } from './links.js';
 
 /** @import { Tone } from './content.js' */
@@ -12,6 +12,15 @@ const PARTITIONS_SHOWN = 6;
 
 /** @type {Record<Schema<'Finding'>['severity'], [Tone, string]>} */
 const SEVERITIES = { ERROR: ['critical', 'Error'], WARN: ['warning', 'Warning'], INFO: ['info', 'Note'] };
+
+/** The kinds whose names do not read as a title. */
+const TITLES = new Map([
+  ['UNDER_REPLICATED', 'Under-replicated'],
+  ['QUORUM_BELOW_MIN_INSYNC', 'Quorum below min.insync.replicas'],
+  ['LAGGING', 'Lagging replica'],
+  ['ONE_RACK', 'All replicas in one rack'],
+  ['FACTOR_LOWERED', 'Fewer nodes than the replication factor'],
+]);
 
 /**
  * The cluster's health in a word.
@@ -25,24 +34,31 @@ export function verdict({ healthy, findings }) {
     : { tone: 'warning', label: 'Degraded' };
 }
 
-/** @param {Array<Schema<'Finding'>>} findings */
+/**
+ * One entry for each kind of finding. One fault often causes several of a kind, so all but the
+ * first are folded away.
+ * @param {Array<Schema<'Finding'>>} findings
+ */
 export function findingList(findings) {
-  return h('ul', { class: 'findings', 'aria-label': 'Findings' }, findings.map((finding) =>
-    h('li', { 'data-key': `${finding.kind} ${finding.nodes}` },
-      h('div', {}, badge(...SEVERITIES[finding.severity])),
+  const kinds = [...new Set(findings.map(({ kind }) => kind))];
+  return h('ul', { class: 'findings', 'aria-label': 'Findings' }, kinds.map((kind) => {
+    const [first, ...others] = findings.filter((finding) => finding.kind === kind);
+    return h('li', { 'data-key': kind },
+      h('div', {}, badge(...SEVERITIES[first.severity])),
       h('div', {},
-        h('h3', {}, words(finding.kind)),
-        h('p', {}, prose(finding.what)),
-        finding.advice && h('p', { class: 'muted' }, prose(finding.advice)),
-        subjects(finding)))));
+        h('h3', {}, TITLES.get(kind) ?? words(kind)),
+        description(first),
+        others.length > 0 && h('details', {},
+          h('summary', {}, `${count(others.length)} more of this kind`), others.map(description))));
+  }));
 }
 
-/**
- * A sentence in which commands stand between backquotes.
- * @param {string} text
- */
-export function prose(text) {
-  return capitalize(text).split('`').map((part, index) => (index % 2 === 1 ? h('code', {}, part) : part));
+/** @param {Schema<'Finding'>} finding */
+function description(finding) {
+  return h('div', { class: 'finding' },
+    h('p', {}, prose(finding.what)),
+    finding.advice && h('p', { class: 'muted' }, prose(finding.advice)),
+    subjects(finding));
 }
 
 /** @param {Schema<'Finding'>} finding */

@@ -2,7 +2,7 @@
 
 import { h, patch } from '../lib/dom.js';
 import { clock } from '../lib/format.js';
-import { capitalize } from '../lib/text.js';
+import { sentence } from '../lib/text.js';
 import { notice } from './content.js';
 import { button } from './controls.js';
 import { icon } from './icons.js';
@@ -29,7 +29,7 @@ export function live(poll, render, signal) {
       // The shell's banner reports a lost connection once for the whole page.
       const isReported = !problem || problem.isDisconnected;
       patch(element,
-        !isReported && notice('warning', `Not updated since ${clock(poll.loadedAtMillis)}. ${sentence(problem)}`),
+        !isReported && notice('warning', poll.loadedAtMillis > 0 && `Not updated since ${clock(poll.loadedAtMillis)}. `, sentence(problem.message)),
         render(value));
     }
   }, signal);
@@ -63,16 +63,6 @@ export function failure(problem, retry) {
   return h('div', { class: 'empty failure', role: 'alert', 'data-key': 'failure' },
     icon(isMissing ? 'search' : 'critical'),
     h('strong', {}, isMissing ? 'Not found' : 'Could not load this'),
-    h('p', {}, sentence(problem)),
+    h('p', {}, sentence(problem.message)),
     !isMissing && button('Try again', retry));
-}
-
-/**
- * A problem's detail as a sentence.
- * @param {Problem} problem
- */
-export function sentence({ message, field }) {
-  // A detail may begin with a field's name, whose case matters.
-  const text = field && message.startsWith(field) ? message : capitalize(message);
-  return /[.?!]$/.test(text) ? text : `${text}.`;
 }

@@ -4,10 +4,11 @@ import { cluster, health } from '../lib/cluster.js';
 import { h, patch } from '../lib/dom.js';
 import { clock } from '../lib/format.js';
 import { href } from '../lib/location.js';
+import { sentence } from '../lib/text.js';
 import { badge, notice } from './content.js';
 import { verdict } from './findings.js';
 import { icon } from './icons.js';
-import { sentence, whenLoaded } from './live.js';
+import { whenLoaded } from './live.js';
 import { themeSwitch } from './theme.js';
 import { toasts } from './toast.js';
 
@@ -68,7 +69,7 @@ function connectionBanner() {
     const { problem, value, loadedAtMillis } = cluster;
     patch(element, problem && notice('critical',
       h('strong', {}, problem.isDisconnected ? 'Connection lost. ' : 'The node is unavailable. '),
-      !problem.isDisconnected && `${sentence(problem)} `,
+      !problem.isDisconnected && `${sentence(problem.message)} `,
       value && `The data is from ${clock(loadedAtMillis)}. `,
       'The console keeps trying; any other node also serves it.'));
   });

@@ -15,8 +15,8 @@ import { live } from './live.js';
  * @typedef {object} Column
  * @property {string} label
  * @property {(row: Row) => Child} cell
- * @property {'number' | 'name' | 'fill' | 'actions'} [kind] a name wraps; `fill` takes the remaining
- *   width and is cut off there
+ * @property {'number' | 'name' | 'value' | 'fill' | 'actions'} [kind] a name wraps, and a
+ *   value only in a narrow window; `fill` takes the remaining width and is cut off there
  * @property {boolean} [isOptional] left out in a narrow window
  * @property {string} [help]
  * @property {{direction: 'ascending' | 'descending', isActive: boolean, activate: () => void}} [sort]

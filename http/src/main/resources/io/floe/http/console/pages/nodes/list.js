@@ -30,7 +30,7 @@ export function nodesPage(view) {
       { label: 'Disk', isOptional: true, cell: (node) => diskUsage(node.id) },
       { label: 'Leaders', kind: 'number', isOptional: true, help: 'Partitions that the node leads', cell: (node) => count(node.leaders) },
       { label: 'Replicas', kind: 'number', isOptional: true, help: 'Replicas of open and sealed segments', cell: (node) => count(node.openReplicas + node.sealedReplicas) },
-      { label: 'In', kind: 'number', isOptional: true, cell: (node) => byteRate(flowOf(node.id)?.inBytes) },
+      { label: 'Bytes in', kind: 'number', isOptional: true, cell: (node) => byteRate(flowOf(node.id)?.inBytes) },
       { label: 'Safe to stop', help: 'Stop only one node at a time', cell: safeToStop },
       { label: 'Actions', kind: 'actions', cell: (node) => drainButton(node, refresh, 'small') },
     ]));

@@ -44,8 +44,8 @@ function details(node) {
     card({}, figures([
       { label: 'Leaders', value: count(node.leaders), note: 'Partitions that it leads' },
       { label: 'Replicas', value: count(node.openReplicas + node.sealedReplicas), note: `${count(node.openReplicas)} open, ${count(node.sealedReplicas)} sealed` },
-      { label: 'In', value: byteRate(flow?.inBytes), note: `Records: ${rate(flow?.inRecords)}` },
-      { label: 'Out', value: byteRate(flow?.outBytes) },
+      { label: 'Bytes in', value: byteRate(flow?.inBytes), note: `Records: ${rate(flow?.inRecords)}` },
+      { label: 'Bytes out', value: byteRate(flow?.outBytes) },
       { label: 'Connections', value: count(statistics?.connections) },
     ])),
     card({ title: 'Details' }, facts([

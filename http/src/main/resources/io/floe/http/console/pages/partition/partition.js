@@ -50,14 +50,14 @@ export function partitionPage(view, topic, partition) {
       title: `Partition ${partition}`,
       trail: [['Topics', href(['topics'])], [topic, href(['topics', topic, 'partitions'])]],
       actions: whenLoaded(poll, (current) => [
-        h('a', { class: 'button', href: href(['topics', topic], { partition }) }, 'Browse records'),
+        h('a', { class: 'button', href: href(['topics', topic], { partition }) }, 'Records'),
         button('Move leader', () => moveLeader(path, current, refresh)),
         button('Delete records', () => deleteRecords(path, refresh), { kind: 'danger' }),
       ]),
     }),
     whenLoaded(health, ({ findings }) => {
       const own = findings.filter(({ partitions }) => partitions.includes(`${topic}-${partition}`));
-      return own.length > 0 && card({ title: 'Findings' }, findingList(own));
+      return own.length > 0 && card({ title: 'Findings' }, findingList(own.map((finding) => ({ ...finding, partitions: [], partitionCount: 0 }))));
     }, view.signal),
     card({}, live(poll, ({ leader, epoch, logStartOffset, highWatermark }) => figures([
       { label: 'Leader', value: leader === null ? 'None' : nodeLink(leader) },

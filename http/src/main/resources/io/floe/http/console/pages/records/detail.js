@@ -49,7 +49,7 @@ export function showRecord(topic, records, first) {
         facts([
           ['Time', [timestamp(record.timestamp), ' ', muted(`(${words(record.timestampType).toLowerCase()})`)]],
           ['Compression', record.compression],
-          ['Link', offsetLink(topic, record.partition, record.offset, 'Records from this offset')],
+          ['Position', offsetLink(topic, record.partition, record.offset, 'Show the records from here on')],
         ]),
         part('key', record.key, record.keyEncoding, record.keySizeBytes, record.keyTruncated),
         part('value', record.value, record.valueEncoding, record.valueSizeBytes, record.valueTruncated,

@@ -3,10 +3,10 @@
 import { fromBase64, toHex } from '../../lib/bytes.js';
 import { h } from '../../lib/dom.js';
 import { bytes, count, plural, timestamp, UNKNOWN } from '../../lib/format.js';
-import { oneLine, shorten } from '../../lib/text.js';
+import { oneLine, sentence, shorten } from '../../lib/text.js';
 import { badge, empty, muted, notice } from '../../ui/content.js';
 import { button } from '../../ui/controls.js';
-import { failure, loading, sentence } from '../../ui/live.js';
+import { failure, loading } from '../../ui/live.js';
 import { table } from '../../ui/table.js';
 import { showRecord } from './detail.js';
 import { ROWS_MAX, TAIL_ROWS_MAX } from './reader.js';
@@ -22,13 +22,13 @@ export function results(reader, mode) {
   const { records, problem, hasLoaded, selection } = reader;
   if (!hasLoaded && records.length === 0 && mode !== 'paused') {
     if (!problem) return loading();
-    if (problem.kind === 'offset-out-of-range') return empty('No record has this offset', sentence(problem));
+    if (problem.kind === 'offset-out-of-range') return empty('No record has this offset', sentence(problem.message));
     return failure(problem, () => mode === 'browse' && reader.more());
   }
   /** @param {Schema<'Record'>} record */
   const open = (record) => showRecord(selection.topic, records, records.indexOf(record));
   return [
-    problem && notice('critical', sentence(problem)),
+    problem && notice('critical', sentence(problem.message)),
     reader.unavailable.length > 0 && notice('warning',
       `The records of ${plural(reader.unavailable.length, 'partition')} are missing. `,
       `Partition ${reader.unavailable[0].partition}: ${reader.unavailable[0].detail}`),

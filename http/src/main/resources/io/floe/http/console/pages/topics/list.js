@@ -49,8 +49,8 @@ export function topicsPage(view) {
       { label: 'Partitions', kind: 'number', cell: (topic) => count(topic.partitions) },
       { label: 'Replicas', kind: 'number', isOptional: true, cell: (topic) => count(topic.replicas) },
       { label: 'Records in', kind: 'number', isOptional: true, cell: (topic) => rate(of(topic)?.flow?.inRecords) },
-      { label: 'In', kind: 'number', isOptional: true, cell: (topic) => byteRate(of(topic)?.flow?.inBytes) },
-      { label: 'Out', kind: 'number', isOptional: true, cell: (topic) => byteRate(of(topic)?.flow?.outBytes) },
+      { label: 'Bytes in', kind: 'number', isOptional: true, cell: (topic) => byteRate(of(topic)?.flow?.inBytes) },
+      { label: 'Bytes out', kind: 'number', isOptional: true, cell: (topic) => byteRate(of(topic)?.flow?.outBytes) },
       { label: 'Size', kind: 'number', help: 'All replicas on the nodes that answer', cell: (topic) => bytes(of(topic)?.sizeBytes) },
     ]);
   }

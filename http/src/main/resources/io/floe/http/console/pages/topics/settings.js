@@ -5,15 +5,16 @@ import { h } from '../../lib/dom.js';
 import { bytes, duration } from '../../lib/format.js';
 import { Poll } from '../../lib/poll.js';
 import { changeDialog } from '../../ui/change.js';
-import { card, muted, tag } from '../../ui/content.js';
+import { card, muted, prose, tag } from '../../ui/content.js';
 import { button, field, input, select } from '../../ui/controls.js';
-import { prose } from '../../ui/findings.js';
 import { live } from '../../ui/live.js';
 import { table } from '../../ui/table.js';
 
 /** @import { View } from '../../lib/location.js' */
 /** @typedef {Schema<'TopicSetting'>} Setting */
 /** @typedef {(change: () => Schema<'TopicConfigChange'>) => Pick<Parameters<typeof changeDialog>[0], 'call' | 'done'>} Alter */
+
+const LONG_MAX = '9223372036854775807';
 
 /**
  * @param {View} view
@@ -40,20 +41,21 @@ export function settingsTab(view, { name, internal }) {
         label: 'Setting',
         kind: 'name',
         cell: (setting) => [
-          h('span', { class: 'mono' }, setting.name),
+          h('span', { class: 'mono' }, setting.name.split(/(?=\.)/).map((part) => [part, h('wbr')])),
           h('div', { class: 'detail optional' }, prose(setting.description)),
           setting.note && h('div', { class: 'detail caution' }, prose(setting.note)),
         ],
       },
-      { label: 'Value', cell: shownValue },
+      { label: 'Value', kind: 'value', cell: shownValue },
       { label: 'Actions', kind: 'actions', cell: (setting) => !internal && button('Edit', () => edit(setting, alter), { kind: 'small', name: `Edit ${setting.name}` }) },
     ]);
+    const effective = configs.filter((setting) => setting.hasEffect).sort((one, other) => Number(other.set) - Number(one.set));
     const ignored = configs.filter((setting) => !setting.hasEffect);
     return [
       card({
         title: 'Settings',
         aside: !internal && button(`Replication factor: ${replicationFactor}`, () => editFactor(replicationFactor, alter), { kind: 'small', icon: 'pen' }),
-      }, settingsTable('Settings', configs.filter((setting) => setting.hasEffect))),
+      }, settingsTable('Settings', effective)),
       ignored.length > 0 && card({}, h('details', {},
         h('summary', {}, `Kafka settings that Floe accepts without effect (${ignored.length})`),
         settingsTable('Settings without effect', ignored))),
@@ -66,7 +68,7 @@ function shownValue({ name, value, set }) {
   const meaning = readable(name, value);
   return [
     h('span', { class: 'mono' }, value === '' ? muted('empty') : value),
-    set && tag('set'),
+    set && tag('changed'),
     meaning && h('div', { class: 'detail' }, meaning),
   ];
 }
@@ -77,9 +79,10 @@ function shownValue({ name, value, set }) {
  * @param {string} value
  */
 function readable(name, value) {
+  if (value === LONG_MAX) return 'No limit';
   if (!/\.(ms|bytes)$/.test(name) || !/^-?\d+$/.test(value)) return '';
   const amount = Number(value);
-  if (amount === -1 || amount > Number.MAX_SAFE_INTEGER) return 'No limit';
+  if (amount === -1) return 'No limit';
   if (amount <= 0) return '';
   return name.endsWith('.ms') ? duration(amount / 1000) : bytes(amount);
 }

@@ -27,6 +27,9 @@ const TABS = {
   settings: { label: 'Settings', show: settingsTab },
 };
 
+/** @type {Schema<'Topic'> | undefined} Keeps the heading in place while the next tab loads. */
+let lastShown;
+
 /** @param {string} name */
 export function isTopicTab(name) {
   return Object.hasOwn(TABS, name);
@@ -39,6 +42,7 @@ export function isTopicTab(name) {
  */
 export function topicPage(view, name, tab) {
   const poll = new Poll(view.signal, (signal) => api('get', '/v1/topics/{topic}', { path: { topic: name }, signal }));
+  if (lastShown?.name === name) poll.value = lastShown;
   const traffic = pollTopicTraffic(view.signal, () => [name]);
   traffic.subscribe(() => poll.notify());
 
@@ -50,7 +54,8 @@ export function topicPage(view, name, tab) {
   let isBuilt = false;
   poll.subscribe(() => {
     body.hidden = poll.problem?.status === 404;
-    if (poll.value && !isBuilt) {
+    lastShown = poll.value;
+    if (poll.value && poll.loadedAtMillis > 0 && !isBuilt) {
       isBuilt = true;
       body.append(h('div', { class: 'stack' }, TABS[tab].show(view, poll.value)));
     }
@@ -73,8 +78,8 @@ export function topicPage(view, name, tab) {
         { label: 'Replicas', value: count(replicas), note: replicas < replicationFactor && `${replicationFactor} once there are enough nodes` },
         { label: 'Size of all replicas', value: bytes(sizeBytes) },
         { label: 'Records in', value: rate(flow?.inRecords) },
-        { label: 'In', value: byteRate(flow?.inBytes) },
-        { label: 'Out', value: byteRate(flow?.outBytes) },
+        { label: 'Bytes in', value: byteRate(flow?.inBytes) },
+        { label: 'Bytes out', value: byteRate(flow?.outBytes) },
       ]);
     })),
     body,
