@@ -1,5 +1,12 @@
 package io.floe.http.metrics;
 
+import io.floe.api.log.PartitionLog;
+import io.floe.api.admin.TopicSpec;
+import java.util.List;
+import java.util.stream.IntStream;
+import io.floe.model.PartitionId;
+import io.floe.actors.log.LogService;
+import java.util.concurrent.CompletableFuture;
 import static io.floe.api.metrics.Metric.DOCTOR_FINDINGS;
 import static io.floe.api.metrics.Metric.DOCTOR_PARTITIONS;
 import static io.floe.api.metrics.Metric.METADATA_IS_LEADER;
@@ -34,7 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// Metrics that need racks, a Walrus listener, or a node that stops.
+/// Metrics that need racks, a Walrus listener, many topics, or a node that stops.
 @Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterMetricsTest {
@@ -135,6 +142,36 @@ class ClusterMetricsTest {
               .containsExactly(0.0);
           assertThat(statistics(survivor, lost).get("startTime").asLong()).isGreaterThan(startTime);
         });
+  }
+
+  @Test
+  @Order(4)
+  void statisticsAreExactForATopicInTheOverflowSeries() throws Exception {
+    LogService node = cluster.node(1);
+    List<TopicSpec> many =
+        IntStream.range(0, LimitedMetrics.SERIES_MAX)
+            .mapToObj(i -> TopicSpec.of("many-" + i, 1, 1, Map.of()).withAssignment(List.of(List.of(new NodeId(1)))))
+            .toList();
+    many.stream()
+        .map(topic -> node.admin().createTopic(Caller.NODE, topic, false).toCompletableFuture())
+        .toList()
+        .forEach(CompletableFuture::join);
+    for (TopicSpec topic : many) {
+      Eventually.holds(
+          () -> {
+            PartitionLog log = node.log().partition(Caller.NODE, new PartitionId(topic.id(), 0));
+            assertThat(log).isNotNull();
+            log.countDelivered(1);
+          });
+    }
+    assertThat(Scrape.of(cluster.client(1)).samples(TOPIC_IN_RECORDS_TOTAL)).hasSize(1_001);
+
+    Traffic.create(cluster, "late", 1, Map.of()).produce(5, 10);
+    Scrape scrape = Scrape.of(cluster.client(1));
+    assertThat(scrape.has(TOPIC_IN_RECORDS_TOTAL, "topic", "late")).isFalse();
+    assertThat(scrape.sum(TOPIC_IN_RECORDS_TOTAL, "topic", "(other)")).isEqualTo(5);
+    JsonNode statistics = cluster.client(1).get("/v1/statistics?node=1&topics=late").json(200);
+    assertThat(statistics.at("/nodes/0/topics/0/inRecords").asInt()).isEqualTo(5);
   }
 
   private static JsonNode statistics(Client client, int node) {
