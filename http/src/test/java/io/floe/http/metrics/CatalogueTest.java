@@ -3,12 +3,17 @@ package io.floe.http.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.metrics.Metric;
+import io.floe.http.testing.Eventually;
+import io.floe.http.testing.Scrape;
+import io.floe.http.testing.TestCluster;
+import io.floe.model.metadata.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +34,29 @@ class CatalogueTest {
     assertThat(documented)
         .containsExactlyInAnyOrderElementsOf(
             Arrays.stream(Metric.values()).map(CatalogueTest::row).toList());
+  }
+
+  @Test
+  void aBusyClusterReportsEveryMetric() throws Exception {
+    TestCluster cluster = TestCluster.shared();
+    Traffic traffic = Traffic.create(cluster, "metrics-all", 1, Map.of());
+    traffic.produce(2, 10);
+    try (var consumer = traffic.consumer(Map.of("group.id", "metrics-all"))) {
+      Traffic.read(consumer, 2);
+      consumer.commitSync();
+    }
+
+    Eventually.holds(
+        () -> {
+          Scrape scrape = Scrape.of(cluster);
+          assertThat(Metric.values()).filteredOn(metric -> !scrape.has(metric)).isEmpty();
+        });
+    Scrape node = Scrape.of(cluster.client(1));
+    assertThat(node.sum(Metric.FEATURE_LEVEL)).isEqualTo(FeatureLevel.HIGHEST.number());
+    assertThat(node.sum(Metric.DISK_FREE_BYTES))
+        .isPositive()
+        .isLessThan(node.sum(Metric.DISK_SIZE_BYTES));
+    assertThat(node.sum(Metric.BUILD_INFO, "io", cluster.server(1).node().ioName())).isOne();
   }
 
   private static List<String> row(Metric metric) {

@@ -1,12 +1,5 @@
 package io.floe.http.metrics;
 
-import io.floe.api.log.PartitionLog;
-import io.floe.api.admin.TopicSpec;
-import java.util.List;
-import java.util.stream.IntStream;
-import io.floe.model.PartitionId;
-import io.floe.actors.log.LogService;
-import java.util.concurrent.CompletableFuture;
 import static io.floe.api.metrics.Metric.DOCTOR_FINDINGS;
 import static io.floe.api.metrics.Metric.DOCTOR_PARTITIONS;
 import static io.floe.api.metrics.Metric.METADATA_IS_LEADER;
@@ -19,12 +12,16 @@ import static io.floe.api.metrics.Metric.TOPIC_OUT_BYTES_TOTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.admin.TopicSpec;
+import io.floe.api.log.PartitionLog;
 import io.floe.http.testing.Client;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.Scrape;
 import io.floe.http.testing.TestCluster;
 import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -32,7 +29,10 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -150,7 +150,10 @@ class ClusterMetricsTest {
     LogService node = cluster.node(1);
     List<TopicSpec> many =
         IntStream.range(0, LimitedMetrics.SERIES_MAX)
-            .mapToObj(i -> TopicSpec.of("many-" + i, 1, 1, Map.of()).withAssignment(List.of(List.of(new NodeId(1)))))
+            .mapToObj(
+                i ->
+                    TopicSpec.of("many-" + i, 1, 1, Map.of())
+                        .withAssignment(List.of(List.of(new NodeId(1)))))
             .toList();
     many.stream()
         .map(topic -> node.admin().createTopic(Caller.NODE, topic, false).toCompletableFuture())
