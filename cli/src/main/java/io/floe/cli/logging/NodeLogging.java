@@ -154,9 +154,8 @@ public final class NodeLogging {
     write(event(Level.WARN, OWN_LOGGER, message, null, Map.of()));
   }
 
-  /// Logs why the process ends, whatever the levels are, and after the last counts of repeats.
+  /// Logs why the process ends, whatever the levels are.
   public void fatal(String message, @Nullable Throwable cause) {
-    flush();
     write(event(Level.ERROR, OWN_LOGGER, message, cause, Map.of()));
   }
 

@@ -84,6 +84,8 @@ public final class StartCommand implements Callable<Integer> {
     try {
       return run(configuration, logging);
     } catch (RuntimeException e) {
+      // The reason for the end comes after the counts of repeats.
+      logging.flush();
       if (!isJson || e instanceof OutputClosedException) {
         throw e;
       }
