@@ -106,7 +106,7 @@ class ProduceRecordsTest {
     TestTopic topic =
         TestTopic.create(1, "compression.type", "gzip", "message.timestamp.type", "LogAppendTime");
     JsonNode result = topic.post(1, "{'records':[{'value':'a','timestamp':5}]}").json(200);
-    JsonNode record = topic.get(1, "/records").at("/items/0");
+    JsonNode record = topic.read(1, "").at("/items/0");
     assertThat(record.get("compression").asText()).isEqualTo("gzip");
     assertThat(record.get("timestampType").asText()).isEqualTo("log-append-time");
     assertThat(record.get("timestamp").asLong())

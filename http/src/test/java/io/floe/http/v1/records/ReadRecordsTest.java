@@ -78,14 +78,14 @@ class ReadRecordsTest {
 
   @Test
   void mergesATopicByTimeAndContinuesOnAnyNode() {
-    assertThat(each(numbers.get(1, "/records?last=7"), "value")).isEqualTo(values(23, 30));
-    assertThat(each(numbers.get(1, "/records?last=3&partitions=0-1"), "value"))
+    assertThat(each(numbers.read(1, "last=7"), "value")).isEqualTo(values(23, 30));
+    assertThat(each(numbers.read(1, "last=3&partitions=0-1"), "value"))
         .containsExactly("v25", "v27", "v28");
-    JsonNode page = numbers.get(1, "/records?timestamp=1005&limit=4");
+    JsonNode page = numbers.read(1, "timestamp=1005&limit=4");
     assertThat(page.get("remainingRecords").asLong()).isEqualTo(21);
     List<String> all = new ArrayList<>(each(page, "value"));
     for (int i = 0; !page.get("atEnd").asBoolean(); i++) {
-      page = numbers.get(i % 3 + 1, "/records?limit=4&cursor=" + page.get("cursor").asText());
+      page = numbers.read(i % 3 + 1, "limit=4&cursor=" + page.get("cursor").asText());
       all.addAll(each(page, "value"));
     }
     assertThat(all).isEqualTo(values(5, 30));
@@ -100,8 +100,13 @@ class ReadRecordsTest {
         .post(1, "{'records':[{'value':'4','headers':[{'key':'needle','value':null}]}]}")
         .json(200);
     topic.post(1, "{'records':[{'value':'5','headers':[{'key':'h','value':'needle'}]}]}").json(200);
-    assertThat(each(topic.get(2, "/records?search=needle"), "offset"))
-        .containsExactly("0", "3", "4", "5");
+    JsonNode page = topic.read(2, "search=needle");
+    List<String> found = each(page, "offset");
+    while (!page.get("atEnd").asBoolean()) {
+      page = topic.read(2, "search=needle&cursor=" + page.get("cursor").asText());
+      found.addAll(each(page, "offset"));
+    }
+    assertThat(found).containsExactly("0", "3", "4", "5");
     String path = "/partitions/0/records?search=Needle&scanBytes=1&from=";
     JsonNode first = topic.get(2, path + "earliest&waitMillis=30000");
     assertThat(first.get("items")).isEmpty();
@@ -114,15 +119,15 @@ class ReadRecordsTest {
   void tailsATopicIncludingAddedPartitions() {
     TestTopic topic = TestTopic.create(2);
     topic.post(1, "{'records':[{'value':'old'}]}").json(200);
-    JsonNode idle = topic.get(1, "/records?from=latest&waitMillis=20");
+    JsonNode idle = topic.read(1, "from=latest&waitMillis=20");
     assertThat(idle.get("items")).isEmpty();
-    String tail = "/records?waitMillis=30000&cursor=";
+    String tail = "waitMillis=30000&cursor=";
     CompletableFuture<JsonNode> waiting =
         CompletableFuture.supplyAsync(
-            () -> topic.get(topic.follower(1), tail + idle.get("cursor").asText()),
+            () -> topic.read(topic.follower(1), tail + idle.get("cursor").asText()),
             Thread::startVirtualThread);
     // The poll has had as long to start as this one, which finds nothing.
-    topic.get(1, "/records?from=latest&waitMillis=100");
+    topic.read(1, "from=latest&waitMillis=100");
     topic.post(3, "{'records':[{'value':'new','partition':1}]}").json(200);
     assertThat(each(waiting.join(), "value")).containsExactly("new");
 
@@ -130,7 +135,7 @@ class ReadRecordsTest {
     TopicId id = node.log().metadata().topic(topic.name()).id();
     node.admin().addPartitions(Caller.NODE, id, 3, List.of(), false).toCompletableFuture().join();
     topic.post(1, "{'records':[{'value':'added','partition':2}]}").json(200);
-    assertThat(each(topic.get(1, tail + waiting.join().get("cursor").asText()), "value"))
+    assertThat(each(topic.read(1, tail + waiting.join().get("cursor").asText()), "value"))
         .containsExactly("added");
   }
 
@@ -188,7 +193,7 @@ class ReadRecordsTest {
     byte[] value = new byte[20 << 20];
     topic.produce("zstd", List.of(new ProducerRecord<>(topic.name(), value)));
     int node = topic.follower(0);
-    JsonNode record = topic.get(node, "/records?maxBytes=4194304").at("/items/0");
+    JsonNode record = topic.read(node, "maxBytes=4194304").at("/items/0");
     assertThat(record.get("value").asText().length()).isEqualTo(4 << 20);
     assertThat(record.get("valueSizeBytes").asInt()).isEqualTo(value.length);
     Client.Reply download = topic.send(node, "GET", "/partitions/0/records/0/value");
@@ -201,7 +206,7 @@ class ReadRecordsTest {
   @Test
   void deletesRecordsAfterADryRunAndReportsThemToReaders() {
     TestTopic topic = TestTopic.create(1);
-    String cursor = topic.get(1, "/records").get("cursor").asText();
+    String cursor = topic.read(1, "").get("cursor").asText();
     topic.post(1, "{'records':[{'value':'a'},{'value':'b'},{'value':'c'}]}").json(200);
     int node = topic.follower(0);
     String path = "/partitions/0/records";
@@ -215,7 +220,7 @@ class ReadRecordsTest {
     assertThat(done.get("deletedRecords").asLong()).isEqualTo(2);
     assertThat(topic.send(node, "GET", path + "?from=1").json(416).get("logStartOffset").asLong())
         .isEqualTo(2);
-    JsonNode resumed = topic.get(node, "/records?cursor=" + cursor);
+    JsonNode resumed = topic.read(node, "cursor=" + cursor);
     assertThat(each(resumed, "value")).containsExactly("c");
     assertThat(resumed.at("/skipped/0/reason").asText()).isEqualTo("deleted");
     assertThat(resumed.at("/skipped/0/toOffset").asLong()).isEqualTo(2);
@@ -225,7 +230,7 @@ class ReadRecordsTest {
 
   @Test
   void namesTheParameterThatIsWrong() {
-    String cursor = numbers.get(1, "/records").get("cursor").asText();
+    String cursor = numbers.read(1, "").get("cursor").asText();
     Map.ofEntries(
             Map.entry("/records?from=3", "from"),
             Map.entry("/partitions/0/records?from=-1", "from"),

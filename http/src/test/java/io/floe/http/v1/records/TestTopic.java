@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -71,6 +72,17 @@ record TestTopic(TestCluster cluster, String name, int partitions) {
 
   JsonNode get(int node, String path) {
     return send(node, "GET", path).json(200);
+  }
+
+  /// Reads the topic at a moment when no partition is changing its leader.
+  JsonNode read(int node, String query) {
+    AtomicReference<JsonNode> response = new AtomicReference<>();
+    Eventually.holds(
+        () -> {
+          response.set(get(node, "/records?" + query));
+          assertThat(response.get().get("unavailable")).isEmpty();
+        });
+    return response.get();
   }
 
   /// @param json with single quotes for double ones
