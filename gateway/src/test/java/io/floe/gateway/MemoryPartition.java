@@ -54,6 +54,7 @@ public final class MemoryPartition implements PartitionLog {
   private @Nullable Error appendError;
   private String appendThread = "";
   private long damagedBelow;
+  private volatile boolean isDeposed;
   private int epoch;
   private long start;
   private long end;
@@ -190,9 +191,14 @@ public final class MemoryPartition implements PartitionLog {
     return offset < highWatermark ? holders : List.of();
   }
 
+  /// From now on no quorum confirms that this node leads the partition.
+  public void depose() {
+    isDeposed = true;
+  }
+
   @Override
   public CompletionStage<Boolean> confirmLeadership() {
-    return CompletableFuture.completedStage(true);
+    return CompletableFuture.completedStage(!isDeposed);
   }
 
   @Override

@@ -40,7 +40,13 @@ public final class TestCluster implements AutoCloseable {
   private record Node(Server server, HttpServer http) {}
 
   private static final class Shared {
-    static final TestCluster CLUSTER = start(3, "floe.metrics.refresh-interval = 250 ms");
+    static final TestCluster CLUSTER =
+        start(
+            3,
+            """
+            floe.metrics.refresh-interval = 250 ms
+            floe.groups.kafka.group.initial.rebalance.delay.ms = 0
+            """);
 
     static {
       Runtime.getRuntime().addShutdownHook(new Thread(CLUSTER::close));

@@ -15,6 +15,7 @@ import io.floe.http.testing.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -310,18 +311,25 @@ class GroupRoutesTest {
   /// Reads pages of one group each.
   private static List<String> ids(String query) {
     List<String> ids = new ArrayList<>();
-    JsonNode page = client.get("/v1/groups?limit=1&" + query).json(200);
+    JsonNode page = completePage(query);
     while (true) {
       ids.addAll(rows(page.get("items"), "id"));
       if (page.get("next").isNull()) {
         assertThat(page.get("total").asInt()).isEqualTo(ids.size());
         return ids;
       }
-      page =
-          client
-              .get("/v1/groups?limit=1&" + query + "&after=" + encode(page.get("next").asText()))
-              .json(200);
+      page = completePage(query + "&after=" + encode(page.get("next").asText()));
     }
+  }
+
+  private static JsonNode completePage(String query) {
+    AtomicReference<JsonNode> page = new AtomicReference<>();
+    Eventually.holds(
+        () -> {
+          page.set(client.get("/v1/groups?limit=1&" + query).json(200));
+          assertThat(page.get().get("complete").asBoolean()).isTrue();
+        });
+    return page.get();
   }
 
   @Test
