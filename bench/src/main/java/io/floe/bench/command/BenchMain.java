@@ -1,5 +1,6 @@
 package io.floe.bench.command;
 
+import io.floe.bench.node.MetricsBenchmark;
 import io.floe.bench.BenchContext;
 import io.floe.bench.BenchException;
 import io.floe.bench.Progress;
@@ -76,6 +77,7 @@ public final class BenchMain implements Runnable {
             .addSubcommand(new Failover())
             .addSubcommand(new Streams())
             .addSubcommand(new Validation())
+.addSubcommand(new Metrics())
             .setUsageHelpAutoWidth(true)
             .setExecutionExceptionHandler(BenchMain::reportFailure);
     line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
@@ -208,6 +210,16 @@ public final class BenchMain implements Runnable {
   static final class Validation extends Subcommand {
     Validation() {
       super("validation", ValidationBenchmark::run);
+    }
+  }
+
+  @Command(
+      name = "metrics",
+      mixinStandardHelpOptions = true,
+      description = "A scrape of 10,000 partitions, and what metrics cost in throughput and CPU.")
+  static final class Metrics extends Subcommand {
+    Metrics() {
+      super("metrics", MetricsBenchmark::run);
     }
   }
 

@@ -34,6 +34,12 @@ final class FloeServer implements Server {
   /// As many nodes as one cluster.
   static FloeServer start(Path home, Path directory, String javaOptions, int nodes)
       throws InterruptedException {
+    return start(home, directory, javaOptions, nodes, List.of());
+  }
+
+  /// With more options of `floe start`.
+  static FloeServer start(Path home, Path directory, String javaOptions, int nodes, List<String> options)
+      throws InterruptedException {
     List<String> addresses = new ArrayList<>();
     for (int i = 0; i < nodes; i++) {
       addresses.add("127.0.0.1:" + (nodes == 1 ? 0 : FreePorts.next()));
@@ -41,7 +47,7 @@ final class FloeServer implements Server {
     FloeServer server = new FloeServer();
     try {
       for (int i = 0; i < nodes; i++) {
-        server.launch(home, directory, javaOptions, addresses, i);
+        server.launch(home, directory, javaOptions, addresses, i, options);
       }
       for (NodeProcess process : server.processes) {
         server.ready.add(process.awaitReady(START_LIMIT));
@@ -59,7 +65,7 @@ final class FloeServer implements Server {
   }
 
   private void launch(
-      Path home, Path directory, String javaOptions, List<String> addresses, int index) {
+      Path home, Path directory, String javaOptions, List<String> addresses, int index, List<String> options) {
     List<String> arguments =
         new ArrayList<>(
             List.of(
@@ -73,6 +79,7 @@ final class FloeServer implements Server {
                 "127.0.0.1:0",
                 "--cluster",
                 addresses.get(index)));
+    arguments.addAll(options);
     if (addresses.size() > 1) {
       arguments.addAll(List.of("--seeds", String.join(",", addresses)));
     }
@@ -100,6 +107,11 @@ final class FloeServer implements Server {
   /// `host:port` of the first node's native listener.
   String nativeClients() {
     return String.valueOf(ready.getFirst().nativeClients());
+  }
+
+  /// `host:port` of the first node's HTTP listener.
+  String http() {
+    return String.valueOf(ready.getFirst().http());
   }
 
   /// `io_uring` or `file_channel`.
