@@ -1,6 +1,5 @@
 package io.floe.bench.command;
 
-import io.floe.bench.node.MetricsBenchmark;
 import io.floe.bench.BenchContext;
 import io.floe.bench.BenchException;
 import io.floe.bench.Progress;
@@ -13,6 +12,7 @@ import io.floe.bench.node.CommitBenchmark;
 import io.floe.bench.node.FailoverBenchmark;
 import io.floe.bench.node.GroupBenchmark;
 import io.floe.bench.node.MetadataBenchmark;
+import io.floe.bench.node.MetricsBenchmark;
 import io.floe.bench.node.NodeBenchmark;
 import io.floe.bench.node.StartBenchmark;
 import io.floe.bench.node.StreamBenchmark;
@@ -77,7 +77,7 @@ public final class BenchMain implements Runnable {
             .addSubcommand(new Failover())
             .addSubcommand(new Streams())
             .addSubcommand(new Validation())
-.addSubcommand(new Metrics())
+            .addSubcommand(new Metrics())
             .setUsageHelpAutoWidth(true)
             .setExecutionExceptionHandler(BenchMain::reportFailure);
     line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));

@@ -1,9 +1,9 @@
 package io.floe.bench.node;
 
-import io.floe.api.metrics.RequestMetrics;
 import io.floe.actors.metrics.TopicTraffic;
 import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.api.log.AppendResult;
+import io.floe.api.metrics.RequestMetrics;
 import io.floe.model.TopicId;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -39,8 +39,8 @@ final class CountingCost {
       // A real append takes about a millisecond, which selects the histogram's bucket.
       topic.appendAnswered(acked, 170, 1, System.nanoTime() - acceptedNanos + 1_000_000);
       if (i % batchesPerRequest == 0) {
- requests.record("Produce", RequestMetrics.NO_ERROR, System.nanoTime() - 1_000_000);
-}
+        requests.record("Produce", RequestMetrics.NO_ERROR, System.nanoTime() - 1_000_000);
+      }
     }
     return (double) (System.nanoTime() - beganNanos) / BATCHES;
   }

@@ -38,7 +38,8 @@ final class FloeServer implements Server {
   }
 
   /// With more options of `floe start`.
-  static FloeServer start(Path home, Path directory, String javaOptions, int nodes, List<String> options)
+  static FloeServer start(
+      Path home, Path directory, String javaOptions, int nodes, List<String> options)
       throws InterruptedException {
     List<String> addresses = new ArrayList<>();
     for (int i = 0; i < nodes; i++) {
@@ -65,7 +66,12 @@ final class FloeServer implements Server {
   }
 
   private void launch(
-      Path home, Path directory, String javaOptions, List<String> addresses, int index, List<String> options) {
+      Path home,
+      Path directory,
+      String javaOptions,
+      List<String> addresses,
+      int index,
+      List<String> options) {
     List<String> arguments =
         new ArrayList<>(
             List.of(

@@ -85,8 +85,10 @@ public final class MetricsBenchmark {
         !isQuick,
         context.machine(),
         Map.of(
-            "node", "flags " + NodeBenchmark.FLOE_FLAGS,
-            "scrapes", "with gzip, as Prometheus asks; one a second, without warm-up"),
+            "node",
+            "flags " + NodeBenchmark.FLOE_FLAGS,
+            "scrapes",
+            "with gzip, as Prometheus asks; one a second, without warm-up"),
         log.series(),
         List.of(
             Ratio.of(
@@ -215,10 +217,14 @@ public final class MetricsBenchmark {
   private static KafkaProducer<byte[], byte[]> producer(FloeServer node) {
     return new KafkaProducer<>(
         Map.of(
-            "bootstrap.servers", node.bootstrap(),
-            "batch.size", 1,
-            "linger.ms", 0,
-            "buffer.memory", 1 << 20),
+            "bootstrap.servers",
+            node.bootstrap(),
+            "batch.size",
+            1,
+            "linger.ms",
+            0,
+            "buffer.memory",
+            1 << 20),
         new ByteArraySerializer(),
         new ByteArraySerializer());
   }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 
 /// Decides which groups, and which pairs of group and topic, have series of their own. The others
 /// share an overflow series.
@@ -27,11 +28,11 @@ final class GroupSeries {
   }
 
   /// Replaces the groups' series in `samples` by those to expose.
-  void limit(Samples samples, Set<String> existingTopics) {
+  void limit(Samples samples, Predicate<String> isTopic) {
     Map<List<String>, Double> records = samples.take(Metric.GROUP_LAG_RECORDS);
     Map<List<String>, Double> seconds = samples.take(Metric.GROUP_LAG_SECONDS);
-    records.keySet().removeIf(pair -> !existingTopics.contains(pair.getLast()));
-    seconds.keySet().removeIf(pair -> !existingTopics.contains(pair.getLast()));
+    records.keySet().removeIf(pair -> !isTopic.test(pair.getLast()));
+    seconds.keySet().removeIf(pair -> !isTopic.test(pair.getLast()));
     Set<List<String>> others = new HashSet<>(records.keySet());
     others.addAll(seconds.keySet());
     Set<List<String>> shown = largest(others, records, pairs, seriesMax / 2);

@@ -1,10 +1,10 @@
 package io.floe.http.metrics;
 
+import io.floe.api.metrics.Metric;
+import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
 import io.floe.model.metadata.MetadataState;
-import io.floe.model.metadata.TopicRecord;
-import java.util.HashMap;
-import java.util.Map;
+import io.floe.model.metrics.DurationHistogram;
 import java.util.function.Supplier;
 
 /// The metrics of one node, with a bounded number of series for topics and groups.
@@ -25,20 +25,24 @@ final class LimitedMetrics {
   }
 
   synchronized Samples collect() {
-    MetadataState before = metadata.get();
     Samples samples = new Samples();
-    source.collect(samples);
-    MetadataState after = metadata.get();
+    topics.begin(metadata.get());
+    source.collect(
+        new MetricSink() {
+          @Override
+          public void value(Metric metric, double value, String... labels) {
+            if (!topics.report(metric, value, labels)) {
+              samples.value(metric, value, labels);
+            }
+          }
 
-    // The values of a topic that was re-created meanwhile may be those of its predecessor.
-    Map<String, TopicRecord> existing = HashMap.newHashMap(after.topicCount());
-    for (TopicRecord topic : after.topics()) {
-      if (before.version() == after.version() || before.topic(topic.id()) != null) {
-        existing.put(topic.name(), topic);
-      }
-    }
-    topics.limit(samples, existing);
-    groups.limit(samples, existing.keySet());
+          @Override
+          public void histogram(Metric metric, DurationHistogram histogram, String... labels) {
+            samples.histogram(metric, histogram, labels);
+          }
+        });
+    topics.end(metadata.get(), samples);
+    groups.limit(samples, topics::exists);
     return samples;
   }
 }

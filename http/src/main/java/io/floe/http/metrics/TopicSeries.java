@@ -2,6 +2,7 @@ package io.floe.http.metrics;
 
 import io.floe.api.metrics.Metric;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,109 +18,177 @@ import java.util.Map;
 /// has counted something in its own series keeps it until the topic is deleted. Idle topics fill
 /// the remaining places, and yield them to topics with traffic.
 ///
-/// Thread-safety: none.
+/// A scrape calls [#begin], [#report] for each value, and [#end]. Thread-safety: none.
 final class TopicSeries {
-  private static final List<Metric> COUNTERS = byTopic(Metric.Type.COUNTER);
-  private static final List<Metric> GAUGES = byTopic(Metric.Type.GAUGE);
-
-  private final int topicsMax;
-  private final double[] overflow = new double[COUNTERS.size()];
-  private Map<TopicId, Topic> known = Map.of();
-  private boolean hasOverflowed;
-
-  private static final class Topic {
-    final List<String> labels;
-
-    /// The counters as the node last reported them, their last increase, and the topic's series.
-    final double[] reported = new double[COUNTERS.size()];
-
-    final double[] increase = new double[COUNTERS.size()];
-    final double[] exposed = new double[COUNTERS.size()];
-    double traffic;
-    double sizeBytes;
-    boolean hasSeries;
-    boolean keepsSeries;
-
-    Topic(String name) {
-      labels = List.of(name);
-    }
-  }
+  /// The metrics whose only label is the topic. The arrays below have an element for each.
+  private static final List<Metric> METRICS =
+      Arrays.stream(Metric.values())
+          .filter(metric -> metric.labels().equals(List.of("topic")))
+          .toList();
 
   private static final Comparator<Topic> PRECEDENCE =
       Comparator.<Topic, Boolean>comparing(topic -> !topic.keepsSeries)
           .thenComparingDouble(topic -> -topic.traffic)
           .thenComparing(topic -> !topic.hasSeries)
-          .thenComparingDouble(topic -> -topic.sizeBytes)
-          .thenComparing(topic -> topic.labels.getFirst());
+          .thenComparing(topic -> topic.name);
+
+  private final int topicsMax;
+  private final double[] overflowCounts = new double[METRICS.size()];
+  private final boolean[] isReported = new boolean[METRICS.size()];
+  private Map<String, Topic> topics = new HashMap<>();
+  private long metadataVersion = -1;
+  private boolean hasOverflowed;
+
+  private static final class Topic {
+    final String name;
+    final TopicId id;
+
+    /// The values in this scrape; NaN where there is none.
+    final double[] reported = new double[METRICS.size()];
+
+    /// Of each counter: how much has gone into any series, and how much into the topic's own.
+    final double[] counted = new double[METRICS.size()];
+
+    final double[] ownCounts = new double[METRICS.size()];
+
+    /// The sum of the counters' increases in this scrape.
+    double traffic;
+
+    boolean hasSeries;
+    boolean keepsSeries;
+
+    Topic(TopicRecord record) {
+      name = record.name();
+      id = record.id();
+    }
+
+    double increase(int index) {
+      return isCounter(index) && reported[index] > counted[index]
+          ? reported[index] - counted[index]
+          : 0;
+    }
+  }
 
   TopicSeries(int topicsMax) {
     this.topicsMax = topicsMax;
   }
 
-  private static List<Metric> byTopic(Metric.Type type) {
-    return Arrays.stream(Metric.values())
-        .filter(metric -> metric.type() == type && metric.labels().equals(List.of("topic")))
-        .toList();
+  private static boolean isCounter(int index) {
+    return METRICS.get(index).type() == Metric.Type.COUNTER;
   }
 
-  /// Replaces the topics' series in `samples` by those to expose.
-  void limit(Samples samples, Map<String, TopicRecord> existing) {
-    List<Topic> topics = update(samples, existing);
-    if (topics.size() > topicsMax) {
-      topics.sort(PRECEDENCE);
-      hasOverflowed = true;
+  void begin(MetadataState metadata) {
+    if (metadata.version() != metadataVersion) {
+      metadataVersion = metadata.version();
+      Map<String, Topic> existing = HashMap.newHashMap(metadata.topicCount());
+      for (TopicRecord record : metadata.topics()) {
+        Topic known = topics.get(record.name());
+        boolean isSame = known != null && known.id.equals(record.id());
+        existing.put(record.name(), isSame ? known : new Topic(record));
+      }
+      topics = existing;
     }
-    for (int rank = 0; rank < topics.size(); rank++) {
-      Topic topic = topics.get(rank);
-      topic.hasSeries = rank < topicsMax;
-      topic.keepsSeries |= topic.hasSeries && topic.traffic > 0;
-      double[] series = topic.hasSeries ? topic.exposed : overflow;
-      Arrays.setAll(series, i -> series[i] + topic.increase[i]);
-    }
+    Arrays.fill(isReported, false);
+    topics.values().forEach(topic -> Arrays.fill(topic.reported, Double.NaN));
+  }
 
-    for (int i = 0; i < COUNTERS.size(); i++) {
-      Metric counter = COUNTERS.get(i);
-      if (samples.take(counter).isEmpty() && !topics.isEmpty()) {
-        continue; // The node has stopped.
-      }
-      for (Topic topic : topics.subList(0, Math.min(topicsMax, topics.size()))) {
-        samples.values(counter).put(topic.labels, topic.exposed[i]);
-      }
-      if (hasOverflowed) {
-        samples.value(counter, overflow[i], LabelValues.OVERFLOW);
-      }
+  /// Takes a value if its metric is one of topics, and says whether it is.
+  boolean report(Metric metric, double value, String[] labels) {
+    int index = METRICS.indexOf(metric);
+    if (index < 0) {
+      return false;
     }
-    for (Metric gauge : GAUGES) {
-      Map<List<String>, Double> reported = samples.take(gauge);
-      for (Topic topic : topics) {
-        Double value = reported.get(topic.labels);
-        if (value != null) {
-          samples.value(
-              gauge, value, topic.hasSeries ? topic.labels.getFirst() : LabelValues.OVERFLOW);
-        }
+    isReported[index] = true;
+    Topic topic = topics.get(labels[0]);
+    if (topic != null) {
+      double earlier = topic.reported[index];
+      topic.reported[index] = Double.isNaN(earlier) ? value : earlier + value;
+    }
+    return true;
+  }
+
+  /// Adds the series to `samples`.
+  void end(MetadataState metadata, Samples samples) {
+    if (metadata.version() != metadataVersion) {
+      // If one was re-created meanwhile, its values may be those of either topic.
+      topics.values().removeIf(topic -> metadata.topic(topic.id) == null);
+    }
+    assignSeries();
+    for (int index = 0; index < METRICS.size(); index++) {
+      if (!isReported[index]) {
+        continue;
+      }
+      if (isCounter(index)) {
+        exposeCounter(index, samples);
+      } else {
+        exposeGauge(index, samples);
       }
     }
   }
 
-  /// Forgets deleted topics, and reads the counters of the others.
-  private List<Topic> update(Samples samples, Map<String, TopicRecord> existing) {
-    Map<TopicId, Topic> present = HashMap.newHashMap(existing.size());
-    for (TopicRecord record : existing.values()) {
-      Topic topic = known.get(record.id());
-      if (topic == null) {
-        topic = new Topic(record.name());
-      }
-      present.put(record.id(), topic);
+  private void assignSeries() {
+    int assigned = 0;
+    boolean mayOneYield = false;
+    boolean isOneWaiting = false;
+    for (Topic topic : topics.values()) {
       topic.traffic = 0;
-      for (int i = 0; i < COUNTERS.size(); i++) {
-        double value = samples.values(COUNTERS.get(i)).getOrDefault(topic.labels, 0.0);
-        topic.increase[i] = Math.max(0, value - topic.reported[i]);
-        topic.reported[i] += topic.increase[i];
-        topic.traffic += topic.increase[i];
+      for (int index = 0; index < METRICS.size(); index++) {
+        topic.traffic += topic.increase(index);
       }
-      topic.sizeBytes = samples.values(Metric.TOPIC_SIZE_BYTES).getOrDefault(topic.labels, 0.0);
+      topic.keepsSeries |= topic.hasSeries && topic.traffic > 0;
+      assigned += topic.hasSeries ? 1 : 0;
+      mayOneYield |= topic.hasSeries && !topic.keepsSeries;
+      isOneWaiting |= !topic.hasSeries && topic.traffic > 0;
     }
-    known = present;
-    return new ArrayList<>(present.values());
+    hasOverflowed |= topics.size() > topicsMax;
+    // Sorting is the slowest step, and most scrapes change nothing.
+    if (assigned < Math.min(topicsMax, topics.size()) || (mayOneYield && isOneWaiting)) {
+      List<Topic> ranked = new ArrayList<>(topics.values());
+      ranked.sort(PRECEDENCE);
+      for (int rank = 0; rank < ranked.size(); rank++) {
+        Topic topic = ranked.get(rank);
+        topic.hasSeries = rank < topicsMax;
+        topic.keepsSeries |= topic.hasSeries && topic.traffic > 0;
+      }
+    }
+  }
+
+  private void exposeCounter(int index, Samples samples) {
+    Metric counter = METRICS.get(index);
+    for (Topic topic : topics.values()) {
+      double increase = topic.increase(index);
+      topic.counted[index] += increase;
+      if (topic.hasSeries) {
+        topic.ownCounts[index] += increase;
+        samples.value(counter, topic.ownCounts[index], topic.name);
+      } else {
+        overflowCounts[index] += increase;
+      }
+    }
+    if (hasOverflowed) {
+      samples.value(counter, overflowCounts[index], LabelValues.OVERFLOW);
+    }
+  }
+
+  private void exposeGauge(int index, Samples samples) {
+    Metric gauge = METRICS.get(index);
+    double overflow = 0;
+    for (Topic topic : topics.values()) {
+      if (Double.isNaN(topic.reported[index])) {
+        continue;
+      }
+      if (topic.hasSeries) {
+        samples.value(gauge, topic.reported[index], topic.name);
+      } else {
+        overflow += topic.reported[index];
+      }
+    }
+    if (hasOverflowed) {
+      samples.value(gauge, overflow, LabelValues.OVERFLOW);
+    }
+  }
+
+  boolean exists(String topic) {
+    return topics.containsKey(topic);
   }
 }
