@@ -243,6 +243,55 @@ final class ConsoleMultiJvmTest {
   }
 
   @Test
+  void deletesRecordsAndDrainsANodeOnlyWhenConfirmed() throws Exception {
+    CONSOLE.createTopic("trimmed", 1);
+    CONSOLE.produce("trimmed", events(0, 5));
+    CONSOLE.open("topics/trimmed/partitions/0");
+    browser.click("Delete records");
+    browser.type("First offset to keep", "4");
+    browser.awaitText("dialog", "4 records would be deleted");
+    browser.type("First offset to keep", "3");
+    browser.awaitText("dialog", "3 records would be deleted");
+    browser.type("Type “trimmed” to confirm", "trimmed" + Keys.ENTER);
+    awaitNoDialog();
+    assertThat(consume("trimmed", 2).getFirst().offset()).isEqualTo(3);
+
+    CONSOLE.open("nodes");
+    browser.click("Drain node 2");
+    browser.awaitText("dialog", "Dry run");
+    assertThat(browser.focused()).isEqualTo("Cancel");
+    browser.press(Keys.ENTER);
+    awaitNoDialog();
+    CONSOLE.open("nodes");
+    browser.awaitColumn("Nodes", "State", List.of("Up", "Up", "Up"));
+  }
+
+  /// These states take long faults to reach, so the drawing gets its data directly.
+  @Test
+  void namesEveryStateOfAChainInWords() throws Exception {
+    CONSOLE.open("nodes");
+    browser.script(
+        """
+        const replica = (node, status, lagging) => ({node, status, lagging, sizeBytes: null});
+        const segment = (id, state, baseOffset, endOffset, damaged, ...replicas) =>
+            ({id, state, baseOffset, endOffset, damaged, replicas, writer: 1});
+        return import('./pages/partition/chain.js').then(({chain}) => void document.body.append(chain({
+          next: null,
+          gaps: [{fromOffset: 10, toOffset: 30, reason: 'disk failure'}],
+          items: [
+            segment(8, 'open', 30, null, false, replica(1, 'live'), replica(2, 'live', true)),
+            segment(7, 'sealed', 0, 10, true, replica(1, 'down'), replica(2, 'lost')),
+          ],
+        })));
+        """);
+
+    assertThat(browser.text(".chain table").replaceAll("\\s+", " ").strip())
+        .isEqualTo(
+            "Segment 7 0 – 9 Damaged 20 offsets disk failure Gap Segment 8 from 30 Open"
+                + " Node 1 Down Writer Node 2 Lost Lagging");
+  }
+
+  @Test
   void showsMarkupAndControlCharactersAsText() throws Exception {
     String markup = "<img src=x onerror=alert(1)><b>bold</b>";
     String hidden = "a" + (char) 0x202E + "b" + (char) 0x1B;
@@ -410,6 +459,14 @@ final class ConsoleMultiJvmTest {
   void showsAKilledNodeInTheFindingsTheListAndTheChain() throws Exception {
     CONSOLE.createTopic("replicated", 1);
     CONSOLE.produce("replicated", events(0, 3));
+    // A move seals the first segment, whose replica on node 3 then outlasts that node.
+    CONSOLE.open("topics/replicated/partitions/0");
+    browser.click("Move leader");
+    browser.awaitText("dialog", "Dry run");
+    browser.click("Move leader");
+    browser.awaitColumn("Segments", "State", List.of("Open", "Sealed"));
+    browser.awaitText(".chain tr[data-key='3']", "Replica");
+
     CONSOLE.open("");
     browser.awaitText("main", "The cluster is healthy", "3 of 3");
     // The charts follow the traffic.
@@ -422,7 +479,8 @@ final class ConsoleMultiJvmTest {
     CONSOLE.expectFailedRequests("/v1/", "503|504");
     CONSOLE.cluster().kill(3);
     browser.awaitText("main", "Node down", "2 of 3");
-    browser.click("Node 3");
+    browser.awaitText(".findings [data-key=NODE_DOWN] a[href='#/nodes/3']", "Node 3");
+    CONSOLE.open("nodes/3");
     browser.awaitText(".page-title", "Node 3", "Down");
     browser.click("Nodes");
     browser.awaitColumn("Nodes", "State", List.of("Up", "Up", "Down"));
