@@ -100,7 +100,7 @@ function memberTable(members) {
         h('div', { class: 'detail' }, oneLine(id), instanceId !== null && `, instance ${oneLine(instanceId)}`),
       ],
     },
-    { label: 'Host', isOptional: true, cell: (member) => member.host },
+    { label: 'Host', isOptional: true, cell: (member) => member.host.replace(/^\//, '') },
     {
       label: 'Assignment',
       kind: 'name',

@@ -38,7 +38,7 @@ export function lagColumns(rows, sort) {
       sort: sort?.('lagRecords'),
       cell: ({ lagRecords }) => (lagRecords === null
         ? muted('unknown')
-        : h('span', { class: 'with-meter' }, count(lagRecords), rows.length > 1 && meter(lagRecords / most))),
+        : h('span', { class: 'with-meter' }, rows.length > 1 && meter(lagRecords / most), h('span', {}, count(lagRecords)))),
     },
     {
       label: 'Time lag',

@@ -61,6 +61,9 @@ export function drainButton({ id, draining }, done, kind) {
   const title = `${label} node ${id}`;
   return button(label, () => changeDialog({
     title,
+    content: h('p', {}, draining
+      ? 'The node takes leaders and replicas again.'
+      : 'The node’s leaders and replicas move to the other nodes, so that it can be removed. A restart needs no draining.'),
     submitLabel: label,
     isDestructive: !draining,
     call: (request) => api(draining ? 'delete' : 'put', '/v1/nodes/{node}/drain', { path: { node: id }, ...request }),
