@@ -40,7 +40,7 @@ make_aot_cache() {
   directory=$(mktemp -d 2>/dev/null || mktemp -d "$WORK_DIR/aot.XXXXXX") || return 0
   "$FOUND_JDK/bin/java" "@$CHECKOUT/config/jvm.options" "-XX:AOTCacheOutput=$cache.new" \
     "-Xlog:aot*=off" "-Xlog:cds*=off" -cp "$(packaged_class_path)" io.floe.cli.Floe start \
-    --data-dir "$directory/data" --kafka 127.0.0.1:0 --cluster 127.0.0.1:0 \
+    --data-dir "$directory/data" --kafka 127.0.0.1:0 --http 127.0.0.1:0 --cluster 127.0.0.1:0 \
     >"$directory/out" 2>"$WORK_DIR/aot.log" </dev/null 8>&- 9>&- &
   pid=$!
   trap 'kill -KILL "$pid" 2>/dev/null || true; rm -rf -- "$directory" "$cache.new" "$client.new"; exit 130' INT TERM

@@ -123,6 +123,11 @@ final class ArchitectureTest {
   }
 
   @Test
+  void onlyTheHttpModuleUsesJetty() {
+    onlyUsedBy("org.eclipse.jetty..", "http");
+  }
+
+  @Test
   void coresStorageAndTheApiAreFreeOfPekko() {
     onlyUsedBy("org.apache.pekko..", "journal", "actors", "streams", "client");
   }

@@ -59,6 +59,7 @@ public final class StartBenchmark {
     int rounds = context.options().rounds();
     for (int round = 1; round <= rounds; round++) {
       measure(floe, "floe-" + round, true, round == rounds);
+      measureWithoutHttp("floe-no-http-" + round);
       measure(kafka, "kafka-" + round, true, round == rounds);
       context.progress().step("FloeTestKit");
       double[] seconds = clients.startTestKit(context.home(), TEST_FLAGS);
@@ -86,6 +87,16 @@ public final class StartBenchmark {
             Limit.atMost(log.get(START, FloeServer.NAME, "seconds"), TARGET_SECONDS),
             Limit.atMost(log.get(TEST_KIT, FIRST, "seconds"), TEST_KIT_SECONDS),
             Limit.atMost(log.get(TEST_KIT, FIRST_UNTUNED, "seconds"), TEST_KIT_SECONDS)));
+  }
+
+  private void measureWithoutHttp(String name) throws IOException, InterruptedException {
+    context.progress().step("start " + name);
+    String flags = context.options().nodeFlags(NodeBenchmark.FLOE_FLAGS);
+    try (Server server =
+        FloeServer.start(
+            context.home(), context.scratch().directory(name), flags + " -Dfloe.http.listen=off")) {
+      log.add(START, server.name() + ", --http off", "seconds", server.startTime().toNanos() / 1e9);
+    }
   }
 
   private void measure(Starter starter, String name, boolean counts, boolean isLast)

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class Connections implements Connection.Listener, MetricSource {
   private enum Phase {
     IDLE,
-    RECEIVING_HEADERS,
+    /// The headers of a request, or the body of one that was refused.
+    RECEIVING,
     HANDLING,
     SENDING
   }
@@ -73,6 +74,10 @@ final class Connections implements Connection.Listener, MetricSource {
     open.remove(connection);
   }
 
+  void receiving(Connection connection) {
+    enter(Phase.RECEIVING, connection);
+  }
+
   void handling(Connection connection) {
     enter(Phase.HANDLING, connection);
   }
@@ -100,7 +105,7 @@ final class Connections implements Connection.Listener, MetricSource {
     open.replaceAll(
         (connection, state) ->
             state.phase() == Phase.IDLE && connection.getBytesIn() > state.bytesIn()
-                ? State.of(Phase.RECEIVING_HEADERS, connection)
+                ? State.of(Phase.RECEIVING, connection)
                 : state);
     List<Connection> overdue = new ArrayList<>();
     open.forEach(
@@ -108,7 +113,7 @@ final class Connections implements Connection.Listener, MetricSource {
           Duration limit =
               switch (state.phase()) {
                 case IDLE -> limits.idleTimeout();
-                case RECEIVING_HEADERS -> limits.receiveTimeout();
+                case RECEIVING -> limits.receiveTimeout();
                 case HANDLING -> null;
                 case SENDING -> limits.sendTimeout();
               };

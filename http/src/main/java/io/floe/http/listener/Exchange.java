@@ -14,6 +14,7 @@ import java.util.zip.GZIPOutputStream;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -84,12 +85,48 @@ final class Exchange {
     counts.record(route, error, startNanos);
     try {
       ByteBuffer body = ByteBuffer.wrap(prepare(answer));
+      boolean hasUnreadBody = hasUnreadBody();
+      if (hasUnreadBody) {
+        response.getHeaders().put(HttpHeader.CONNECTION, "close");
+      }
       connections.sending(connection);
-      response.write(true, body, Callback.from(this::end, callback));
+      response.write(
+          true, body, Callback.from(hasUnreadBody ? this::discardBody : this::end, this::fail));
     } catch (RuntimeException e) {
-      end();
-      callback.failed(e);
+      fail(e);
     }
+  }
+
+  private boolean hasUnreadBody() {
+    Content.Chunk next = request.read();
+    if (next == null) {
+      return true;
+    }
+    next.release();
+    return !next.isLast();
+  }
+
+  private void end() {
+    connections.idle(connection);
+    ended.complete(true);
+    callback.succeeded();
+  }
+
+  /// Closing a socket with unread bytes resets the connection, and a client that reads only after
+  /// it has sent its whole body would never see why that was refused.
+  private void discardBody() {
+    connections.receiving(connection);
+    ended.complete(true);
+    try {
+      Content.Source.consumeAll(request, Callback.from(callback::succeeded));
+    } catch (RuntimeException e) {
+      callback.failed(e); // At a stop, the handler may still be waiting for the body.
+    }
+  }
+
+  private void fail(Throwable cause) {
+    ended.complete(true);
+    callback.failed(cause);
   }
 
   /// Sets the status and headers, and returns the body as it is to be sent.
@@ -98,10 +135,6 @@ final class Exchange {
     HttpFields.Mutable headers = response.getHeaders();
     BrowserPolicy.HEADERS.forEach(headers::put);
     answer.headers().forEach(headers::put);
-    if (!request.consumeAvailable()) {
-      // The rest of a refused body may be endless.
-      headers.put(HttpHeader.CONNECTION, "close");
-    }
     byte[] body = answer.body();
     if (body.length >= COMPRESSED_BYTES_MIN) {
       headers.add(HttpHeader.VARY, "Accept-Encoding");
@@ -111,11 +144,6 @@ final class Exchange {
       }
     }
     return body;
-  }
-
-  private void end() {
-    connections.idle(connection);
-    ended.complete(true);
   }
 
   private static byte[] gzip(byte[] bytes) {

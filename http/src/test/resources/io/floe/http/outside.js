@@ -1,0 +1,1 @@
+// Next to the console's directory: the listener must not serve it.
