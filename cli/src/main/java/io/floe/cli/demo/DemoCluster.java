@@ -3,6 +3,7 @@ package io.floe.cli.demo;
 import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
 import io.floe.cli.process.NodeProcess;
+import io.floe.cli.process.NodeProcessException;
 import io.floe.cli.process.ReadyLine;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +22,10 @@ final class DemoCluster implements AutoCloseable {
   private final Path directory;
   private final List<NodeProcess> nodes = new ArrayList<>();
   private final List<ReadyLine> ready = new ArrayList<>();
+  private final List<String> seeds =
+      FreePorts.addresses(NODES).stream().map(HostPort::toString).toList();
   private Duration startTime = Duration.ZERO;
+  private boolean isClosed;
 
   DemoCluster(Path launcher, Path directory) {
     this.launcher = launcher;
@@ -31,21 +35,9 @@ final class DemoCluster implements AutoCloseable {
   /// Starts all, and waits until all accept clients.
   void start(Duration limit) throws InterruptedException {
     long beganNanos = System.nanoTime();
-    List<String> seeds = freeAddresses();
-    for (int i = 0; i < NODES; i++) {
-      NodeProcess node =
-          NodeProcess.launch(
-              launcher,
-              List.of(
-                  "--node-id", Integer.toString(i + 1),
-                  "--data-dir", directory.resolve("node-" + (i + 1)).toString(),
-                  "--kafka", "127.0.0.1:0",
-                  "--cluster", seeds.get(i),
-                  "--seeds", String.join(",", seeds)),
-              Map.of(),
-              directory.resolve("node-" + (i + 1) + ".log"));
+    for (int id = 1; id <= NODES; id++) {
       synchronized (nodes) {
-        nodes.add(node);
+        nodes.add(launch(id));
       }
     }
     for (NodeProcess node : nodes) {
@@ -54,16 +46,41 @@ final class DemoCluster implements AutoCloseable {
     startTime = Duration.ofNanos(System.nanoTime() - beganNanos);
   }
 
-  private static List<String> freeAddresses() {
-    return FreePorts.addresses(NODES).stream().map(HostPort::toString).toList();
+  /// Starts a node that was killed, and waits until it accepts clients.
+  void restart(int nodeId, Duration limit) throws InterruptedException {
+    synchronized (nodes) {
+      nodes.set(nodeId - 1, launch(nodeId));
+    }
+    ready.set(nodeId - 1, node(nodeId).awaitReady(limit));
+  }
+
+  private NodeProcess launch(int nodeId) {
+    if (isClosed) {
+      throw new NodeProcessException("the demo was interrupted");
+    }
+    return NodeProcess.launch(
+        launcher,
+        List.of(
+            "--node-id", Integer.toString(nodeId),
+            "--data-dir", directory.resolve("node-" + nodeId).toString(),
+            "--kafka", "127.0.0.1:0",
+            "--cluster", seeds.get(nodeId - 1),
+            "--seeds", String.join(",", seeds)),
+        Map.of(),
+        directory.resolve("node-" + nodeId + ".log"));
+  }
+
+  /// The READY lines of all nodes, in the order of their ids.
+  List<ReadyLine> ready() {
+    return List.copyOf(ready);
+  }
+
+  boolean isAnyAlive() {
+    return nodes.stream().anyMatch(NodeProcess::isAlive);
   }
 
   Duration startTime() {
     return startTime;
-  }
-
-  ReadyLine ready(int index) {
-    return ready.get(index);
   }
 
   /// The process of a node.
@@ -101,6 +118,7 @@ final class DemoCluster implements AutoCloseable {
   @Override
   public void close() {
     synchronized (nodes) {
+      isClosed = true;
       nodes.forEach(NodeProcess::close);
     }
   }

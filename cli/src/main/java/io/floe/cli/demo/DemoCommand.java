@@ -1,5 +1,6 @@
 package io.floe.cli.demo;
 
+import io.floe.actors.node.HostPort;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
 import io.floe.adminclient.ProduceOptions;
@@ -19,6 +20,7 @@ import io.floe.cli.output.Terminal;
 import io.floe.cli.process.Launcher;
 import io.floe.cli.process.NodeProcess;
 import io.floe.cli.process.NodeProcessException;
+import io.floe.cli.process.ReadyLine;
 import io.floe.model.TemporaryDirectories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,13 +30,12 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,7 +50,8 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  floe demo",
-      "  floe demo --seconds 60 --partitions 12 --keep",
+      "  floe demo --seconds 60 --partitions 12",
+      "  floe demo --keep",
       "",
       "Everything happens in a temporary directory on free ports of this machine and",
       "is removed afterwards. Exit code 0: nothing lost, duplicated or out of order.",
@@ -60,6 +62,7 @@ public final class DemoCommand implements Callable<Integer> {
   private static final String TOPIC = "orders";
   private static final int COPIES = 3;
   private static final Duration READY_LIMIT = Duration.ofSeconds(90);
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(15);
   private static final long ON_ITS_WAY_NANOS = 20_000_000;
   private static final Duration FAIL_OVER_LIMIT = Duration.ofSeconds(60);
 
@@ -86,13 +89,26 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Option(
       names = "--keep",
-      description = "Keep the data directories and the nodes' logs, and print their location.")
+      description =
+          "After the check, keep the cluster running with traffic until Ctrl-C, and print the"
+              + " console's address. With --json, the same as --keep-files.")
   boolean isKept;
+
+  @Option(
+      names = "--keep-files",
+      description = "Keep the data directories and the nodes' logs, and print their location.")
+  boolean keepsFiles;
 
   @Option(names = "--json", description = "Print the outcome as one JSON object at the end.")
   boolean isJson;
 
   private final Terminal terminal = Terminal.standardError();
+
+  /// Set while the cluster runs for `--keep`, which Ctrl-C ends as planned.
+  private volatile boolean isServing;
+
+  private volatile boolean hasFailed;
+  private volatile boolean isCleaningUp;
 
   @Override
   public Integer call() throws InterruptedException, IOException {
@@ -115,10 +131,14 @@ public final class DemoCommand implements Callable<Integer> {
     DemoCluster cluster = new DemoCluster(Launcher.find(), directory);
     Thread cleanUp = new Thread(() -> cleanUp(cluster, directory), "floe-demo-clean-up");
     Runtime.getRuntime().addShutdownHook(cleanUp);
+    int code = ExitCodes.FAILURE;
     try {
-      return run(directory, cluster);
+      code = run(directory, cluster);
+      return code;
     } catch (NodeProcessException e) {
       throw new CommandFailure(String.valueOf(e.getMessage()), e);
+    } finally {
+      hasFailed = code != ExitCodes.OK && !isCleaningUp;
     }
   }
 
@@ -130,7 +150,7 @@ public final class DemoCommand implements Callable<Integer> {
             Locale.ROOT,
             "   The cluster was formed after %.1f s and writes with %s; clients connect to %s.",
             seconds(cluster.startTime()),
-            cluster.ready(0).io(),
+            cluster.ready().getFirst().io(),
             cluster.bootstrap()));
     History history = new History(partitions);
     say(
@@ -140,7 +160,7 @@ public final class DemoCommand implements Callable<Integer> {
                 + " once two of three disks have it synced.",
             recordBytes,
             partitions));
-    Stream stream = new Stream(history, partitions, recordBytes);
+    DemoStream stream = new DemoStream(history, partitions, recordBytes);
     int killed;
     Duration failOver;
     try (ClusterConnection remote = ClusterConnection.connect(cluster.bootstrap())) {
@@ -211,7 +231,8 @@ public final class DemoCommand implements Callable<Integer> {
             verdict.read(),
             readSeconds,
             verdict.read() * (double) recordBytes / 1e6 / readSeconds));
-    List<String> bad = cluster.stop(Duration.ofSeconds(15));
+    boolean keepsRunning = isKept && !isJson;
+    List<String> bad = keepsRunning ? List.of() : cluster.stop(STOP_LIMIT);
     boolean isGood =
         verdict.isClean() && damaged == 0 && bad.isEmpty() && verdict.acknowledged() > 0;
     verdict.details().forEach(detail -> say("   " + detail));
@@ -220,7 +241,9 @@ public final class DemoCommand implements Callable<Integer> {
     }
     bad.forEach(ended -> say("   " + ended));
     report(verdict, damaged, failOver, isGood);
-    if (!isJson) {
+    if (keepsRunning && isGood) {
+      keepRunning(cluster, killed);
+    } else if (!isJson) {
       say("");
       String floe = Launcher.isArchive() ? "floe" : "./floe";
       say("Go on by hand: " + floe + " start, then in another terminal");
@@ -235,8 +258,48 @@ public final class DemoCommand implements Callable<Integer> {
     return isGood ? ExitCodes.OK : ExitCodes.FAILURE;
   }
 
+  /// Returns only when the process is ending.
+  private void keepRunning(DemoCluster cluster, int killed) throws InterruptedException {
+    say("5. Node " + killed + " starts again, and the cluster keeps running with light traffic.");
+    try (ClusterConnection remote = ClusterConnection.connect(cluster.bootstrap())) {
+      // It may hold gigabytes, which the node would copy first.
+      remote.topics().delete(TOPIC);
+    }
+    cluster.restart(killed, READY_LIMIT);
+    // Stays open for as long as the process.
+    DemoTraffic.start(ClusterConnection.connect(cluster.bootstrap()), COPIES);
+    for (ReadyLine node : cluster.ready()) {
+      say(
+          "   Node %s: process %s, Kafka %s, HTTP %s"
+              .formatted(
+                  node.nodeId(),
+                  cluster.node(node.nodeId()).pid(),
+                  node.kafka(),
+                  Objects.toString(node.http(), "off")));
+    }
+    say("   The group billing keeps up, analytics lags, and audit has stopped.");
+    say("   Kill a node to see what the console shows. Ctrl-C ends the demo.");
+    isServing = true;
+    try (StandardOutput out = StandardOutput.open()) {
+      // The lowest port is the default one, if a node has it.
+      cluster.ready().stream()
+          .map(ReadyLine::http)
+          .filter(Objects::nonNull)
+          .map(HostPort::parse)
+          .min(Comparator.comparingInt(HostPort::port))
+          .ifPresent(address -> out.line("Console: http://" + address + "/"));
+    }
+    while (cluster.isAnyAlive()) {
+      Thread.sleep(Duration.ofSeconds(1));
+    }
+    if (!isCleaningUp) {
+      isServing = false;
+      throw new CommandFailure("all nodes have ended");
+    }
+  }
+
   /// Waits until each partition acknowledges again.
-  private Duration awaitAcks(Stream stream, List<Integer> affected, long killNanos)
+  private Duration awaitAcks(DemoStream stream, List<Integer> affected, long killNanos)
       throws InterruptedException {
     long last = killNanos;
     for (int partition : affected) {
@@ -246,7 +309,8 @@ public final class DemoCommand implements Callable<Integer> {
         RemoteException failure = stream.firstFailure();
         if (failure != null) {
           throw new CommandFailure(
-              "a record failed: " + failure.getMessage() + "; --keep leaves the logs", failure);
+              "a record failed: " + failure.getMessage() + "; --keep-files leaves the logs",
+              failure);
         }
         if (System.nanoTime() - killNanos > FAIL_OVER_LIMIT.toNanos()) {
           throw new CommandFailure(
@@ -254,7 +318,7 @@ public final class DemoCommand implements Callable<Integer> {
                   + partition
                   + " did not go on within "
                   + FAIL_OVER_LIMIT.toSeconds()
-                  + " s after the kill; --keep leaves the logs");
+                  + " s after the kill; --keep-files leaves the logs");
         }
         Thread.sleep(5);
       }
@@ -290,7 +354,8 @@ public final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  private void watch(History history, Stream stream, Duration time) throws InterruptedException {
+  private void watch(History history, DemoStream stream, Duration time)
+      throws InterruptedException {
     long beganNanos = System.nanoTime();
     long ackedBefore = history.acknowledgedCount();
     long elapsed;
@@ -336,11 +401,32 @@ public final class DemoCommand implements Callable<Integer> {
   }
 
   private void cleanUp(DemoCluster cluster, Path directory) {
-    cluster.close();
-    if (isKept) {
-      terminal.say("   Kept: " + directory);
-      return;
+    isCleaningUp = true;
+    if (isServing) {
+      stopQuietly(cluster);
     }
+    cluster.close();
+    if (keepsFiles || (isKept && (isJson || hasFailed))) {
+      terminal.say("   Kept: " + directory);
+    } else {
+      delete(directory);
+    }
+    if (isServing) {
+      // The JVM would give a signal's exit code.
+      Runtime.getRuntime().halt(ExitCodes.OK);
+    }
+  }
+
+  /// A node that is killed leaves its buffers in shared memory.
+  private static void stopQuietly(DemoCluster cluster) {
+    try {
+      cluster.stop(STOP_LIMIT);
+    } catch (InterruptedException | NodeProcessException _) {
+      // The caller kills what is left.
+    }
+  }
+
+  private void delete(Path directory) {
     try {
       deleteTree(directory);
     } catch (IOException e) {
@@ -373,88 +459,6 @@ public final class DemoCommand implements Callable<Integer> {
 
   private static double seconds(Duration duration) {
     return duration.toMillis() / 1e3;
-  }
-
-  /// Sends as fast as the producer takes it, and notes every fate.
-  private static final class Stream {
-    private final History history;
-    private final int partitions;
-    private final int recordBytes;
-    private final AtomicLong sent = new AtomicLong();
-    private final AtomicLong settled = new AtomicLong();
-    private final AtomicLong failed = new AtomicLong();
-    private final AtomicReference<@Nullable RemoteException> firstFailure = new AtomicReference<>();
-    private final AtomicLongArray lastAckNanos;
-    private volatile boolean isStopped;
-
-    Stream(History history, int partitions, int recordBytes) {
-      this.history = history;
-      this.partitions = partitions;
-      this.recordBytes = recordBytes;
-      lastAckNanos = new AtomicLongArray(partitions);
-    }
-
-    /// When a partition acknowledged something for the last time.
-    long lastAckNanos(int partition) {
-      return lastAckNanos.get(partition);
-    }
-
-    void send(RemoteProducer producer, String topic) {
-      for (long i = 0; !isStopped && firstFailure.get() == null; i++) {
-        // A run of one partition fills a batch; one record each in turn would do as well.
-        int partition = (int) (i / 32 % partitions);
-        long number = history.send(partition);
-        sent.incrementAndGet();
-        var _ =
-            producer
-                .send(
-                    topic,
-                    partition,
-                    null,
-                    DemoRecord.bytes(partition, number, recordBytes),
-                    List.of(),
-                    -1)
-                .whenComplete(
-                    (position, failure) -> {
-                      if (failure == null) {
-                        history.acknowledged(partition, number, position.offset());
-                        lastAckNanos.set(partition, System.nanoTime());
-                      } else {
-                        failed.incrementAndGet();
-                        firstFailure.compareAndSet(
-                            null,
-                            failure instanceof RemoteException remote
-                                ? remote
-                                : new RemoteException(
-                                    failure.toString(), RemoteException.Kind.FAILED, failure));
-                      }
-                      settled.incrementAndGet();
-                    });
-      }
-    }
-
-    void stop() {
-      isStopped = true;
-    }
-
-    /// The callbacks of the last records may still run when the producer has flushed.
-    void awaitFates() throws InterruptedException {
-      while (settled.get() < sent.get()) {
-        Thread.sleep(1);
-      }
-    }
-
-    long sent() {
-      return sent.get();
-    }
-
-    long failed() {
-      return failed.get();
-    }
-
-    @Nullable RemoteException firstFailure() {
-      return firstFailure.get();
-    }
   }
 
   /// A record of the demo: `order 000000000042 of shop 3: ` and letters that follow from both
