@@ -30,16 +30,20 @@ ENV PATH=${PATH}:/opt/floe/runtime/bin
 # Without a locale the JVM can neither open nor print names outside ASCII.
 ENV LANG=C.UTF-8
 ENV FLOE_DATA_DIR=/var/lib/floe
-# The Kafka port that the health check connects to.
-ENV FLOE_HEALTH_PORT=9092
+# The HTTP port that the health check connects to.
+ENV FLOE_HEALTH_PORT=9640
 VOLUME /var/lib/floe
 # Numeric, so that Kubernetes can verify runAsNonRoot.
 USER 10001:10001
 
-# Kafka clients, native clients, membership and metadata, replication.
-EXPOSE 9092 9093 25520 25521/udp
+# Kafka clients, native clients, HTTP, membership and metadata, replication.
+EXPOSE 9092 9093 9640 25520 25521/udp
 STOPSIGNAL SIGTERM
-HEALTHCHECK --interval=5s --timeout=2s --start-period=60s --retries=3 \
-  CMD ["bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/$FLOE_HEALTH_PORT"]
+# The image has no curl. The response goes to the health log, and says what is missing.
+HEALTHCHECK --interval=5s --timeout=5s --start-period=60s --retries=3 \
+  CMD ["bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/$FLOE_HEALTH_PORT \
+    && printf 'GET /readyz HTTP/1.0\\r\\n\\r\\n' >&3 \
+    && read -r _ status _ <&3 && tail -n 1 <&3 && [[ $status == 200 ]]"]
 ENTRYPOINT ["floe"]
-CMD ["start", "--kafka", "0.0.0.0:9092", "--native", "0.0.0.0:9093", "--data", "127.0.0.1:25521"]
+CMD ["start", "--kafka", "0.0.0.0:9092", "--native", "0.0.0.0:9093", \
+  "--http", "0.0.0.0:9640", "--data", "127.0.0.1:25521"]

@@ -3,7 +3,8 @@
 #   docker compose -f docker/compose.yaml up
 #
 # Kafka clients in this network use floe1:9092, and clients on the host 127.0.0.1:19092. Each
-# listener tells its clients the addresses that they can reach.
+# listener tells its clients the addresses that they can reach. The console is at
+# http://127.0.0.1:19640.
 x-node: &node
   image: floe:latest
   read_only: true
@@ -21,6 +22,7 @@ x-node: &node
 
 x-settings: &settings
   FLOE_SET_CLUSTER_SEEDS: floe1:25520,floe2:25520,floe3:25520
+  FLOE_SET_HTTP_LISTEN: 0.0.0.0:9640
   # The default listener, --kafka, serves the host. The listener INTERNAL serves other containers.
   FLOE_SET_GATEWAY_ADVERTISED_HOST: 127.0.0.1
   FLOE_SET_GATEWAY_LISTENERS_INTERNAL_LISTEN__PORT: "9092"
@@ -34,7 +36,7 @@ services:
     environment:
       <<: *settings
       FLOE_SET_GATEWAY_LISTENERS_INTERNAL_ADVERTISED__HOST: floe1
-    ports: ["127.0.0.1:19092:19092"]
+    ports: ["127.0.0.1:19092:19092", "127.0.0.1:19640:9640"]
     volumes: [floe1:/var/lib/floe]
   floe2:
     <<: *node
@@ -44,7 +46,7 @@ services:
     environment:
       <<: *settings
       FLOE_SET_GATEWAY_LISTENERS_INTERNAL_ADVERTISED__HOST: floe2
-    ports: ["127.0.0.1:19093:19093"]
+    ports: ["127.0.0.1:19093:19093", "127.0.0.1:19641:9640"]
     volumes: [floe2:/var/lib/floe]
   floe3:
     <<: *node
@@ -54,7 +56,7 @@ services:
     environment:
       <<: *settings
       FLOE_SET_GATEWAY_LISTENERS_INTERNAL_ADVERTISED__HOST: floe3
-    ports: ["127.0.0.1:19094:19094"]
+    ports: ["127.0.0.1:19094:19094", "127.0.0.1:19642:9640"]
     volumes: [floe3:/var/lib/floe]
 
 volumes:

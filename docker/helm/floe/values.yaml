@@ -70,10 +70,25 @@ spread:
 
 networkPolicy:
   enabled: true
-  # Who may reach the Kafka and native ports, as the `from` of a NetworkPolicy. The default is every
-  # pod of the namespace.
+  # Who may reach the Kafka, native and HTTP ports, as the `from` of a NetworkPolicy. The default is
+  # every pod of the namespace.
   clients:
     - podSelector: {}
+  # Who else may reach the HTTP port, such as Prometheus. That port also has the admin API, which is
+  # not authenticated.
+  httpClients: []
+
+http:
+  # Names for the console and the API besides those of the chart's Services, such as the name of an
+  # authenticating proxy. "*.example.com" allows a domain.
+  allowedHosts: []
+
+# Has the Prometheus Operator scrape every pod.
+podMonitor:
+  enabled: false
+  interval: 15s
+  # Labels that your Prometheus selects PodMonitors by.
+  labels: {}
 
 # A second Kafka listener for clients outside Kubernetes, with one Service for each pod. Clients are
 # not authenticated.

@@ -42,6 +42,18 @@ floe.conf: |
   floe.gateway.listeners.external.listen-port = 9094
   {{- end }}
   floe.native.listen = "0.0.0.0:9093"
+  floe.http.listen = "0.0.0.0:9640"
+  {{- /* Not NAME.NAMESPACE, which is a public domain if the namespace is called dev or io. */}}
+  floe.http.allowed-hosts = [
+    "{{ include "floe.name" . }}"
+    "{{ include "floe.name" . }}.{{ .Release.Namespace }}.svc"
+    "{{ include "floe.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}"
+    "*.{{ include "floe.name" . }}-headless"
+    "*.{{ include "floe.name" . }}-headless.{{ .Release.Namespace }}.svc"
+  {{- range .Values.http.allowedHosts }}
+    {{ quote . }}
+  {{- end }}
+  ]
   include required("values.conf")
 values.conf: {{ .Values.config | quote }}
 {{ (.Files.Glob "files/*.sh").AsConfig }}

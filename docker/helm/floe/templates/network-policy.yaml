@@ -19,6 +19,7 @@ spec:
       ports:
         - {port: 9092}
         - {port: 9093}
+        - {port: 9640}
         - {port: 25520}
         - {port: 25521, protocol: UDP}
     {{- /* An empty `from` would admit everyone. */}}
@@ -28,6 +29,7 @@ spec:
       ports:
         - {port: 9092}
         - {port: 9093}
+        - {port: 9640}
     {{- end }}
     {{- if .Values.external.enabled }}
     - ports:
@@ -38,5 +40,11 @@ spec:
         - ipBlock: {cidr: {{ quote . }}}
         {{- end }}
       {{- end }}
+    {{- end }}
+    {{- with .Values.networkPolicy.httpClients }}
+    - from:
+        {{- toYaml . | nindent 8 }}
+      ports:
+        - {port: 9640}
     {{- end }}
 {{- end }}

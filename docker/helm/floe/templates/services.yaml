@@ -14,6 +14,7 @@ spec:
   ports:
     - {name: kafka, port: 9092, targetPort: kafka}
     - {name: native, port: 9093, targetPort: native}
+    - {name: http, port: 9640, targetPort: http}
     - {name: cluster, port: 25520, targetPort: cluster}
     - {name: data, port: 25521, targetPort: data, protocol: UDP}
 ---
@@ -30,3 +31,4 @@ spec:
   ports:
     - {name: kafka, port: 9092, targetPort: kafka}
     - {name: native, port: 9093, targetPort: native}
+    - {name: http, port: 9640, targetPort: http}

@@ -12,8 +12,6 @@ spec:
   # A new cluster waits for all seeds, and a stopped one for a majority. In order, pod 0 would wait
   # for ever.
   podManagementPolicy: Parallel
-  # A node serves clients up to 15 s before the others count it as a member.
-  minReadySeconds: 20
   selector:
     matchLabels:
       {{- include "floe.selectorLabels" . | nindent 6 }}
@@ -105,16 +103,26 @@ spec:
           ports:
             - {name: kafka, containerPort: 9092}
             - {name: native, containerPort: 9093}
+            - {name: http, containerPort: 9640}
             - {name: cluster, containerPort: 25520}
             - {name: data, containerPort: 25521, protocol: UDP}
             {{- if .Values.external.enabled }}
             - {name: external, containerPort: 9094}
             {{- end }}
-          # There is no liveness or startup probe. A node that fails exits by itself, and one that
-          # waits for its cluster gains nothing from a restart.
+          # /livez answers during recovery and while the node waits for its cluster, so only a
+          # process that hangs is restarted.
+          startupProbe:
+            httpGet: {path: /livez, port: http}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 60
+          livenessProbe:
+            httpGet: {path: /livez, port: http}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
           readinessProbe:
-            exec:
-              command: [bash, /etc/floe/ready.sh]
+            httpGet: {path: /readyz, port: http}
             periodSeconds: 5
             timeoutSeconds: 5
           resources: {{ toJson .Values.resources }}

@@ -100,6 +100,9 @@ final class ArchiveMultiJvmTest {
     assertThat(ready.dataDir()).isEqualTo(work.resolve("data").toString());
     assertThat(ready.io()).isEqualTo("file_channel");
     assertThat(node.log()).content().contains("falling back to file channels", "liburing2");
+    for (String path : List.of("/readyz", "/metrics", "/vendor/uplot/uPlot.esm.js")) {
+      assertThat(HttpProbe.get(ready.http() + path).status()).as(path).isEqualTo(200);
+    }
     String jcmd = root.resolve("runtime/bin/jcmd").toString();
     assertThat(archive.runAsUser(jcmd, Long.toString(node.pid()), "VM.info").ok().out())
         .as("it runs on its own runtime, whose class data survives unpacking")
@@ -276,7 +279,8 @@ final class ArchiveMultiJvmTest {
     assertThat(Path.of("/proc/" + node.pid() + "/status")).content().contains("Seccomp:\t2");
     List<String> health =
         Stream.concat(environment.stream(), array("HEALTHCHECK").stream()).toList();
-    assertThat(exec(node, health).exitCode()).isZero();
+    assertThat(ready.http()).isEqualTo("0.0.0.0:9640");
+    assertThat(exec(node, health).ok().out()).isEqualTo("{\"status\":\"ready\"}");
     List<String> wrongPort = new ArrayList<>(health);
     wrongPort.add(environment.size(), "FLOE_HEALTH_PORT=9");
     assertThat(exec(node, wrongPort).exitCode()).isNotZero();

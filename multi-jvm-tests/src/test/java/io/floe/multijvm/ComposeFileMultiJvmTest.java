@@ -36,9 +36,11 @@ final class ComposeFileMultiJvmTest {
 
     int port = 19091 + id;
     assertThat(service.at("/ports/0").asText()).isEqualTo("127.0.0.1:" + port + ":" + port);
+    assertThat(service.at("/ports/1").asText()).isEqualTo("127.0.0.1:" + (19639 + id) + ":9640");
     assertThat(settings)
         .contains(
             "floe.node.id = " + id,
+            "floe.http.listen = \"0.0.0.0:9640\"",
             "floe.gateway.listen-port = " + port,
             "floe.gateway.advertised-host = 127.0.0.1",
             "floe.gateway.listeners.internal.listen-port = 9092",

@@ -28,7 +28,7 @@ final class HelmChart {
   private final List<JsonNode> objects;
 
   /// One pod, with its mount points below a directory of the test.
-  record Pod(List<String> command, List<String> probe, Map<String, String> environment) {
+  record Pod(List<String> command, Map<String, String> environment) {
     /// The pod's command with other arguments, in its environment.
     List<String> with(String... arguments) {
       List<String> line = new ArrayList<>(List.of("env"));
@@ -83,6 +83,19 @@ final class HelmChart {
     return podTemplate().at("/spec/containers/0");
   }
 
+  /// The port and path that a probe requests, such as `:9640/readyz`.
+  String probe(String name) {
+    JsonNode request = container().path(name).path("httpGet");
+    JsonNode port =
+        container()
+            .path("ports")
+            .valueStream()
+            .filter(each -> each.path("name").equals(request.path("port")))
+            .findAny()
+            .orElseThrow();
+    return ":" + port.path("containerPort").asInt() + request.path("path").asText();
+  }
+
   Pod pod(int ordinal, Path root) throws IOException {
     for (JsonNode mount : container().path("volumeMounts")) {
       Path directory = Files.createDirectories(Path.of(root + mount.path("mountPath").asText()));
@@ -111,10 +124,7 @@ final class HelmChart {
               ? below(root, variable.path("value"))
               : Objects.requireNonNull(fields.get(field), field));
     }
-    return new Pod(
-        words(root, container().path("command")),
-        words(root, container().at("/readinessProbe/exec/command")),
-        environment);
+    return new Pod(words(root, container().path("command")), environment);
   }
 
   /// The pod's volume, or its claim template.

@@ -12,9 +12,6 @@ import io.floe.multijvm.net.Network;
 import io.floe.multijvm.net.Networks;
 import io.floe.multijvm.net.RunRegistry;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -44,6 +41,7 @@ final class HelmChartMultiJvmTest {
         annotations: {dns: "kafka-{ordinal}.example.test"}
         sourceRanges: [192.0.2.0/24]
       replication: {keySecret: floe-key}
+      http: {allowedHosts: [console.example.test]}
       javaOptions: -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
       """;
 
@@ -79,7 +77,8 @@ final class HelmChartMultiJvmTest {
         "/template/spec/topologySpreadConstraints/0/topologyKey=topology.kubernetes.io/zone");
     assertFields(
         chart.container(), "/args/0=start", "/securityContext/readOnlyRootFilesystem=true");
-    assertThat(chart.container().has("livenessProbe")).isFalse();
+    assertThat(Stream.of("startupProbe", "livenessProbe", "readinessProbe").map(chart::probe))
+        .containsExactly(":9640/livez", ":9640/livez", ":9640/readyz");
     assertFields(chart.volume("shm"), "/emptyDir/medium=Memory", "/emptyDir/sizeLimit=456Mi");
     assertFields(
         chart.get("Service/floe-headless"),
@@ -169,6 +168,26 @@ final class HelmChartMultiJvmTest {
   }
 
   @Test
+  void prometheusFindsEveryPodAndReachesOnlyTheHttpPort() throws Exception {
+    HelmChart chart =
+        HelmChart.render(
+            """
+            podMonitor: {enabled: true, labels: {release: monitoring}}
+            networkPolicy:
+              httpClients: [{namespaceSelector: {matchLabels: {team: monitoring}}}]
+            """);
+    JsonNode monitor = chart.get("PodMonitor/floe");
+    JsonNode labels = chart.podTemplate().at("/metadata/labels");
+    assertThat(monitor.at("/spec/selector/matchLabels")).isEqualTo(labels);
+    assertThat(labels.path(monitor.at("/spec/jobLabel").asText()).asText()).isEqualTo("floe");
+    assertFields(
+        monitor, "/metadata/labels/release=monitoring", "/spec/podMetricsEndpoints/0/port=http");
+    JsonNode rule = chart.get("NetworkPolicy/floe").at("/spec/ingress/2");
+    assertFields(rule, "/from/0/namespaceSelector/matchLabels/team=monitoring");
+    assertThat(rule.path("ports")).hasToString("[{\"port\":9640}]");
+  }
+
+  @Test
   void refusesValuesThatCannotWork() throws Exception {
     Map<String, String> refusals =
         Map.of(
@@ -203,16 +222,32 @@ final class HelmChartMultiJvmTest {
       }
       try {
         nodes.add(start(network, 0, pods.getFirst()));
-        awaitOpenPort(nodes.getFirst(), network.address(1));
-        assertThat(probe(network, 0, pods.getFirst())).as("without its seeds").isNotZero();
+        String first = network.address(1);
+        HttpProbe.await(first + chart.probe("startupProbe"), 200);
+        assertThat(HttpProbe.get(first + chart.probe("readinessProbe")).status())
+            .as("without its seeds")
+            .isEqualTo(503);
 
         nodes.add(start(network, 1, pods.get(1)));
         nodes.add(start(network, 2, pods.get(2)));
         for (int ordinal = 0; ordinal < 3; ordinal++) {
           assertThat(nodes.get(ordinal).awaitReady(TestCluster.READY_LIMIT).nodeId())
               .isEqualTo(ordinal + 1);
-          awaitProbe(network, ordinal, pods.get(ordinal));
+          String readiness = network.address(ordinal + 1) + chart.probe("readinessProbe");
+          HttpProbe.await(readiness, 200);
         }
+        String api = first + ":9640/v1/openapi.yaml";
+        for (String host :
+            List.of(
+                "floe", "floe.logs.svc.cluster.local", "floe-0" + DOMAIN, "console.example.test")) {
+          assertThat(HttpProbe.get(api, host + ":9640").status()).as(host).isEqualTo(200);
+        }
+        assertThat(HttpProbe.get(api, "other.example.test").status()).isEqualTo(403);
+        assertThat(HttpProbe.get(first + ":9640/metrics", "other.example.test").status())
+            .isEqualTo(200);
+        assertThat(nodes.getFirst().log())
+            .content()
+            .containsOnlyOnce("The HTTP listener on 0.0.0.0:9640 has no authentication");
 
         // Each client can resolve only the names of its own listener.
         String external = "--bootstrap=kafka-1.example.test:9094";
@@ -248,34 +283,6 @@ final class HelmChartMultiJvmTest {
         NodeProcess.launch(script, List.of(), pod.environment(), dir.resolve(ordinal + ".log"));
     RunRegistry.current().started(node.pid());
     return node;
-  }
-
-  private static void awaitOpenPort(NodeProcess node, String host) throws Exception {
-    long deadlineNanos = System.nanoTime() + TestCluster.READY_LIMIT.toNanos();
-    while (true) {
-      try {
-        new Socket(InetAddress.ofLiteral(host), 9092).close();
-        return;
-      } catch (ConnectException e) {
-        assertThat(node.isAlive() && System.nanoTime() < deadlineNanos).as(node.logTail()).isTrue();
-        Thread.sleep(100);
-      }
-    }
-  }
-
-  /// Repeats the probe, as the kubelet does.
-  private static void awaitProbe(Network network, int ordinal, HelmChart.Pod pod) throws Exception {
-    long deadlineNanos = System.nanoTime() + TestCluster.READY_LIMIT.toNanos();
-    while (probe(network, ordinal, pod) != 0) {
-      assertThat(System.nanoTime()).as("pod %d is ready", ordinal).isLessThan(deadlineNanos);
-      Thread.sleep(100);
-    }
-  }
-
-  private static int probe(Network network, int ordinal, HelmChart.Pod pod) throws Exception {
-    List<String> command = new ArrayList<>(network.enter(ordinal + 1));
-    command.addAll(pod.probe());
-    return Commands.run("", command).exitCode();
   }
 
   private static List<String> client(String javaOptions, String input, String... arguments)

@@ -225,8 +225,7 @@ final class LauncherScriptTest {
             "distribution/src/main/archive/bin/floe",
             "docker/build",
             "docker/try",
-            "docker/helm/floe/files/node.sh",
-            "docker/helm/floe/files/ready.sh")
+            "docker/helm/floe/files/node.sh")
         .forEach(script -> builder.command().add(Launcher.home().resolve(script).toString()));
     Process process = builder.start();
     started.add(process);
