@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 
 /// GET requests on a new connection each, as a kubelet makes them. A URL is `HOST:PORT/PATH`.
 final class HttpProbe {
-  private static final Duration LIMIT = Duration.ofSeconds(120);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   /// @param status 0 if nothing listens
   record Reply(int status, String body) {
