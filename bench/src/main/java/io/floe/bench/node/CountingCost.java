@@ -1,5 +1,7 @@
 package io.floe.bench.node;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import io.floe.actors.metrics.TopicTraffic;
 import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.api.log.AppendResult;
@@ -33,7 +35,8 @@ final class CountingCost {
 
   private static double count(TopicTraffic topic, RequestMetrics requests, int batchesPerRequest) {
     AppendResult acked = new AppendResult.Acked(0, 0, false);
-    long beganNanos = System.nanoTime();
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    long beganNanos = threads.getCurrentThreadCpuTime();
     for (int i = 0; i < BATCHES; i++) {
       long acceptedNanos = System.nanoTime();
       // A real append takes about a millisecond, which selects the histogram's bucket.
@@ -42,6 +45,6 @@ final class CountingCost {
         requests.record("Produce", RequestMetrics.NO_ERROR, System.nanoTime() - 1_000_000);
       }
     }
-    return (double) (System.nanoTime() - beganNanos) / BATCHES;
+    return (double) (threads.getCurrentThreadCpuTime() - beganNanos) / BATCHES;
   }
 }

@@ -1,11 +1,12 @@
 package io.floe.model.metrics;
 
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
 
 /// Counts durations in fixed buckets from 100 microseconds to 30 seconds.
 ///
-/// Thread-safety: any thread. [#record] neither allocates nor blocks.
+/// Thread-safety: any thread. [#record] does not block, and threads that call it at once do not
+/// compete for one cache line.
 public final class DurationHistogram {
   private static final long[] BOUNDS_NANOS =
       Arrays.stream(
@@ -32,7 +33,11 @@ public final class DurationHistogram {
   private static final int SUM = BOUNDS_NANOS.length + 1;
 
   /// A count for each bound, a count of the longer durations, and the sum of all.
-  private final AtomicLongArray cells = new AtomicLongArray(SUM + 1);
+  private final LongAdder[] cells = new LongAdder[SUM + 1];
+
+  public DurationHistogram() {
+    Arrays.setAll(cells, i -> new LongAdder());
+  }
 
   /// The buckets' inclusive upper bounds in seconds. The last one is infinite.
   public static double[] upperBoundsSeconds() {
@@ -48,18 +53,18 @@ public final class DurationHistogram {
     while (bucket < BOUNDS_NANOS.length && nanos > BOUNDS_NANOS[bucket]) {
       bucket++;
     }
-    cells.incrementAndGet(bucket);
-    cells.addAndGet(SUM, Math.max(0, nanos));
+    cells[bucket].increment();
+    cells[SUM].add(Math.max(0, nanos));
   }
 
   /// The number of durations in each bucket, not cumulative.
   public long[] counts() {
     long[] counts = new long[SUM];
-    Arrays.setAll(counts, cells::get);
+    Arrays.setAll(counts, i -> cells[i].sum());
     return counts;
   }
 
   public double sumSeconds() {
-    return cells.get(SUM) / 1e9;
+    return cells[SUM].sum() / 1e9;
   }
 }
