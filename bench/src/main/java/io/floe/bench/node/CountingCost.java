@@ -1,12 +1,12 @@
 package io.floe.bench.node;
 
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import io.floe.actors.metrics.TopicTraffic;
 import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.api.log.AppendResult;
 import io.floe.api.metrics.RequestMetrics;
 import io.floe.model.TopicId;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.UUID;
 import java.util.stream.IntStream;
 

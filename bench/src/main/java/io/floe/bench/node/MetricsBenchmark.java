@@ -223,8 +223,9 @@ public final class MetricsBenchmark {
             1,
             "linger.ms",
             0,
-// The producer waits this long before it looks up each new topic.
-"retry.backoff.ms", 1,
+            // The producer waits this long before it looks up each new topic.
+            "retry.backoff.ms",
+            1,
             "buffer.memory",
             1 << 20),
         new ByteArraySerializer(),
