@@ -135,7 +135,9 @@ public final class Api {
       if (variables != null && route.method().equals(request.method())) {
         requireKnown(target.query().keySet(), route);
         Call call = new Call(this, request, variables, target.query(), isForwarded);
-        if (request.method().equals("DELETE")) {
+        // A misspelt value is reported before anything else that may be wrong.
+ call.isDryRun();
+if (request.method().equals("DELETE")) {
           call.requireNoBody();
         }
         return route.handler().handle(call);

@@ -1,5 +1,9 @@
 package io.floe.http.rest;
 
+import java.util.HexFormat;
+import java.nio.charset.CharacterCodingException;
+import java.nio.CharBuffer;
+import java.nio.ByteBuffer;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -16,14 +20,14 @@ record Target(List<String> path, Map<String, String> query) {
     List<String> path =
         Arrays.stream(halves[0].split("/", -1))
             .skip(1)
-            .map(segment -> decode(segment.replace("+", "%2B")))
+            .map(Target::decode)
             .toList();
     Map<String, String> query = new LinkedHashMap<>();
     for (String pair : halves.length == 1 ? new String[0] : halves[1].split("&", -1)) {
       if (pair.isEmpty()) {
         continue;
       }
-      String[] parts = pair.split("=", 2);
+      String[] parts = pair.replace('+', ' ').split("=", 2);
       String name = decode(parts[0]);
       if (query.put(name, parts.length == 1 ? "" : decode(parts[1])) != null) {
         throw Problem.invalid(name, "is given twice");
@@ -32,16 +36,26 @@ record Target(List<String> path, Map<String, String> query) {
     return new Target(path, query);
   }
 
+  /// `URLDecoder` would replace bytes that are not UTF-8, and so change a name or a key.
   private static String decode(String text) {
     try {
-      String decoded = URLDecoder.decode(text, StandardCharsets.UTF_8);
-      // The decoder replaces bytes that are not UTF-8, which would change a name or a key.
-      if (decoded.indexOf('\uFFFD') < 0 || text.toUpperCase(Locale.ROOT).contains("%EF%BF%BD")) {
-        return decoded;
+      // The listener has put U+FFFD in the place of such bytes if they were not percent-encoded.
+      if (text.indexOf('\uFFFD') < 0) {
+        ByteBuffer in = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
+        ByteBuffer out = ByteBuffer.allocate(in.remaining());
+        while (in.hasRemaining()) {
+          byte next = in.get();
+          out.put(next == '%' ? (byte) (digit(in) << 4 | digit(in)) : next);
+        }
+        return StandardCharsets.UTF_8.newDecoder().decode(out.flip()).toString();
       }
-    } catch (IllegalArgumentException _) {
+    } catch (CharacterCodingException | NumberFormatException _) {
       // The message below covers it.
     }
     throw new Problem(400, "malformed-url", Problem.quote(text) + " is not percent-encoded UTF-8");
+  }
+
+  private static int digit(ByteBuffer in) {
+    return HexFormat.fromHexDigit(in.hasRemaining() ? in.get() : 0);
   }
 }

@@ -1,5 +1,7 @@
 package io.floe.http.v1.admin;
 
+import io.floe.http.rest.Json;
+import java.util.List;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.floe.api.admin.AdminResult;
 import io.floe.http.rest.ApiResponse;
@@ -29,8 +31,24 @@ record Change(boolean dryRun, String message, @Nullable String statusUrl) {
   static void await(Call call, CompletionStage<AdminResult> operation) {
     AdminResult result = call.isDryRun() ? Await.read(operation) : Await.change(operation);
     if (result instanceof AdminResult.Refused refusal) {
-      throw Problem.refused(refusal);
+      Problem problem = Problem.refused(refusal);
+      String field = field(call, refusal.reason());
+      throw field == null ? problem : problem.with("field", field);
     }
+  }
+
+  /// The field of the body that a refusal is about.
+  private static @Nullable String field(Call call, AdminResult.Reason reason) {
+    List<String> candidates =
+        switch (reason) {
+          case INVALID_NAME -> List.of("name");
+          case INVALID_PARTITIONS -> List.of("total", "partitions");
+          case INVALID_REPLICATION_FACTOR -> List.of("replicationFactor", "assignment", "configs");
+          case INVALID_CONFIG -> List.of("configs", "replicationFactor");
+          case INVALID_ASSIGNMENT -> List.of("assignment", "partitions");
+          default -> List.of();
+        };
+    return candidates.stream().filter(Json.parse(call.request().body())::has).findFirst().orElse(null);
   }
 
   static String sentence(Call call, String subject, String effect) {
