@@ -87,6 +87,13 @@ final class OperatorCommandsMultiJvmTest {
         "RESULT node 3 was empty %d ms after it began to drain%n",
         (System.nanoTime() - beganNanos) / 1_000_000);
     assertThat(healthy).contains("it is safe to stop and to remove: floe cluster remove-node 3");
+    String http = String.valueOf(cluster.node(1).awaitReady(LIMIT).http());
+    eventually(
+        () ->
+            Commands.floe("", "doctor", "--http", http)
+                .out()
+                .equals(Commands.floe("", "doctor", "-b", node).out()));
+    assertThat(Commands.floe("", "doctor", "--http", http, "-b", node).exitCode()).isEqualTo(2);
     assertThat(segments(node)).as("of node 3").noneMatch(line -> HELD_BY_3.matcher(line).find());
 
     Commands.floe("", "cluster", "remove-node", "3", "-b", node).ok();

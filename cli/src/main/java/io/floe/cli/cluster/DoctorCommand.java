@@ -1,10 +1,14 @@
 package io.floe.cli.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.actors.node.HostPort;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterHealth.Finding;
 import io.floe.api.admin.ClusterHealth.Severity;
 import io.floe.api.admin.PartitionName;
+import io.floe.cli.http.ApiClient;
+import io.floe.cli.http.HttpOption;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
@@ -13,11 +17,15 @@ import io.floe.cli.output.StandardOutput;
 import io.floe.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// `floe doctor`.
 @Command(
@@ -28,6 +36,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  floe doctor",
       "  floe doctor --bootstrap 10.0.0.7:9092 || alarm",
+      "  floe doctor --http 10.0.0.7:9640",
       "",
       "The first line is the verdict. Findings follow, worst first: partitions that",
       "cannot be written, replicas that are missing or behind, full disks. The last",
@@ -46,16 +55,37 @@ public final class DoctorCommand implements Runnable {
   @Option(names = "--json", description = "Print one JSON object.")
   boolean isJson;
 
+  @Option(
+      names = "--http",
+      paramLabel = "HOST:PORT",
+      converter = HttpOption.Address.class,
+      description = "Ask this HTTP listener instead of a Kafka listener.")
+  @Nullable HostPort http;
+
+  @Spec @Nullable CommandSpec spec;
+
   @Override
   public void run() {
-    ClusterHealth health;
-    try (ClusterConnection log = ClusterConnection.connect(node.address());
-        StandardOutput out = StandardOutput.open()) {
-      health = log.cluster().health();
+    if (http == null) {
+      try (ClusterConnection log = ClusterConnection.connect(node.address())) {
+        report(log.cluster().health(), log.cluster()::liveNodeCount);
+      }
+    } else if (spec != null
+        && spec.commandLine().getParseResult().hasMatchedOption("--bootstrap")) {
+      throw CommandFailure.usage("--http cannot be combined with --bootstrap");
+    } else {
+      ApiClient api = new ApiClient(http);
+      report(health(api), () -> api.get("/v1/cluster").path("liveNodes").asInt());
+    }
+  }
+
+  private void report(ClusterHealth health, IntSupplier liveNodes) {
+    try (StandardOutput out = StandardOutput.open()) {
       if (isJson) {
         writeJson(out, health);
       } else {
-        lines(health, isSingleNode(health, log)).forEach(out::line);
+        // Only a healthy cluster is asked for its nodes: all of them are live then, and it answers.
+        lines(health, health.isHealthy() && liveNodes.getAsInt() == 1).forEach(out::line);
       }
     }
     if (!health.isHealthy()) {
@@ -63,9 +93,35 @@ public final class DoctorCommand implements Runnable {
     }
   }
 
-  /// Only a healthy cluster is asked for its nodes: all of them are live then, and it answers.
-  private static boolean isSingleNode(ClusterHealth health, ClusterConnection log) {
-    return health.isHealthy() && log.cluster().liveNodeCount() == 1;
+  private static ClusterHealth health(ApiClient api) {
+    JsonNode report = api.get("/v1/health");
+    try {
+      return new ClusterHealth(
+          report.required("findings").valueStream().map(DoctorCommand::finding).toList(),
+          nodes(report.required("safeToStop")));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
+      throw api.notFloe("its response is not a health report");
+    }
+  }
+
+  private static Finding finding(JsonNode json) {
+    return new Finding(
+        Severity.valueOf(json.required("severity").asText()),
+        json.path("kind").asText(),
+        nodes(json.path("nodes")),
+        json.path("partitionCount").asInt(),
+        json.path("partitions").valueStream().map(name -> partition(name.asText())).toList(),
+        json.path("what").asText(),
+        json.path("advice").asText());
+  }
+
+  private static PartitionName partition(String name) {
+    int dash = name.lastIndexOf('-');
+    return new PartitionName(name.substring(0, dash), Integer.parseInt(name.substring(dash + 1)));
+  }
+
+  private static List<NodeId> nodes(JsonNode ids) {
+    return ids.valueStream().map(id -> new NodeId(id.asInt())).toList();
   }
 
   /// @param isSingleNode whether the cluster is healthy and has one node

@@ -19,7 +19,7 @@ public final class HttpOption {
   }
 
   /// Also takes the address as a browser shows it.
-  static final class Address implements CommandLine.ITypeConverter<HostPort> {
+  public static final class Address implements CommandLine.ITypeConverter<HostPort> {
     @Override
     public HostPort convert(String text) {
       try {

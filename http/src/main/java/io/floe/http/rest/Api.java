@@ -136,8 +136,8 @@ public final class Api {
         requireKnown(target.query().keySet(), route);
         Call call = new Call(this, request, variables, target.query(), isForwarded);
         // A misspelt value is reported before anything else that may be wrong.
- call.isDryRun();
-if (request.method().equals("DELETE")) {
+        call.isDryRun();
+        if (request.method().equals("DELETE")) {
           call.requireNoBody();
         }
         return route.handler().handle(call);

@@ -1,15 +1,13 @@
 package io.floe.http.rest;
 
-import java.util.HexFormat;
-import java.nio.charset.CharacterCodingException;
-import java.nio.CharBuffer;
 import java.nio.ByteBuffer;
-import java.net.URLDecoder;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /// The decoded path segments and query parameters of a request.
@@ -18,10 +16,7 @@ record Target(List<String> path, Map<String, String> query) {
   static Target parse(String target) {
     String[] halves = target.split("\\?", 2);
     List<String> path =
-        Arrays.stream(halves[0].split("/", -1))
-            .skip(1)
-            .map(Target::decode)
-            .toList();
+        Arrays.stream(halves[0].split("/", -1)).skip(1).map(Target::decode).toList();
     Map<String, String> query = new LinkedHashMap<>();
     for (String pair : halves.length == 1 ? new String[0] : halves[1].split("&", -1)) {
       if (pair.isEmpty()) {

@@ -1,8 +1,9 @@
 package io.floe.http.rest;
 
-import static org.assertj.core.api.Assertions.tuple;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.assertj.core.api.Assertions.tuple;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.peer.PeerRpcException;
@@ -27,12 +28,30 @@ class ApiTest {
   private final List<String> changes = new CopyOnWriteArrayList<>();
   private final List<Route> routes =
       List.of(
-          Route.of("GET", "/v1/names", call -> ApiResponse.ok(Page.byName(call, names, name -> name)), "after", "limit"),
-          Route.of("GET", "/v1/numbers", call -> ApiResponse.ok(Page.byNumber(call, List.of(10L, 9L, 0L), number -> number)), "after", "limit"),
+          Route.of(
+              "GET",
+              "/v1/names",
+              call -> ApiResponse.ok(Page.byName(call, names, name -> name)),
+              "after",
+              "limit"),
+          Route.of(
+              "GET",
+              "/v1/numbers",
+              call -> ApiResponse.ok(Page.byNumber(call, List.of(10L, 9L, 0L), number -> number)),
+              "after",
+              "limit"),
           Route.of("GET", "/v1/at/{node}", this::at),
           Route.of("DELETE", "/v1/at/{node}", this::at, "dryRun"),
-          Route.of("PUT", "/v1/elsewhere", call -> call.on(new NodeId(3 - call.self().value()), this::change)),
-          Route.of("GET", "/v1/large", call -> call.on(new NodeId(2), _ -> ApiResponse.of(200, "a/b", new byte[(16 << 20) + 1]))),
+          Route.of(
+              "PUT",
+              "/v1/elsewhere",
+              call -> call.on(new NodeId(3 - call.self().value()), this::change)),
+          Route.of(
+              "GET",
+              "/v1/large",
+              call ->
+                  call.on(
+                      new NodeId(2), _ -> ApiResponse.of(200, "a/b", new byte[(16 << 20) + 1]))),
           Route.of("PUT", "/v1/bug", _ -> ApiResponse.ok(List.of("secret").get(1))),
           Route.of("POST", Route.PEER_PREFIX + "change", this::change));
   private final FakeNode first = new FakeNode(1, nodes, MetadataState.EMPTY, null, routes);
@@ -43,23 +62,27 @@ class ApiTest {
   }
 
   private ApiResponse change(Call call) {
-    changes.add(call.caller().principal() + " at " + call.self() + (call.isDryRun() ? ", dry" : ""));
+    changes.add(
+        call.caller().principal() + " at " + call.self() + (call.isDryRun() ? ", dry" : ""));
     return ApiResponse.json(201, Map.of()).withHeader("Location", "/there");
   }
 
   @Test
   void pagesNeitherSkipNorRepeatItemsWhenOthersComeAndGo() {
-    assertThat(first.json(200, "GET", "/v1/names?limit=2")).hasToString("{\"items\":[\"a\",\"b\"],\"next\":\"b\",\"total\":5}");
+    assertThat(first.json(200, "GET", "/v1/names?limit=2"))
+        .hasToString("{\"items\":[\"a\",\"b\"],\"next\":\"b\",\"total\":5}");
     names.removeAll(List.of("a", "b"));
     names.add("aa");
-    assertThat(first.json(200, "GET", "/v1/names?limit=3&after=b")).hasToString("{\"items\":[\"c\",\"d\",\"e\"],\"next\":null,\"total\":4}");
+    assertThat(first.json(200, "GET", "/v1/names?limit=3&after=b"))
+        .hasToString("{\"items\":[\"c\",\"d\",\"e\"],\"next\":null,\"total\":4}");
   }
 
   @Test
   void ordersNumbersByValue() {
     assertThat(first.json(200, "GET", "/v1/numbers").get("items")).hasToString("[0,9,10]");
     assertThat(first.json(200, "GET", "/v1/numbers?after=9").get("items")).hasToString("[10]");
-    assertThat(first.json(400, "GET", "/v1/numbers?after=x").get("field").asText()).isEqualTo("after");
+    assertThat(first.json(400, "GET", "/v1/numbers?after=x").get("field").asText())
+        .isEqualTo("after");
   }
 
   @Test
@@ -85,17 +108,24 @@ class ApiTest {
 
   @Test
   void waitingTellsARefusalFromAnUnknownOutcome() {
-    CompletionStage<AdminResult> failed = CompletableFuture.failedStage(new TimeoutException("late"));
-    CompletionStage<AdminResult> refused = CompletableFuture.completedStage(new AdminResult.Refused(AdminResult.Reason.NOT_STORED, "full"));
-    assertThat(Stream.<Runnable>of(() -> Await.done(failed), () -> Await.read(failed), () -> Await.done(refused)))
+    CompletionStage<AdminResult> failed =
+        CompletableFuture.failedStage(new TimeoutException("late"));
+    CompletionStage<AdminResult> refused =
+        CompletableFuture.completedStage(
+            new AdminResult.Refused(AdminResult.Reason.NOT_STORED, "full"));
+    assertThat(
+            Stream.<Runnable>of(
+                () -> Await.done(failed), () -> Await.read(failed), () -> Await.done(refused)))
         .map(wait -> catchThrowableOfType(Problem.class, wait::run))
         .map(Problem::status, Problem::isRefusal, Problem::getMessage)
-        .containsExactly(tuple(504, false, "late"), tuple(503, true, "late"), tuple(507, true, "full"));
+        .containsExactly(
+            tuple(504, false, "late"), tuple(503, true, "late"), tuple(507, true, "full"));
   }
 
   @Test
   void forwardsOnlyOnce() {
-    assertThat(first.json(503, "PUT", "/v1/elsewhere").get("detail").asText()).contains("now belongs to node 1");
+    assertThat(first.json(503, "PUT", "/v1/elsewhere").get("detail").asText())
+        .contains("now belongs to node 1");
     assertThat(changes).isEmpty();
   }
 
@@ -108,7 +138,8 @@ class ApiTest {
   void aBugHasAnUnknownOutcomeAndShowsNoDetails() {
     JsonNode problem = first.json(500, "PUT", "/v1/bug");
     assertThat(problem.get("outcome").asText()).isEqualTo("unknown");
-    assertThat(problem.get("detail").asText()).isEqualTo("the request failed; see the log of node 1");
+    assertThat(problem.get("detail").asText())
+        .isEqualTo("the request failed; see the log of node 1");
   }
 
   @Test

@@ -1,7 +1,9 @@
 package io.floe.http.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.log.Log;
@@ -15,6 +17,7 @@ import io.floe.http.rest.Json;
 import io.floe.http.rest.Route;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataState;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -24,8 +27,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import io.floe.actors.log.LogService;
-import java.lang.reflect.Proxy;
 
 /// A node without a cluster: it has fixed metadata, and reaches other fake nodes in memory.
 public final class FakeNode implements PeerRpc {
@@ -37,11 +38,29 @@ public final class FakeNode implements PeerRpc {
   public volatile PeerRpcException lostAnswer;
 
   /// Joins `peers`, which it then counts as live.
-  public FakeNode(int id, Map<NodeId, FakeNode> peers, MetadataState metadata, Admin admin, List<Route> routes) {
+  public FakeNode(
+      int id,
+      Map<NodeId, FakeNode> peers,
+      MetadataState metadata,
+      Admin admin,
+      List<Route> routes) {
     this.peers = peers;
     NodeId self = new NodeId(id);
-    Log log = stub(Log.class, Map.of("nodeId", _ -> self, "metadata", _ -> metadata, "isLive", arguments -> peers.containsKey((NodeId) arguments[0])));
-    api = Api.serve(stub(LogService.class, Map.of("log", _ -> log, "peers", _ -> this, "admin", _ -> admin)), routes);
+    Log log =
+        stub(
+            Log.class,
+            Map.of(
+                "nodeId",
+                _ -> self,
+                "metadata",
+                _ -> metadata,
+                "isLive",
+                arguments -> peers.containsKey((NodeId) arguments[0])));
+    api =
+        Api.serve(
+            stub(
+                LogService.class, Map.of("log", _ -> log, "peers", _ -> this, "admin", _ -> admin)),
+            routes);
     peers.put(self, this);
   }
 
@@ -51,11 +70,19 @@ public final class FakeNode implements PeerRpc {
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (_, method, arguments) -> Objects.requireNonNull(methods.get(method.getName()), method.getName()).apply(arguments)));
+            (_, method, arguments) ->
+                Objects.requireNonNull(methods.get(method.getName()), method.getName())
+                    .apply(arguments)));
   }
 
   public ApiResponse send(String method, String target, String json) {
-    return api.handle(new ApiRequest(new Caller("alice"), method, target, Json.MEDIA_TYPE, json.getBytes(StandardCharsets.UTF_8)));
+    return api.handle(
+        new ApiRequest(
+            new Caller("alice"),
+            method,
+            target,
+            Json.MEDIA_TYPE,
+            json.getBytes(StandardCharsets.UTF_8)));
   }
 
   /// The body of a response, after a check of its status.
@@ -67,14 +94,17 @@ public final class FakeNode implements PeerRpc {
   }
 
   @Override
-  public CompletionStage<ByteBuffer> call(NodeId node, PeerService service, ByteBuffer request, Duration timeout) {
+  public CompletionStage<ByteBuffer> call(
+      NodeId node, PeerService service, ByteBuffer request, Duration timeout) {
     FakeNode peer = peers.get(node);
     if (peer == null) {
       return CompletableFuture.failedStage(new PeerRpcException("no session", true));
     }
     CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
     peer.handler.onCall(node, request, answer::complete);
-    return peer.lostAnswer == null ? answer : answer.thenCompose(_ -> CompletableFuture.failedStage(peer.lostAnswer));
+    return peer.lostAnswer == null
+        ? answer
+        : answer.thenCompose(_ -> CompletableFuture.failedStage(peer.lostAnswer));
   }
 
   @Override

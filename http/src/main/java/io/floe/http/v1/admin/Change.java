@@ -1,13 +1,13 @@
 package io.floe.http.v1.admin;
 
-import io.floe.http.rest.Json;
-import java.util.List;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.floe.api.admin.AdminResult;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Await;
 import io.floe.http.rest.Call;
+import io.floe.http.rest.Json;
 import io.floe.http.rest.Problem;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +48,10 @@ record Change(boolean dryRun, String message, @Nullable String statusUrl) {
           case INVALID_ASSIGNMENT -> List.of("assignment", "partitions");
           default -> List.of();
         };
-    return candidates.stream().filter(Json.parse(call.request().body())::has).findFirst().orElse(null);
+    return candidates.stream()
+        .filter(Json.parse(call.request().body())::has)
+        .findFirst()
+        .orElse(null);
   }
 
   static String sentence(Call call, String subject, String effect) {

@@ -27,7 +27,9 @@ record Calls(Client client) {
 
   /// Appends a record, and returns its offset.
   long produce(String topic, int partition, long timestamp) {
-    String body = "{'records': [{'value': 'v', 'partition': %d, 'timestamp': %d}]}".formatted(partition, timestamp);
+    String body =
+        "{'records': [{'value': 'v', 'partition': %d, 'timestamp': %d}]}"
+            .formatted(partition, timestamp);
     return send(200, "POST", "/v1/topics/" + topic + "/records", body).findValue("offset").asLong();
   }
 

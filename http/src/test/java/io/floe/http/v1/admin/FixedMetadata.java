@@ -28,7 +28,9 @@ final class FixedMetadata {
   static MetadataState of(List<TopicRecord> topics) {
     MetadataState.Draft draft = MetadataState.EMPTY.draft();
     for (int id = 1; id <= 2; id++) {
-      draft.putNode(new NodeRecord(new NodeId(id), REPLICA.incarnation(), new ProcessIncarnation(1), "host", id, null));
+      draft.putNode(
+          new NodeRecord(
+              new NodeId(id), REPLICA.incarnation(), new ProcessIncarnation(1), "host", id, null));
     }
     topics.forEach(draft::addTopic);
     return draft.done();
@@ -41,11 +43,23 @@ final class FixedMetadata {
     for (int index = 0; index < partitions; index++) {
       List<SegmentRecord> chain = new ArrayList<>();
       for (int i = 1; i <= segments; i++) {
-        SegmentState state = i == segments ? new SegmentState.Open() : new SegmentState.Sealed(10L * i, 0, List.of(REPLICA), false);
-        chain.add(new SegmentRecord(new SegmentId((long) index * segments + i), 1, 10L * (i - 1), writer, List.of(REPLICA), 1, state));
+        SegmentState state =
+            i == segments
+                ? new SegmentState.Open()
+                : new SegmentState.Sealed(10L * i, 0, List.of(REPLICA), false);
+        chain.add(
+            new SegmentRecord(
+                new SegmentId((long) index * segments + i),
+                1,
+                10L * (i - 1),
+                writer,
+                List.of(REPLICA),
+                1,
+                state));
       }
       all.add(new PartitionRecord(index, 0, TreePVector.from(chain)));
     }
-    return new TopicRecord(new TopicId(UUID.randomUUID()), name, 1, TreePMap.empty(), TreePVector.from(all), 1);
+    return new TopicRecord(
+        new TopicId(UUID.randomUUID()), name, 1, TreePMap.empty(), TreePVector.from(all), 1);
   }
 }

@@ -2,39 +2,24 @@ package io.floe.http.v1.admin;
 
 import static io.floe.http.v1.admin.FixedMetadata.topic;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.api.admin.Admin;
 import io.floe.http.testing.FakeNode;
-import io.floe.model.NodeId;
-import io.floe.model.ProcessIncarnation;
-import io.floe.model.SegmentId;
-import io.floe.model.StoreIncarnation;
-import io.floe.model.TopicId;
-import io.floe.model.metadata.MetadataState;
-import io.floe.model.metadata.NodeRecord;
-import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.metadata.ReplicaId;
-import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
-import io.floe.model.metadata.WriterId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.pcollections.TreePMap;
-import org.pcollections.TreePVector;
 
 /// Lists over more metadata than a test cluster could make in time. Node 2 is down.
 class LongListsTest {
   private static final int SEGMENTS = 1_200;
-  
 
   @Test
   void reachesEverySegmentInBothOrders() {
@@ -43,8 +28,12 @@ class LongListsTest {
     List<Long> second = first.stream().map(id -> id + SEGMENTS).toList();
     String url = "/v1/topics/long/segments?limit=";
 
-    assertThat(all(node, url + 700, "id")).map(JsonNode::asLong).isEqualTo(Stream.concat(first.stream(), second.stream()).toList());
-    assertThat(all(node, url + "600&partition=1&order=newest", "id")).map(JsonNode::asLong).isEqualTo(second.reversed());
+    assertThat(all(node, url + 700, "id"))
+        .map(JsonNode::asLong)
+        .isEqualTo(Stream.concat(first.stream(), second.stream()).toList());
+    assertThat(all(node, url + "600&partition=1&order=newest", "id"))
+        .map(JsonNode::asLong)
+        .isEqualTo(second.reversed());
     assertThat(node.json(200, "GET", url + 1).get("total").asInt()).isEqualTo(2 * SEGMENTS);
     node.json(404, "GET", url + "1&partition=2");
     assertThat(node.json(400, "GET", url + "1&after=7").get("field").asText()).isEqualTo("after");
@@ -52,17 +41,30 @@ class LongListsTest {
 
   @Test
   void countsSegmentsOlderThanTheNewestThousandAsLost() {
-    JsonNode loss = node(List.of(topic("long", 1, SEGMENTS))).json(200, "GET", "/v1/losses?lostNodes=2").at("/items/0");
-    assertThat(loss).isEqualTo(Calls.json("{'topic': 'long', 'partition': 0, 'sealedSegment': 1199, 'openSegment': 1200, 'offsets': [{'fromOffset': 0, 'toOffset': 11990, 'certain': true}, {'fromOffset': 11990, 'toOffset': null, 'certain': true}]}"));
+    JsonNode loss =
+        node(List.of(topic("long", 1, SEGMENTS)))
+            .json(200, "GET", "/v1/losses?lostNodes=2")
+            .at("/items/0");
+    assertThat(loss)
+        .isEqualTo(
+            Calls.json(
+                "{'topic': 'long', 'partition': 0, 'sealedSegment': 1199, 'openSegment': 1200, 'offsets': [{'fromOffset': 0, 'toOffset': 11990, 'certain': true}, {'fromOffset': 11990, 'toOffset': null, 'certain': true}]}"));
   }
 
   @Test
   void pagesAndSearchesTenThousandTopics() {
     List<String> names = IntStream.range(10_000, 20_000).mapToObj(number -> "t" + number).toList();
-    FakeNode node = node(Stream.concat(Stream.of(TopicNames.GROUP_OFFSETS), names.stream()).map(name -> topic(name, 1, 1)).toList());
+    FakeNode node =
+        node(
+            Stream.concat(Stream.of(TopicNames.GROUP_OFFSETS), names.stream())
+                .map(name -> topic(name, 1, 1))
+                .toList());
 
-    assertThat(all(node, "/v1/topics?limit=1000&search=T1", "name")).map(JsonNode::asText).isEqualTo(names);
-    assertThat(node.json(200, "GET", "/v1/topics?limit=2").findValuesAsText("internal")).containsExactly("true", "false");
+    assertThat(all(node, "/v1/topics?limit=1000&search=T1", "name"))
+        .map(JsonNode::asText)
+        .isEqualTo(names);
+    assertThat(node.json(200, "GET", "/v1/topics?limit=2").findValuesAsText("internal"))
+        .containsExactly("true", "false");
   }
 
   private static List<JsonNode> all(FakeNode node, String url, String field) {

@@ -1,6 +1,7 @@
 package io.floe.http.v1.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
@@ -16,9 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import java.util.concurrent.Semaphore;
 
 /// Rebalances that do not go well, on two nodes in memory. [OperatorActionsTest] has one that does.
 class RebalanceRoutesTest {
@@ -51,7 +52,8 @@ class RebalanceRoutesTest {
     answer.complete(new AdminResult.Refused(AdminResult.Reason.INVALID_REQUEST, "no room"));
 
     JsonNode status = awaitEnd(url, "cancelled");
-    assertThat(status.get("moves").findValuesAsText("state")).containsExactly("failed", "skipped", "skipped");
+    assertThat(status.get("moves").findValuesAsText("state"))
+        .containsExactly("failed", "skipped", "skipped");
     assertThat(status.at("/moves/0/problem").asText()).isEqualTo("no room");
     second.json(409, "DELETE", url);
     second.json(404, "GET", "/v1/rebalance/1-" + UUID.randomUUID());
@@ -63,7 +65,8 @@ class RebalanceRoutesTest {
     second.json(200, "DELETE", url + "?dryRun=true");
     answer.complete(AdminResult.DONE);
 
-    assertThat(awaitEnd(url, "done").findValuesAsText("problem")).containsExactly("timed out", "timed out", "the partition has rolled to another segment");
+    assertThat(awaitEnd(url, "done").findValuesAsText("problem"))
+        .containsExactly("timed out", "timed out", "the partition has rolled to another segment");
   }
 
   private String start(String options) {
@@ -71,11 +74,17 @@ class RebalanceRoutesTest {
   }
 
   private JsonNode awaitEnd(String url, String state) {
-    Eventually.holds(() -> assertThat(second.json(200, "GET", url).get("state").asText()).isEqualTo(state));
+    Eventually.holds(
+        () -> assertThat(second.json(200, "GET", url).get("state").asText()).isEqualTo(state));
     return second.json(200, "GET", url);
   }
 
   private static PlannedMove move(int partition, long segment) {
-    return new PlannedMove(new PartitionName("t", partition), new SegmentId(segment), new NodeId(2), new NodeId(1), PlannedMove.Reason.LEADERS);
+    return new PlannedMove(
+        new PartitionName("t", partition),
+        new SegmentId(segment),
+        new NodeId(2),
+        new NodeId(1),
+        PlannedMove.Reason.LEADERS);
   }
 }

@@ -1,7 +1,10 @@
 package io.floe.http.v1.admin;
 
-import static org.assertj.core.api.Assertions.tuple;
+import static io.floe.http.v1.admin.Calls.detail;
+import static io.floe.http.v1.admin.Calls.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.floe.http.testing.Client;
@@ -12,8 +15,6 @@ import io.floe.model.metadata.TopicRecord;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import static io.floe.http.v1.admin.Calls.detail;
-import static io.floe.http.v1.admin.Calls.json;
 
 class TopicRoutesTest {
   private final TestCluster cluster = TestCluster.shared();
@@ -27,15 +28,21 @@ class TopicRoutesTest {
 
     Client.Reply reply = cluster.client(2).send("POST", "/v1/topics", body);
     JsonNode created = reply.json(201);
-    assertThat(planned).isEqualTo(json("{'name': 'routes.Life', 'id': null, 'internal': false, 'partitions': 1, 'replicationFactor': 3, 'replicas': 3, 'configs': {'retention.ms': '60000'}}"));
+    assertThat(planned)
+        .isEqualTo(
+            json(
+                "{'name': 'routes.Life', 'id': null, 'internal': false, 'partitions': 1, 'replicationFactor': 3, 'replicas': 3, 'configs': {'retention.ms': '60000'}}"));
     assertThat(created).isEqualTo(planned.put("id", topic("routes.Life").id().toString()));
     assertThat(api.get(reply.header("Location"))).isEqualTo(created);
     assertThat(api.get("/v1/topics?search=TES.li").get("items")).containsExactly(created);
     for (String query : List.of("", "?dryRun=true")) {
-      assertThat(api.send(409, "POST", "/v1/topics" + query, body).get("type").asText()).endsWith(":topic-exists");
+      assertThat(api.send(409, "POST", "/v1/topics" + query, body).get("type").asText())
+          .endsWith(":topic-exists");
     }
 
-    assertThat(api.send(200, "DELETE", "/v1/topics/routes.Life?dryRun=true").get("message").asText()).contains("would be deleted");
+    assertThat(
+            api.send(200, "DELETE", "/v1/topics/routes.Life?dryRun=true").get("message").asText())
+        .contains("would be deleted");
     api.get("/v1/topics/routes.Life");
     api.send(200, "DELETE", "/v1/topics/routes.Life");
     cluster.client(3).get("/v1/topics/routes.Life").json(404);
@@ -61,16 +68,21 @@ class TopicRoutesTest {
 
   @Test
   void changesSettingsAllOrNone() {
-    api.send(201, "POST", "/v1/topics", "{'name': 'routes-config', 'configs': {'segment.ms': '5'}}");
+    api.send(
+        201, "POST", "/v1/topics", "{'name': 'routes-config', 'configs': {'segment.ms': '5'}}");
     String url = "/v1/topics/routes-config/config";
     JsonNode before = api.get(url);
     assertThat(setting(before, "segment.ms").get("note").asText()).isEqualTo("raised to 1000");
-    String change = "{'configs': {'retention.ms': '7', 'segment.ms': null}, 'replicationFactor': 2, 'version': " + before.get("version") + "}";
+    String change =
+        "{'configs': {'retention.ms': '7', 'segment.ms': null}, 'replicationFactor': 2, 'version': "
+            + before.get("version")
+            + "}";
 
     api.send(200, "PATCH", url + "?dryRun=true", change);
     api.send(400, "PATCH", url, "{'configs': {'retention.ms': '7', 'segment.bytes': 'x'}}");
     api.send(400, "PATCH", url, "{}");
-    assertThat(detail(api.send(400, "PATCH", url, "{'configs': {'segmnt.ms': null}}"))).contains("segment.ms");
+    assertThat(detail(api.send(400, "PATCH", url, "{'configs': {'segmnt.ms': null}}")))
+        .contains("segment.ms");
     assertThat(api.get(url)).isEqualTo(before);
 
     api.send(200, "PATCH", url, change);
@@ -92,14 +104,21 @@ class TopicRoutesTest {
     api.send(200, "PATCH", url + "/assignment?dryRun=true", automatic);
     api.send(200, "POST", url + "/leader-election?dryRun=true");
     api.send(400, "POST", url + "/partitions", "{'total': 1}");
-    api.send(400, "PATCH", url + "/assignment", "{'partitions': [{'partition': 0, 'replicas': []}, {'partition': 0, 'replicas': []}]}");
+    api.send(
+        400,
+        "PATCH",
+        url + "/assignment",
+        "{'partitions': [{'partition': 0, 'replicas': []}, {'partition': 0, 'replicas': []}]}");
     api.send(409, "POST", url + "/assignment/cancel");
-    assertThat(api.get(url + "/assignment").get("items")).isEqualTo(json("[{'partition': 0, 'replicas': [2, 3], 'reassigning': false}]"));
+    assertThat(api.get(url + "/assignment").get("items"))
+        .isEqualTo(json("[{'partition': 0, 'replicas': [2, 3], 'reassigning': false}]"));
 
     api.send(200, "POST", url + "/partitions", more);
     api.send(200, "PATCH", url + "/assignment", automatic);
-    assertThat(api.get(url + "/assignment").findValues("replicas")).containsExactly(json("[]"), json("[3, 1]"));
-    assertThat(detail(api.send(409, "POST", url + "/leader-election", "{'partitions': [0, 1]}"))).startsWith("routes-grow-0 has no preferred leader");
+    assertThat(api.get(url + "/assignment").findValues("replicas"))
+        .containsExactly(json("[]"), json("[3, 1]"));
+    assertThat(detail(api.send(409, "POST", url + "/leader-election", "{'partitions': [0, 1]}")))
+        .startsWith("routes-grow-0 has no preferred leader");
   }
 
   @Test
@@ -108,8 +127,11 @@ class TopicRoutesTest {
     api.produce("routes-move", 0, System.currentTimeMillis() - 1);
     long timestamp = System.currentTimeMillis();
     api.produce("routes-move", 0, timestamp);
-    Eventually.holds(() -> assertThat(api.lastSegment("routes-move", 0).get("maxTimestamp").asLong()).isEqualTo(timestamp));
-JsonNode open = api.lastSegment("routes-move", 0);
+    Eventually.holds(
+        () ->
+            assertThat(api.lastSegment("routes-move", 0).get("maxTimestamp").asLong())
+                .isEqualTo(timestamp));
+    JsonNode open = api.lastSegment("routes-move", 0);
     String url = "/v1/topics/routes-move/partitions/0/move";
     Map.of(
             "{'to': 9}", "node 9 is not registered",
@@ -124,15 +146,22 @@ JsonNode open = api.lastSegment("routes-move", 0);
             });
     api.send(200, "POST", url + "?dryRun=true", "{'to': 1}");
 
-    String status = api.send(202, "POST", url, "{'to': 3, 'segment': " + open.get("id") + "}").get("statusUrl").asText();
+    String status =
+        api.send(202, "POST", url, "{'to': 3, 'segment': " + open.get("id") + "}")
+            .get("statusUrl")
+            .asText();
     Eventually.holds(
         () -> {
           JsonNode sealed = api.get("/v1/topics/routes-move/segments").at("/items/0");
           assertThat(sealed.get("endOffset").asLong()).isEqualTo(2);
           assertThat(sealed.get("maxTimestamp").asLong()).isEqualTo(timestamp);
-          assertThat(sealed.get("replicas").findValues("sizeBytes")).hasSize(2).allMatch(size -> size.asLong() > 100);
+          assertThat(sealed.get("replicas").findValues("sizeBytes"))
+              .hasSize(2)
+              .allMatch(size -> size.asLong() > 100);
           // The preferred leader may have taken over again, but not from node 1.
-          assertThat(api.get(status).findValuesAsText("writer")).isSubsetOf("2", "3").hasSizeGreaterThan(1);
+          assertThat(api.get(status).findValuesAsText("writer"))
+              .isSubsetOf("2", "3")
+              .hasSizeGreaterThan(1);
         });
   }
 
@@ -141,6 +170,11 @@ JsonNode open = api.lastSegment("routes-move", 0);
   }
 
   private static JsonNode setting(JsonNode config, String name) {
-    return config.get("configs").valueStream().filter(each -> each.get("name").asText().equals(name)).findAny().orElseThrow();
+    return config
+        .get("configs")
+        .valueStream()
+        .filter(each -> each.get("name").asText().equals(name))
+        .findAny()
+        .orElseThrow();
   }
 }
