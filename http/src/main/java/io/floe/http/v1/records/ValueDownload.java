@@ -137,6 +137,6 @@ final class ValueDownload {
   }
 
   private static Problem damaged(long offset, String cause) {
-    return new Problem(500, "damaged-record", "offset " + offset + " is damaged: " + cause);
+    return new Problem(409, "damaged-record", "offset " + offset + " is damaged: " + cause);
   }
 }
