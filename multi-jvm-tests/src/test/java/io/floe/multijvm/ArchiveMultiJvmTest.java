@@ -77,6 +77,14 @@ final class ArchiveMultiJvmTest {
   }
 
   @Test
+  void holdsTheAlertRulesWithTheirRunbookAndTheDashboard() {
+    for (String name : List.of("prometheus.yml", "alerts.yml", "dashboard.json")) {
+      assertThat(root.resolve("config/monitoring").resolve(name)).isNotEmptyFile();
+    }
+    assertThat(root.resolve("docs/operating/alerts.md")).isNotEmptyFile();
+  }
+
+  @Test
   void runsTheDemo() throws Exception {
     Commands.Result demo = archive.runAsUser("floe", "demo", "--seconds", "2").ok();
 
