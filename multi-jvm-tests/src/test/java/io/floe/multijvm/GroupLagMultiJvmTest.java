@@ -39,7 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 final class GroupLagMultiJvmTest {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final long FIRST_MILLIS = System.currentTimeMillis() - 24 * 3_600_000;
+  private static final long FIRST_MILLIS =
+      System.currentTimeMillis() - Duration.ofDays(6).toMillis();
   private static final int MANY_GROUPS = Integer.getInteger("floe.lag.groups", 1_000);
   private static final int MANY_PARTITIONS = Integer.getInteger("floe.lag.partitions", 60);
 
@@ -243,9 +244,11 @@ final class GroupLagMultiJvmTest {
 
     // With so long an id, these offsets do not fit in one batch of the coordinator.
     String path = "/v1/groups/" + "x".repeat(25_000) + "/offsets";
-    json(send(1, "POST", path + "/reset", "{\"to\":\"latest\",\"topics\":[{\"topic\":\"wide\"}]}"));
-    assertThat(json(send(1, "DELETE", path + "?topic=wide", "")).get("offsets"))
-        .hasSize(MANY_PARTITIONS);
+    String reset =
+        "{\"to\":\"latest\",\"topics\":[{\"topic\":\"wide\",\"partitions\":%s}]}"
+            .formatted(IntStream.range(0, 60).boxed().toList());
+    json(send(1, "POST", path + "/reset", reset));
+    assertThat(json(send(1, "DELETE", path + "?topic=wide", "")).get("offsets")).hasSize(60);
   }
 
   private void create(String topic, Map<Integer, List<Integer>> replicas) throws Exception {

@@ -107,7 +107,6 @@ public final class LogRangeServer implements AutoCloseable {
     private List<PartitionLog> ledPartitions() {
       List<PartitionLog> led = new ArrayList<>();
       for (PartitionId id : request.keys().keySet()) {
-        // As the node, so that the reads do not count as traffic of clients.
         PartitionLog partition = log.partition(Caller.NODE, id);
         if (partition != null) {
           led.add(partition);

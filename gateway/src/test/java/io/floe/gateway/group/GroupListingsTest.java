@@ -1,0 +1,78 @@
+package io.floe.gateway.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.api.Caller;
+import io.floe.api.group.GroupSummary;
+import io.floe.api.group.OffsetReset;
+import io.floe.gateway.GatewayFixture;
+import io.floe.gateway.MemoryLog;
+import io.floe.model.metadata.TopicNames;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class GroupListingsTest {
+  private static final Duration BUDGET = Duration.ofMinutes(1);
+
+  private final MemoryLog log = new MemoryLog();
+  private ConsumerGroups groups;
+  private GroupListings listings;
+
+  /// Group `a` is in partition 1 of the offsets topic, and `b` in partition 0.
+  @BeforeEach
+  void commit() throws InterruptedException {
+    log.register(MemoryLog.NODE, "127.0.0.1", 1);
+    log.create("t", 1, Map.of());
+    groups = ConsumerGroups.start(log, GatewayFixture.groupSettings("partitions = 2"));
+    NodeGroupAdmin admin = (NodeGroupAdmin) log.groups().admin();
+    listings = admin.listings();
+    groups.ensureTopic().join();
+    await(() -> listings.measure(BUDGET).listing().offsetsPartitions().size() == 2);
+    for (String id : List.of("a", "b")) {
+      List<OffsetReset> reset = List.of(new OffsetReset("t", null, new OffsetReset.Earliest()));
+      admin.resetOffsets(Caller.NODE, id, reset, false).toCompletableFuture().join();
+    }
+  }
+
+  @AfterEach
+  void close() {
+    groups.close();
+    log.close();
+  }
+
+  @Test
+  void leavesOutAPartitionWhoseLeadershipIsNotConfirmed() {
+    log.memory(TopicNames.GROUP_OFFSETS, 0).depose();
+
+    var listing = listings.measure(BUDGET).listing();
+
+    assertThat(listing.offsetsPartitions()).containsExactly(1);
+    assertThat(listing.groups()).extracting(GroupSummary::id).containsExactly("a");
+  }
+
+  @Test
+  void aMeasurementLosesItsGroupsWhenTheCoordinatorResigns() throws InterruptedException {
+    GroupListings.Snapshot snapshot = listings.measure(BUDGET);
+    assertThat(snapshot.listing().groups()).hasSize(2);
+
+    log.serve(false);
+    // The coordinator looks again at the next change of the metadata.
+    log.create("other", 1, Map.of());
+
+    await(() -> snapshot.listing().groups().isEmpty());
+  }
+
+  private static void await(BooleanSupplier condition) throws InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    while (!condition.getAsBoolean()) {
+      assertThat(System.nanoTime() - deadline).as("nanoseconds past the deadline").isNegative();
+      Thread.sleep(10);
+    }
+  }
+}
