@@ -1,5 +1,7 @@
 package io.floe.gateway;
 
+import io.floe.model.metadata.FeatureLevel;
+import io.floe.api.admin.ClusterChange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.Caller;
@@ -69,6 +71,33 @@ final class AdminRulesTest {
         .isInstanceOf(TrimResult.NotAllowed.class);
     assertThat(get(admin.deleteRecords(Caller.NODE, all)).get(first))
         .isInstanceOf(TrimResult.Trimmed.class);
+  }
+
+  @Test
+  void aQuorumChangeThatTimesOutIsNotARefusal() {
+    assertThat(admin.changeCluster(CLIENT, ClusterChange.ADD_VOTER, new NodeId(99), false).toCompletableFuture()).isCompletedExceptionally();
+  }
+
+  @Test
+  void validatingAnUpgradeAsksTheNodes() {
+    try (MemoryLog old = new MemoryLog(FeatureLevel.INITIAL)) {
+      int level = FeatureLevel.HIGHEST.number();
+      assertThat(get(old.admin().finalizeUpgrade(CLIENT, level, true))).isEqualTo(AdminResult.DONE);
+      old.register(new NodeId(3), "other", 9092);
+      old.down(new NodeId(3));
+      assertRefused(Reason.INVALID_REQUEST, old.admin().finalizeUpgrade(CLIENT, level, true));
+      assertThat(old.metadata().featureLevel()).isEqualTo(FeatureLevel.INITIAL);
+    }
+  }
+
+  @Test
+  void refusesToMoveASegmentThatHasRolled() {
+    TopicRecord topic = log.create("t", 1, Map.of());
+    SegmentId old = topic.partitions().get(0).last().id();
+    log.sealDamaged("t", 0, 5);
+    assertThat(get(admin.moveLeader(CLIENT, new PartitionId(topic.id(), 0), old, MemoryLog.NODE, false)))
+        .asString()
+        .contains("t-0 has rolled from segment " + old);
   }
 
   @Test

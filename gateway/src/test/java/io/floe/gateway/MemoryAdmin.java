@@ -1,5 +1,6 @@
 package io.floe.gateway;
 
+import io.floe.consensus.metadata.quorum.MembershipChanges;
 import io.floe.actors.admin.MetadataQuorum;
 import io.floe.actors.admin.NodeAdmin;
 import io.floe.actors.admin.NodeView;
@@ -112,7 +113,7 @@ public final class MemoryAdmin implements MetadataQuorum {
   public CompletionStage<List<NodeSupport>> surveyLevels() {
     return CompletableFuture.completedStage(
         log.metadata().nodes().stream()
-            .map(node -> new NodeSupport(node.id(), LevelRange.THIS_RELEASE, true))
+            .map(node -> new NodeSupport(node.id(), log.isLive(node.id()) ? LevelRange.THIS_RELEASE : null, true))
             .toList());
   }
 
@@ -124,11 +125,11 @@ public final class MemoryAdmin implements MetadataQuorum {
         .thenApply(_ -> new LevelChanges.Result.Raised());
   }
 
-  /// Node 9 can be changed, others cannot.
+  /// Node 9 can be changed, a change of node 99 times out, and others are refused.
   @Override
   public CompletionStage<ClusterReply> change(ClusterChange change, NodeId node) {
     return CompletableFuture.completedStage(
-        new ClusterReply(node.value() == 9, change + " of node " + node));
+        new ClusterReply(node.value() == 9, node.value() == 99 ? MembershipChanges.TIMED_OUT : change + " of node " + node));
   }
 
   /// The next proposals are decided when there are so many: none has seen what another changes.
