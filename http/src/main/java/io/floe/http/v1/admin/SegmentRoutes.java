@@ -181,6 +181,10 @@ final class SegmentRoutes {
     for (TopicSegments.Replica replica : segment.replicas()) {
       Held node = held.get(replica.node());
       Stored stored = node == null ? null : node.replicas().get(segment.id().value());
+      if (stored == null && node != null && segment.state() instanceof State.Open) {
+        // A replica has no file before its first record.
+        stored = new Stored(0, null);
+      }
       if (stored != null && (largest == null || stored.sizeBytes() > largest.sizeBytes())) {
         largest = stored;
       }
