@@ -1,13 +1,12 @@
 package io.floe.gateway;
 
-import io.floe.model.metadata.FeatureLevel;
-import io.floe.api.admin.ClusterChange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.AdminResult.Reason;
+import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.TopicChange;
 import io.floe.api.admin.TopicSpec;
@@ -16,6 +15,7 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
@@ -75,7 +75,11 @@ final class AdminRulesTest {
 
   @Test
   void aQuorumChangeThatTimesOutIsNotARefusal() {
-    assertThat(admin.changeCluster(CLIENT, ClusterChange.ADD_VOTER, new NodeId(99), false).toCompletableFuture()).isCompletedExceptionally();
+    assertThat(
+            admin
+                .changeCluster(CLIENT, ClusterChange.ADD_VOTER, new NodeId(99), false)
+                .toCompletableFuture())
+        .isCompletedExceptionally();
   }
 
   @Test
@@ -95,7 +99,10 @@ final class AdminRulesTest {
     TopicRecord topic = log.create("t", 1, Map.of());
     SegmentId old = topic.partitions().get(0).last().id();
     log.sealDamaged("t", 0, 5);
-    assertThat(get(admin.moveLeader(CLIENT, new PartitionId(topic.id(), 0), old, MemoryLog.NODE, false)))
+    assertThat(
+            get(
+                admin.moveLeader(
+                    CLIENT, new PartitionId(topic.id(), 0), old, MemoryLog.NODE, false)))
         .asString()
         .contains("t-0 has rolled from segment " + old);
   }

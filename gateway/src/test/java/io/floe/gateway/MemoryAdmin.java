@@ -1,6 +1,5 @@
 package io.floe.gateway;
 
-import io.floe.consensus.metadata.quorum.MembershipChanges;
 import io.floe.actors.admin.MetadataQuorum;
 import io.floe.actors.admin.NodeAdmin;
 import io.floe.actors.admin.NodeView;
@@ -13,6 +12,7 @@ import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.quorum.LevelChanges;
 import io.floe.consensus.metadata.quorum.LevelRange;
+import io.floe.consensus.metadata.quorum.MembershipChanges;
 import io.floe.consensus.metadata.quorum.NodeSupport;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.NodeStatus;
@@ -113,7 +113,10 @@ public final class MemoryAdmin implements MetadataQuorum {
   public CompletionStage<List<NodeSupport>> surveyLevels() {
     return CompletableFuture.completedStage(
         log.metadata().nodes().stream()
-            .map(node -> new NodeSupport(node.id(), log.isLive(node.id()) ? LevelRange.THIS_RELEASE : null, true))
+            .map(
+                node ->
+                    new NodeSupport(
+                        node.id(), log.isLive(node.id()) ? LevelRange.THIS_RELEASE : null, true))
             .toList());
   }
 
@@ -129,7 +132,9 @@ public final class MemoryAdmin implements MetadataQuorum {
   @Override
   public CompletionStage<ClusterReply> change(ClusterChange change, NodeId node) {
     return CompletableFuture.completedStage(
-        new ClusterReply(node.value() == 9, node.value() == 99 ? MembershipChanges.TIMED_OUT : change + " of node " + node));
+        new ClusterReply(
+            node.value() == 9,
+            node.value() == 99 ? MembershipChanges.TIMED_OUT : change + " of node " + node));
   }
 
   /// The next proposals are decided when there are so many: none has seen what another changes.

@@ -44,6 +44,11 @@ class ClusterRoutesTest {
     assertThat(detail(api.send(409, "POST", "/v1/features/finalize?dryRun=true", "{'level': 1}")))
         .contains("cannot be lowered");
     String partition = "/v1/topics/cluster-routes/partitions/0";
+    assertThat(
+            detail(
+                api.send(
+                    409, "POST", partition + "/force-seal?dryRun=true", "{'segment': 999999999}")))
+        .endsWith(", not 999999999");
     assertThat(detail(api.send(409, "POST", partition + "/force-seal?dryRun=true")))
         .contains("nothing has to be given up");
     assertThat(

@@ -124,8 +124,9 @@ class TopicRoutesTest {
   @Test
   void movesALeaderThroughAnyNodeAndListsTheSegments() {
     api.send(201, "POST", "/v1/topics", "{'name': 'routes-move', 'assignment': [[2, 3]]}");
-    Eventually.holds(() -> assertThat(api.lastSegment("routes-move", 0).get("sizeBytes")).hasToString("0"));
-api.produce("routes-move", 0, System.currentTimeMillis() - 1);
+    Eventually.holds(
+        () -> assertThat(api.lastSegment("routes-move", 0).get("sizeBytes")).hasToString("0"));
+    api.produce("routes-move", 0, System.currentTimeMillis() - 1);
     long timestamp = System.currentTimeMillis();
     api.produce("routes-move", 0, timestamp);
     Eventually.holds(
