@@ -262,9 +262,9 @@ public final class Doctor {
             Finding.Kind.NOT_READABLE,
             id,
             down,
-            "no live node holds a sealed segment; it is on nodes " + down + ", which are down",
-            "start one of the nodes "
-                + down
+            "no live node holds a sealed segment; it is on " + named(down, "and"),
+            "start "
+                + named(down, "or")
                 + "; if none will ever return, 'floe cluster force-seal --lost-node ID' shows what would be lost");
       }
     } else if (good < topic.copies(metadata.takerCount())) {
@@ -289,12 +289,28 @@ public final class Doctor {
         down,
         which
             + " segments have fewer live replicas than the replication factor"
-            + (down.isEmpty() ? "" : "; nodes " + down + " are down"),
+            + (down.isEmpty()
+                ? ""
+                : "; " + named(down, "and") + (down.size() == 1 ? " is down" : " are down")),
         down.isEmpty()
             ? "wait: segments are re-replicated as soon as a node can take them; add a node if there are too few"
-            : "start the nodes "
-                + down
-                + "; if they stay down, their segments are re-replicated to other nodes");
+            : "start "
+                + named(down, "and")
+                + "; the segments of a node that stays down are re-replicated to other nodes");
+  }
+
+  /// Such as `node 3`, or `nodes 1, 2 and 3`, or `node 1 or 2`.
+  private static String named(Collection<NodeId> nodes, String conjunction) {
+    List<String> ids = nodes.stream().map(NodeId::toString).toList();
+    if (ids.size() <= 1) {
+      return ids.isEmpty() ? "another node" : "node " + ids.getFirst();
+    }
+    return (conjunction.equals("or") ? "node " : "nodes ")
+        + String.join(", ", ids.subList(0, ids.size() - 1))
+        + " "
+        + conjunction
+        + " "
+        + ids.getLast();
   }
 
   private void oneRack(TopicRecord topic, PartitionId id, Collection<ReplicaId> replicas) {
@@ -372,14 +388,13 @@ public final class Doctor {
           down,
           "the open segment needs "
               + (recoveryQuorum - good)
-              + " of its nodes "
-              + down
-              + ", which are down, to establish which records were acknowledged",
+              + " of its replicas that are down, on "
+              + named(down, "and")
+              + ", to establish which records were acknowledged",
           "start "
-              + (recoveryQuorum - good)
-              + " of the nodes "
-              + down
-              + " with their data directories; do not wipe them. If they will never return: 'floe cluster force-seal TOPIC PARTITION', or with --lost-node, shows what would be lost");
+              + (recoveryQuorum - good < down.size() ? (recoveryQuorum - good) + " of " : "")
+              + named(down, "and")
+              + ", and wipe no data directory. If that is impossible: 'floe cluster force-seal TOPIC PARTITION', or with --lost-node, shows what would be lost");
     } else {
       List<NodeId> others = new ArrayList<>();
       for (NodeRecord node : metadata.nodes()) {
@@ -395,8 +410,8 @@ public final class Doctor {
           "fewer than "
               + ackQuorum
               + " nodes are live, which is how many must hold a record before it is acknowledged",
-          "start one of the nodes "
-              + others
+          "start "
+              + named(others, "or")
               + ". Nothing is lost; if a node will never return, 'floe cluster drain' stops counting it");
     }
   }
@@ -458,8 +473,8 @@ public final class Doctor {
               + open.ackQuorum()
               + " of "
               + open.replicas().size()
-              + " replicas: those on nodes "
-              + late
+              + " replicas: those on "
+              + named(late, "and")
               + " are lagging",
           "check the disks and the network of these nodes. Acknowledged records are safe; writes continue when the replicas have caught up");
       return;

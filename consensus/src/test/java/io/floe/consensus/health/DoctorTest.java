@@ -71,8 +71,7 @@ class DoctorTest {
         .containsExactly(
             Finding.Kind.FAILING_OVER, Finding.Kind.NODE_DOWN, Finding.Kind.UNDER_REPLICATED);
     assertThat(only(diagnosis, Finding.Kind.FAILING_OVER).partitions()).hasSize(2);
-    assertThat(only(diagnosis, Finding.Kind.UNDER_REPLICATED).what())
-        .contains("nodes [0] are down");
+    assertThat(only(diagnosis, Finding.Kind.UNDER_REPLICATED).what()).contains("node 0 is down");
     assertThat(diagnosis.isHealthy()).isFalse();
     assertThat(diagnosis.safeToStop()).isEmpty();
   }
@@ -86,8 +85,10 @@ class DoctorTest {
     Finding finding = only(examine(cluster), Finding.Kind.NOT_WRITABLE);
     assertThat(finding.severity()).isEqualTo(Finding.Severity.ERROR);
     assertThat(finding.nodes()).containsExactly(node(1), node(2));
-    assertThat(finding.what()).contains("needs 1 of its nodes [1, 2]");
-    assertThat(finding.advice()).contains("start 1 of the nodes").contains("do not wipe");
+    assertThat(finding.what()).contains("needs 1 of its replicas that are down, on nodes 1 and 2,");
+    assertThat(finding.advice())
+        .contains("start 1 of nodes 1 and 2")
+        .contains("wipe no data directory");
     assertThat(examine(cluster).findings().getFirst().kind())
         .as("worst first")
         .isEqualTo(Finding.Kind.NOT_WRITABLE);
@@ -100,7 +101,7 @@ class DoctorTest {
     cluster.stop(0);
     Finding finding = only(examine(cluster), Finding.Kind.NOT_WRITABLE);
     assertThat(finding.what()).contains("fewer than 2 nodes are live");
-    assertThat(finding.advice()).contains("Nothing is lost").contains("[0]");
+    assertThat(finding.advice()).contains("Nothing is lost").contains("start node 0.");
   }
 
   @Test
@@ -122,7 +123,7 @@ class DoctorTest {
     int holder = cluster.writerOf(P);
     cluster.stop(holder);
     Finding finding = only(examine(cluster), Finding.Kind.NOT_READABLE);
-    assertThat(finding.advice()).contains("start one of the nodes [" + holder + "]");
+    assertThat(finding.advice()).contains("start node " + holder + ";");
     cluster.register(holder, 900, 1, null);
     assertThat(only(examine(cluster), Finding.Kind.DATA_LOST).severity())
         .isEqualTo(Finding.Severity.ERROR);
