@@ -117,6 +117,8 @@ public final class Floe implements Runnable {
   }
 
   public static CommandLine commandLine() {
+    // Picocli's warning about an unbalanced quote repeats the argument, which may be a secret.
+    CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF);
     CommandLine line = new CommandLine(new Floe());
     ScriptCommands.hideInArchive(line);
     line.registerConverter(HostPort.class, Floe::hostPort);
