@@ -55,6 +55,8 @@ import picocli.CommandLine.Option;
       "",
       "Everything happens in a temporary directory on free ports of this machine and",
       "is removed afterwards. Exit code 0: nothing lost, duplicated or out of order.",
+      "--keep prints the id of a process; killing it, or deleting the directory,",
+      "stops the cluster.",
     })
 public final class DemoCommand implements Callable<Integer> {
   @Mixin HelpOption help = new HelpOption();
@@ -90,9 +92,13 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--keep",
       description =
-          "After the check, keep the cluster running with traffic until Ctrl-C, and print the"
+          "Keep the files, leave the cluster running in the background with traffic, and print the"
               + " console's address. With --json, the same as --keep-files.")
   boolean isKept;
+
+  /// This is the process that `--keep` leaves running.
+  @Option(names = "--background", hidden = true)
+  boolean isBackground;
 
   @Option(
       names = "--keep-files",
@@ -104,11 +110,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   private final Terminal terminal = Terminal.standardError();
 
-  /// Set while the cluster runs for `--keep`, which Ctrl-C ends as planned.
   private volatile boolean isServing;
-
-  private volatile boolean hasFailed;
-  private volatile boolean isCleaningUp;
 
   @Override
   public Integer call() throws InterruptedException, IOException {
@@ -126,19 +128,23 @@ public final class DemoCommand implements Callable<Integer> {
               + DemoRecord.BYTES_MIN
               + " and 500000");
     }
+    if (isKept && !isJson && !isBackground) {
+      return BackgroundDemo.run(
+          List.of(
+              "--background",
+              "--seconds=" + seconds,
+              "--partitions=" + partitions,
+              "--record-bytes=" + recordBytes));
+    }
     Path directory = TemporaryDirectories.create("floe-demo-");
     // Ctrl-C runs this too: no node and no gigabyte stays behind.
     DemoCluster cluster = new DemoCluster(Launcher.find(), directory);
     Thread cleanUp = new Thread(() -> cleanUp(cluster, directory), "floe-demo-clean-up");
     Runtime.getRuntime().addShutdownHook(cleanUp);
-    int code = ExitCodes.FAILURE;
     try {
-      code = run(directory, cluster);
-      return code;
+      return run(directory, cluster);
     } catch (NodeProcessException e) {
       throw new CommandFailure(String.valueOf(e.getMessage()), e);
-    } finally {
-      hasFailed = code != ExitCodes.OK && !isCleaningUp;
     }
   }
 
@@ -231,8 +237,7 @@ public final class DemoCommand implements Callable<Integer> {
             verdict.read(),
             readSeconds,
             verdict.read() * (double) recordBytes / 1e6 / readSeconds));
-    boolean keepsRunning = isKept && !isJson;
-    List<String> bad = keepsRunning ? List.of() : cluster.stop(STOP_LIMIT);
+    List<String> bad = isBackground ? List.of() : cluster.stop(STOP_LIMIT);
     boolean isGood =
         verdict.isClean() && damaged == 0 && bad.isEmpty() && verdict.acknowledged() > 0;
     verdict.details().forEach(detail -> say("   " + detail));
@@ -241,8 +246,8 @@ public final class DemoCommand implements Callable<Integer> {
     }
     bad.forEach(ended -> say("   " + ended));
     report(verdict, damaged, failOver, isGood);
-    if (keepsRunning && isGood) {
-      keepRunning(cluster, killed);
+    if (isBackground && isGood) {
+      keepRunning(cluster, killed, directory);
     } else if (!isJson) {
       say("");
       String floe = Launcher.isArchive() ? "floe" : "./floe";
@@ -258,13 +263,10 @@ public final class DemoCommand implements Callable<Integer> {
     return isGood ? ExitCodes.OK : ExitCodes.FAILURE;
   }
 
-  /// Returns only when the process is ending.
-  private void keepRunning(DemoCluster cluster, int killed) throws InterruptedException {
+  /// Returns when all nodes have ended or their directory is deleted.
+  private void keepRunning(DemoCluster cluster, int killed, Path directory)
+      throws InterruptedException {
     say("5. Node " + killed + " starts again, and the cluster keeps running with light traffic.");
-    try (ClusterConnection remote = ClusterConnection.connect(cluster.bootstrap())) {
-      // It may hold gigabytes, which the node would copy first.
-      remote.topics().delete(TOPIC);
-    }
     cluster.restart(killed, READY_LIMIT);
     // Stays open for as long as the process.
     DemoTraffic.start(ClusterConnection.connect(cluster.bootstrap()), COPIES);
@@ -278,23 +280,24 @@ public final class DemoCommand implements Callable<Integer> {
                   Objects.toString(node.http(), "off")));
     }
     say("   The group billing keeps up, analytics lags, and audit has stopped.");
-    say("   Kill a node to see what the console shows. Ctrl-C ends the demo.");
+    say("   Kill a node to see what the console shows.");
+    say("   To stop the cluster: kill " + ProcessHandle.current().pid());
+    say("   Kept: " + directory);
     isServing = true;
+    // The lowest port is the default one, if a node has it.
+    HostPort console =
+        cluster.ready().stream()
+            .map(ReadyLine::http)
+            .filter(Objects::nonNull)
+            .map(HostPort::parse)
+            .min(Comparator.comparingInt(HostPort::port))
+            .orElseThrow(() -> new CommandFailure("there is no console: floe.http.listen is off"));
     try (StandardOutput out = StandardOutput.open()) {
-      // The lowest port is the default one, if a node has it.
-      cluster.ready().stream()
-          .map(ReadyLine::http)
-          .filter(Objects::nonNull)
-          .map(HostPort::parse)
-          .min(Comparator.comparingInt(HostPort::port))
-          .ifPresent(address -> out.line("Console: http://" + address + "/"));
+      out.line(BackgroundDemo.CONSOLE_LINE + "http://" + console + "/");
     }
-    while (cluster.isAnyAlive()) {
+    BackgroundDemo.detach();
+    while (cluster.isAnyAlive() && Files.exists(directory)) {
       Thread.sleep(Duration.ofSeconds(1));
-    }
-    if (!isCleaningUp) {
-      isServing = false;
-      throw new CommandFailure("all nodes have ended");
     }
   }
 
@@ -401,19 +404,14 @@ public final class DemoCommand implements Callable<Integer> {
   }
 
   private void cleanUp(DemoCluster cluster, Path directory) {
-    isCleaningUp = true;
     if (isServing) {
       stopQuietly(cluster);
     }
     cluster.close();
-    if (keepsFiles || (isKept && (isJson || hasFailed))) {
+    if (keepsFiles || isKept || isBackground) {
       terminal.say("   Kept: " + directory);
     } else {
       delete(directory);
-    }
-    if (isServing) {
-      // The JVM would give a signal's exit code.
-      Runtime.getRuntime().halt(ExitCodes.OK);
     }
   }
 
