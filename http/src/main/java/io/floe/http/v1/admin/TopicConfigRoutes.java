@@ -7,7 +7,6 @@ import io.floe.http.rest.Call;
 import io.floe.http.rest.JsonBody;
 import io.floe.http.rest.Route;
 import io.floe.model.metadata.TopicConfig;
-import io.floe.model.metadata.TopicConfigNames;
 import io.floe.model.metadata.TopicConfigNotes;
 import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.metadata.TopicRecord;
@@ -90,20 +89,13 @@ final class TopicConfigRoutes {
   private static List<ConfigUpdate> updates(JsonBody configs) {
     List<ConfigUpdate> updates = new ArrayList<>();
     if (configs.isPresent()) {
-      configs.entries().forEach((name, value) -> updates.add(update(name, value)));
+      configs
+          .entries()
+          .forEach(
+              (name, value) ->
+                  updates.add(new ConfigUpdate(name, value.isPresent() ? value.string() : null)));
     }
     return updates;
-  }
-
-  private static ConfigUpdate update(String name, JsonBody value) {
-    if (value.isPresent()) {
-      return new ConfigUpdate(name, value.string());
-    }
-    // The node would report success, as Kafka does, and the setting that was meant would stay.
-    if (TopicConfigRules.highest().named(name) == null) {
-      throw value.invalid("is not a topic setting" + TopicConfigNames.suggestion(name));
-    }
-    return new ConfigUpdate(name, null);
   }
 
   private static String describe(TopicChange change) {
