@@ -23,6 +23,13 @@ choose_aot_cache() {
   fi
 }
 
+# Scrapes the node on port $1 of loopback, so that the cache holds the classes of a scrape.
+request_metrics() (
+  exec 3<>"/dev/tcp/127.0.0.1/$1" || exit
+  printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3
+  while read -r -t 10 _ <&3; do :; done
+)
+
 # Creates the JVM's startup caches by running a node in an empty directory, and a client of it.
 # A cache halves the CPU time of a start. If this fails, there is no cache and no error.
 make_aot_cache() {
@@ -50,6 +57,9 @@ make_aot_cache() {
     sleep 0.1
   done
   ready=$(cat -- "$directory/out")
+  if [[ $ready =~ \"http\":\"127.0.0.1:([0-9]+)\" ]]; then
+    request_metrics "${BASH_REMATCH[1]}" >/dev/null 2>&1 || true
+  fi
   if [[ $ready =~ \"kafka\":\"([^\"]+)\" ]]; then
     if "$FOUND_JDK/bin/java" "@$CHECKOUT/config/jvm.options" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
       "-XX:AOTCacheOutput=$client.new" "-Xlog:aot*=off" "-Xlog:cds*=off" -cp "$(packaged_class_path)" \
