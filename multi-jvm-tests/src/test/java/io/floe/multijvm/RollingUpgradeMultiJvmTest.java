@@ -126,6 +126,17 @@ final class RollingUpgradeMultiJvmTest {
     floe(cluster, "topic", "create", "plain").ok();
     assertThat(floe(cluster, "cluster", "upgrade", "status", "--json").ok().out())
         .contains("\"level\":1,\"targetLevel\":2,\"canFinalize\":false");
+
+    // The old node refuses forwarded requests, which must harm neither node.
+    String http = cluster.node(1).awaitReady(READY_LIMIT).http();
+    HttpProbe.await(http + "/readyz", 200);
+    for (String list : List.of("nodes", "statistics", "groups", "topics/plain/partitions")) {
+      HttpProbe.Reply reply = HttpProbe.get(http + "/v1/" + list);
+      assertThat(reply.status()).as(reply.body()).isEqualTo(200);
+    }
+    HttpProbe.Reply forwarded = HttpProbe.get(http + "/v1/nodes/2/process");
+    assertThat(forwarded.status()).isEqualTo(503);
+    assertThat(forwarded.body()).contains("node 2", "has no admin API");
     assertThat(cluster.deaths()).isNull();
   }
 
