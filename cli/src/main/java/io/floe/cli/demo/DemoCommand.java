@@ -96,8 +96,10 @@ public final class DemoCommand implements Callable<Integer> {
               + " console's address. With --json, the same as --keep-files.")
   boolean isKept;
 
-  /// This is the process that `--keep` leaves running.
-  @Option(names = "--background", hidden = true)
+  @Option(
+      names = "--background",
+      hidden = true,
+      description = "Be the process that --keep leaves running.")
   boolean isBackground;
 
   @Option(
