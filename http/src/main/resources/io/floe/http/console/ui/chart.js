@@ -53,7 +53,7 @@ export function chart({ title, labels, format, idleMax, isBinary }, signal) {
   const plot = new uPlot({
     width: 300,
     height: HEIGHT,
-    padding: [8, 16, 0, 0],
+    padding: [8, 28, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false } },
     hooks: { setCursor: [showValues], setData: [showValues] },
