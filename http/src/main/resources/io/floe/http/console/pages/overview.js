@@ -63,7 +63,7 @@ function keyFigures({ nodes, liveNodes, metadataLeader, topics, partitions, segm
     },
     { label: 'Topics', value: h('a', { href: href(['topics']) }, count(topics)), note: 'Including internal ones' },
     { label: 'Partitions', value: count(partitions), note: plural(segments, 'segment') },
-    { label: 'Free disk', value: bytes(total('diskFreeBytes')), note: `of ${bytes(total('diskSizeBytes'))}` },
+    { label: 'Free disk', value: bytes(total('diskFreeBytes')), note: total('diskSizeBytes') && `of ${bytes(total('diskSizeBytes'))}` },
     { label: 'Connections', value: count(total('connections')), note: 'From clients' },
   ]);
 }

@@ -37,7 +37,7 @@ export function mountShell() {
       h('div', { class: 'sidebar-footer' },
         clusterState(),
         whenLoaded(cluster, ({ node, version }) => h('p', { class: 'about' },
-          `Connected to node ${node}`, h('br'), `Floe ${version} · `, h('a', { href: 'v1/openapi.yaml' }, 'API'))),
+          `Served by node ${node}`, h('br'), `Floe ${version} · `, h('a', { href: 'v1/openapi.yaml' }, 'API'))),
         themeSwitch()))),
     h('div', { class: 'workspace' }, connectionBanner(), main),
     toasts);
