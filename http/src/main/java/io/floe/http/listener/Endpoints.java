@@ -2,7 +2,6 @@ package io.floe.http.listener;
 
 import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
-import io.floe.http.rest.Problem;
 
 /// What a [Listener] serves. A method may throw a [Problem].
 public interface Endpoints {
