@@ -29,7 +29,7 @@ final class DeployedArtifactsTest {
 
   private static final List<String> SHIPPED =
       List.of(
-          ("actors admin-client api cli client consensus embedded gateway journal model server"
+          ("actors admin-client api cli client consensus embedded gateway http journal model server"
                   + " storage storage-io streams transport")
               .split(" ", -1));
 
