@@ -43,7 +43,7 @@ STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=5s --timeout=5s --start-period=60s --retries=3 \
   CMD ["bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/$FLOE_HEALTH_PORT \
     && printf 'GET /readyz HTTP/1.0\\r\\n\\r\\n' >&3 \
-    && read -r _ status _ <&3 && tail -n 1 <&3 && [[ $status == 200 ]]"]
+    && mapfile -t lines <&3 && printf %s \"${lines[-1]}\" && [[ ${lines[0]} == *' 200 '* ]]"]
 ENTRYPOINT ["floe"]
 CMD ["start", "--kafka", "0.0.0.0:9092", "--native", "0.0.0.0:9093", \
   "--http", "0.0.0.0:9640", "--data", "127.0.0.1:25521"]

@@ -145,7 +145,7 @@ final class ArchiveMultiJvmTest {
 
   @Test
   void completesCommandsAndOptions() throws Exception {
-    assertThat(complete("floe d")).containsExactlyInAnyOrder("demo", "doctor");
+    assertThat(complete("floe d")).containsExactlyInAnyOrder("debug", "demo", "doctor");
     assertThat(complete("floe topic create --part")).containsExactly("--partitions");
     assertThat(complete("floe start --conf")).containsExactly("--config");
   }
