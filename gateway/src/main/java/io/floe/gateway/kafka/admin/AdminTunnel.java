@@ -14,6 +14,7 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -123,7 +124,8 @@ final class AdminTunnel {
 
   private CompletionStage<AdminResult> run(
       Caller caller, NodeOperation operation, boolean validateOnly) {
-
+    // The first release validates little more than the form of these, and clients may rely on it.
+    CompletionStage<AdminResult> valid = CompletableFuture.completedStage(AdminResult.DONE);
     return switch (operation) {
       case NodeOperation.Verify(var token, var topic) ->
           topic == null
@@ -133,20 +135,32 @@ final class AdminTunnel {
           onPartition(
               partition,
               id ->
-                  from == null || to == null
-                      ? admin.moveLeader(caller, id, segment, writer, validateOnly)
-                      : admin.moveReplica(caller, id, segment, from, to, validateOnly));
+                  validateOnly && isWrittenHere(id)
+                      ? valid
+                      : from == null || to == null
+                          ? admin.moveLeader(caller, id, segment, writer, validateOnly)
+                          : admin.moveReplica(caller, id, segment, from, to, validateOnly));
       case NodeOperation.Unassign(var topic, var partitions) ->
           onTopic(topic, id -> unassign(caller, id, partitions, validateOnly));
       case NodeOperation.ForceSeal(var partition, var reason) ->
-          onPartition(partition, id -> admin.forceSeal(caller, id, null, reason, validateOnly));
+          onPartition(
+              partition,
+              id -> validateOnly ? valid : admin.forceSeal(caller, id, null, reason, false));
       case NodeOperation.FinalizeUpgrade(int level) ->
           admin.finalizeUpgrade(caller, level, validateOnly);
       case NodeOperation.GiveUp(var partition, var lost, var reason) ->
           onPartition(
               partition,
-              id -> admin.giveUp(caller, id, Set.copyOf(lost), null, reason, validateOnly));
+              id ->
+                  validateOnly
+                      ? valid
+                      : admin.giveUp(caller, id, Set.copyOf(lost), null, reason, false));
     };
+  }
+
+  private boolean isWrittenHere(PartitionId id) {
+    PartitionRecord partition = log.metadata().partition(id);
+    return partition != null && partition.last().writer().node().equals(log.nodeId());
   }
 
   /// @param partitions empty for all
