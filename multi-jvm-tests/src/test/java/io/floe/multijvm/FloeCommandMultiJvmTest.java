@@ -133,6 +133,7 @@ final class FloeCommandMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void saysHowManyRecordsWereAcknowledgedWhenInterrupted() throws Exception {
     floe("", "topic", "create", "t").ok();
     String node = " t -b " + NODE.bootstrap();

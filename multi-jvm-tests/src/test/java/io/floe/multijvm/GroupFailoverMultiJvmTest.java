@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three nodes, groups that commit all the time, and a SIGKILL for the node that coordinates them:
 /// what was committed is never forgotten, and what is committed never goes back.
 @Timeout(300)
+@Tag("full")
 final class GroupFailoverMultiJvmTest {
   private static final String TOPIC = "t";
   private static final int GROUPS = 12;
@@ -233,7 +234,6 @@ final class GroupFailoverMultiJvmTest {
   }
 
   @Test
-  @Tag("full")
   void aGroupReadsEverythingAlthoughItsCoordinatorIsKilled() throws Exception {
     try (KafkaProducer<byte[], byte[]> producer =
         new KafkaProducer<>(

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's own command line tools, each in a process of its own, as its users run them.
+@Tag("full")
 final class KafkaToolsMultiJvmTest {
   private static final String TOOLS = "org.apache.kafka.tools.";
 
@@ -48,7 +49,6 @@ final class KafkaToolsMultiJvmTest {
   }
 
   @Test
-  @Tag("full")
   void configCommandSetsAndShowsATopicsConfig() throws Exception {
     tool("", TOOLS + "TopicCommand", "--create", "--topic", "t").ok();
     String configs = "kafka.admin.ConfigCommand";
@@ -88,7 +88,6 @@ final class KafkaToolsMultiJvmTest {
   }
 
   @Test
-  @Tag("full")
   void consoleConsumerReadsWhatTheConsoleProducerWrote() throws Exception {
     tool("", TOOLS + "TopicCommand", "--create", "--topic", "t").ok();
     List<String> lines = IntStream.range(0, 1000).mapToObj(i -> "k" + i + ":v" + i).toList();
@@ -131,7 +130,6 @@ final class KafkaToolsMultiJvmTest {
   }
 
   @Test
-  @Tag("full")
   void consumerGroupCommandListsDescribesResetsAndDeletes() throws Exception {
     tool("", TOOLS + "TopicCommand", "--create", "--topic", "t").ok();
     tool("a\nb\nc\n", TOOLS + "ConsoleProducer", "--topic", "t").ok();
@@ -173,7 +171,6 @@ final class KafkaToolsMultiJvmTest {
 
   /// They check each other: every record once, every commit taken.
   @Test
-  @Tag("full")
   void verifiableConsumerReadsWhatTheVerifiableProducerWrote() throws Exception {
     tool("", TOOLS + "TopicCommand", "--create", "--topic", "t").ok();
     Result written =
@@ -201,7 +198,6 @@ final class KafkaToolsMultiJvmTest {
   }
 
   @Test
-  @Tag("full")
   void producerPerformanceRunsToItsEnd() throws Exception {
     tool("", TOOLS + "TopicCommand", "--create", "--topic", "t", "--partitions", "6").ok();
 

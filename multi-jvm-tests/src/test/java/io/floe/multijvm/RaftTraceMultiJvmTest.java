@@ -18,11 +18,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What the metadata members of real processes did, with elections, a kill and a restart, is a
 /// behaviour of the TLA+ specification; with a line changed it is not.
+@Tag("full")
 final class RaftTraceMultiJvmTest {
   private static final Duration CALL = Duration.ofSeconds(6);
 

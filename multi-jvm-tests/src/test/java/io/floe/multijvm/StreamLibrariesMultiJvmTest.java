@@ -54,6 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Libraries that people build on Kafka's clients, unchanged, against a node in its own process.
 @Timeout(240)
+@Tag("full")
 final class StreamLibrariesMultiJvmTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final int RECORDS = 3_000;
@@ -123,7 +124,6 @@ final class StreamLibrariesMultiJvmTest {
   }
 
   @Test
-  @Tag("full")
   void pekkoConnectorsKafkaCopiesATopicAndGoesOnWhereItCommitted() throws Exception {
     createTopics("from", "to");
     List<String> first = IntStream.range(0, RECORDS).mapToObj(i -> "a" + i).toList();

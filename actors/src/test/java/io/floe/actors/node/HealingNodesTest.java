@@ -324,6 +324,7 @@ class HealingNodesTest {
   /// Of a topic with single copies, whose beginning another node has. The node that lost them waits
   /// until then.
   @Test
+  @Tag("full")
   void whatIsLostWithADiskIsGivenUpAndTheRestGoesOn() throws Exception {
     String impatient = QUIET + "\nfloe.metadata.replace-wiped-after = 1 s";
     cluster = ThreeNodes.start(dir, impatient);

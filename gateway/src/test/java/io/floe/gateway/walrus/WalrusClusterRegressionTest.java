@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// What a Walrus cluster gets wrong, by the numbers of `docs/guides/from-walrus.md`, on three whole
 /// nodes with segments of ten entries.
 @Timeout(300)
+@Tag("full")
 class WalrusClusterRegressionTest {
   private static final int ENTRIES = 10;
   private static final Pattern SEALED = Pattern.compile("\"sealed_segments\":\\{([^}]*)}");
@@ -274,7 +275,6 @@ class WalrusClusterRegressionTest {
 
   /// A node cannot start for the third time.
   @Test
-  @Tag("full")
   void b13_everyNodeStartsAgainAndAgainWithTheSameState() throws Exception {
     register("b13");
     for (int i = 0; i < 12; i++) {
@@ -294,7 +294,6 @@ class WalrusClusterRegressionTest {
   /// Snapshots of the metadata are empty: a node that is sent one fails, and so does each start
   /// after the entries before it were dropped.
   @Test
-  @Tag("full")
   void b14_whoStartsFromASnapshotKnowsEveryTopic() throws Exception {
     int topics = 60;
     try (WalrusCluster fresh =
