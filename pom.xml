@@ -26,6 +26,7 @@
   <modules>
     <module>model</module>
     <module>api</module>
+    <module>security</module>
     <module>storage-io</module>
     <module>test-support</module>
     <module>storage</module>
@@ -80,6 +81,9 @@
     <agrona.version>2.4.1</agrona.version>
     <aeron.version>1.51.0</aeron.version>
     <jackson.version>2.20.1</jackson.version>
+    <nimbus.version>10.10</nimbus.version>
+    <scram.version>3.4</scram.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jetty.version>12.1.15</jetty.version>
     <prometheus.version>1.10.0</prometheus.version>
     <uplot.version>1.6.30</uplot.version>
@@ -169,6 +173,10 @@
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
       <dependency><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId><version>${yammer.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
+      <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-common</artifactId><version>${scram.version}</version></dependency>
+      <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-client</artifactId><version>${scram.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-coordinator-common</artifactId><version>${kafka.version}</version></dependency>
@@ -189,6 +197,7 @@
 
       <dependency><groupId>io.floe</groupId><artifactId>floe-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.floe</groupId><artifactId>floe-security</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-storage-io</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-storage</artifactId><version>${project.version}</version></dependency>

@@ -18,6 +18,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-api</artifactId></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-security</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-consensus</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-storage</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-transport</artifactId></dependency>
@@ -30,6 +31,7 @@
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_${scala.suffix}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -19,5 +19,6 @@
 
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-actors</artifactId></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

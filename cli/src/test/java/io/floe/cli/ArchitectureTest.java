@@ -33,20 +33,25 @@ final class ArchitectureTest {
       Map.ofEntries(
           entry("model", Set.of()),
           entry("api", Set.of()),
+          entry("security", Set.of("api")),
           entry("consensus", Set.of()),
           entry("transport", Set.of()),
           entry("storage-io", Set.of()),
           entry("storage", Set.of("storage-io")),
           entry("journal", Set.of("storage", "storage-io")),
           entry("embedded", Set.of("storage", "storage-io")),
-          entry("actors", Set.of("api", "consensus", "storage", "storage-io", "transport")),
-          entry("gateway", Set.of("api")),
+          entry(
+              "actors",
+              Set.of("api", "security", "consensus", "storage", "storage-io", "transport")),
+          entry("gateway", Set.of("api", "security")),
           entry("streams", Set.of("api")),
           entry("admin-client", Set.of("api")),
-          entry("http", Set.of("api")),
-          entry("server", Set.of("api", "actors")),
+          entry("http", Set.of("api", "security")),
+          entry("server", Set.of("api", "security", "actors")),
           entry("client", Set.of("api", "actors", "server", "streams")),
-          entry("cli", Set.of("api", "actors", "server", "admin-client", "http", "storage")));
+          entry(
+              "cli",
+              Set.of("api", "security", "actors", "server", "admin-client", "http", "storage")));
 
   private static final Pattern LOCATION = Pattern.compile(".*/([a-z-]+)/target/(classes/|floe-).*");
 

@@ -11,6 +11,7 @@ import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
+import io.floe.api.security.Security;
 import io.floe.client.internal.connection.AssignedPartition;
 import io.floe.client.internal.connection.InNodeLog;
 import io.floe.client.internal.connection.PartitionReader;
@@ -67,6 +68,11 @@ final class CopyReadsTest extends StreamFixture {
     @Override
     public Metrics metrics() {
       return new Metrics();
+    }
+
+    @Override
+    public Security security() {
+      return Security.TRUSTED;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
+import io.floe.api.security.Security;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
@@ -188,6 +189,11 @@ public final class InMemoryLog implements LogService, Log, AutoCloseable {
   @Override
   public Metrics metrics() {
     return metrics;
+  }
+
+  @Override
+  public Security security() {
+    return Security.TRUSTED;
   }
 
   @Override

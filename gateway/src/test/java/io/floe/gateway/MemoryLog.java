@@ -11,6 +11,7 @@ import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
+import io.floe.api.security.Security;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -340,6 +341,11 @@ public final class MemoryLog implements LogService, Log, AutoCloseable {
   @Override
   public Metrics metrics() {
     return metrics;
+  }
+
+  @Override
+  public Security security() {
+    return Security.TRUSTED;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.floe.server;
 
 import com.typesafe.config.Config;
+import io.floe.actors.log.LogService;
 import io.floe.actors.node.FloeNode;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeSettingsCheck;
@@ -8,12 +9,14 @@ import io.floe.actors.node.NodeStartException;
 import io.floe.api.spi.GatewayProvider;
 import io.floe.api.spi.ListenException;
 import io.floe.model.InvalidSettingsException;
+import io.floe.security.SecuredNode;
 import io.floe.server.listener.NativeServerSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.ServiceLoader;
+import java.util.function.UnaryOperator;
 
 /// A node with its listeners, started and stopped in the right order. This is the only place that
 /// assembles one.
@@ -21,11 +24,13 @@ import java.util.ServiceLoader;
 /// Thread-safety: any thread; [#start] and [#close] block.
 public final class Server implements AutoCloseable {
   private final FloeNode node;
+  private final SecuredNode api;
   private final Listeners listeners;
   private final ServerSettings restartSettings;
   private boolean isClosed;
 
-  private Server(FloeNode node, Listeners listeners, ServerSettings settings) {
+  private Server(FloeNode node, SecuredNode api, Listeners listeners, ServerSettings settings) {
+    this.api = api;
     this.node = node;
     this.listeners = listeners;
     this.restartSettings =
@@ -47,17 +52,24 @@ public final class Server implements AutoCloseable {
   public static Server start(ServerSettings settings) throws NodeStartException, ListenException {
     Listeners listeners = new Listeners(settings);
     FloeNode node = null;
+    SecuredNode api = null;
     boolean isStarted = false;
     try {
       node = FloeNode.start(listeners.bind());
-      serve(listeners, node);
+      api =
+          SecuredNode.start(
+              node.log(), settings.config(), settings.dataDir(), UnaryOperator.identity());
+      serve(listeners, api);
       isStarted = true;
-      return new Server(node, listeners, settings);
+      return new Server(node, api, listeners, settings);
     } finally {
       if (!isStarted) {
         listeners.close();
         if (node != null) {
           node.close();
+        }
+        if (api != null) {
+          api.close();
         }
       }
     }
@@ -76,9 +88,9 @@ public final class Server implements AutoCloseable {
     return mistakes;
   }
 
-  private static void serve(Listeners listeners, FloeNode node) throws NodeStartException {
+  private static void serve(Listeners listeners, LogService api) throws NodeStartException {
     try {
-      listeners.serve(node.log());
+      listeners.serve(api);
     } catch (IOException e) {
       throw new NodeStartException("the node did not start: " + e.getMessage(), e);
     }
@@ -86,6 +98,11 @@ public final class Server implements AutoCloseable {
 
   public FloeNode node() {
     return node;
+  }
+
+  /// The API for listeners, which checks their callers.
+  public LogService api() {
+    return api;
   }
 
   public Listeners listeners() {
@@ -103,6 +120,7 @@ public final class Server implements AutoCloseable {
     if (!isClosed) {
       isClosed = true;
       node.closeAfter(listeners::close);
+      api.close();
     }
   }
 }

@@ -14,6 +14,7 @@ import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.MetadataBackup;
 import io.floe.api.admin.PlannedMove;
 import io.floe.api.admin.Reassignment;
+import io.floe.api.admin.SecurityAdmin;
 import io.floe.api.admin.StoreUsage;
 import io.floe.api.admin.StoredReplica;
 import io.floe.api.admin.TopicChange;
@@ -103,6 +104,11 @@ public final class NodeAdmin implements Admin {
   /// that no operation leads to; front ends cannot see it.
   public CompletionStage<CommandResult> submit(MetadataCommand command) {
     return changes.submit(command);
+  }
+
+  @Override
+  public SecurityAdmin security() {
+    throw new UnsupportedOperationException("the metadata stores no users, ACLs or quotas");
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
+import io.floe.api.security.Security;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.LivenessView;
@@ -183,6 +184,11 @@ final class NodeLog implements LogService, Log {
   @Override
   public Metrics metrics() {
     return metrics;
+  }
+
+  @Override
+  public Security security() {
+    return Security.TRUSTED;
   }
 
   @Override

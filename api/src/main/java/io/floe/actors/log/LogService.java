@@ -5,6 +5,7 @@ import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
+import io.floe.api.security.Security;
 
 /// A handle to the API of a node in this process. Applications only pass it on, to `ClientLog.of`
 /// or a settings factory; its methods are internal.
@@ -25,4 +26,8 @@ public interface LogService {
   PeerRpc peers();
 
   Metrics metrics();
+
+  /// The security services of this handle. The node's own handle is [Security#TRUSTED]; listeners
+  /// get one that checks their callers.
+  Security security();
 }

@@ -25,6 +25,9 @@ public interface Admin {
   /// Stands for the high watermark in [#deleteRecords].
   long HIGH_WATERMARK = -1;
 
+  /// The operations on users, ACLs and quotas.
+  SecurityAdmin security();
+
   // Topics
 
   /// Creates a topic, and completes when the live nodes know it. Only [Caller#NODE] may create an

@@ -1,5 +1,6 @@
 package io.floe.cli.start;
 
+import io.floe.actors.log.LogService;
 import io.floe.actors.node.FloeNode;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeRejoinException;
@@ -163,6 +164,11 @@ public final class RunningNode implements AutoCloseable {
   public void close() {
     server.close();
     ended.countDown();
+  }
+
+  /// The API for listeners, which checks their callers.
+  LogService api() {
+    return server.api();
   }
 
   /// The node itself, for what is not here.

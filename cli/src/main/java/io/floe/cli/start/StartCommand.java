@@ -104,7 +104,7 @@ public final class StartCommand implements Callable<Integer> {
       RunningNode node = start(settings);
       logging.setNodeId(node.ready().nodeId());
       end.owns(node);
-      http.attach(node.node().log(), node.node()::isMember);
+      http.attach(node.api(), node.node()::isMember);
       node.awaitMembership(MEMBERSHIP_TIMEOUT);
       try (StandardOutput out = StandardOutput.open()) {
         out.line(node.ready().withHttp(Objects.toString(http.address(), null)).format());
@@ -144,7 +144,7 @@ public final class StartCommand implements Callable<Integer> {
         node.close();
         node = start(first.restartSettings());
         end.owns(node);
-        http.attach(node.node().log(), node.node()::isMember);
+        http.attach(node.api(), node.node()::isMember);
         LOG.info("the node is back");
       }
     }

@@ -12,6 +12,7 @@ import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
+import io.floe.api.security.Security;
 import io.floe.gateway.LogFaults;
 import io.floe.gateway.MemoryLog;
 import io.floe.model.NodeId;
@@ -195,6 +196,11 @@ final class WalrusNodes implements AutoCloseable {
     @Override
     public Metrics metrics() {
       return metrics;
+    }
+
+    @Override
+    public Security security() {
+      return Security.TRUSTED;
     }
 
     @Override

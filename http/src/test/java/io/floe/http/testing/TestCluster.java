@@ -110,7 +110,7 @@ public final class TestCluster implements AutoCloseable {
     try {
       Server server = Server.start(settings.withKafka(any));
       HttpServer http = HttpServer.start(HttpSettings.of(config), new FakeDiagnostics(id));
-      http.attach(server.node().log(), server.node()::isMember);
+      http.attach(server.api(), server.node()::isMember);
       nodes.put(id, new Node(server, http));
     } catch (NodeStartException | IOException e) {
       throw new IllegalStateException("node " + id + " did not start", e);

@@ -3,6 +3,7 @@ package io.floe.model.metadata;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.security.SecurityState;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -34,6 +35,7 @@ public final class MetadataState {
   /// Of consumer groups that have any.
   private final PSortedMap<String, PSortedMap<String, String>> groupConfigs;
 
+  private final SecurityState security;
   private final long nextSegmentId;
   private final int nextEpoch;
   private final long nextProducerId;
@@ -52,6 +54,7 @@ public final class MetadataState {
     topicsById = draft.topicsById;
     collisionForms = draft.collisionForms;
     groupConfigs = draft.groupConfigs;
+    security = draft.security;
     nextSegmentId = draft.nextSegmentId;
     nextEpoch = draft.nextEpoch;
     nextProducerId = draft.nextProducerId;
@@ -108,6 +111,11 @@ public final class MetadataState {
   /// Every consumer group that has configs of its own, in name order.
   public Set<String> configuredGroups() {
     return Collections.unmodifiableSet(groupConfigs.keySet());
+  }
+
+  /// Users, ACLs and quotas.
+  public SecurityState security() {
+    return security;
   }
 
   /// Every registered node, in id order.
@@ -185,6 +193,7 @@ public final class MetadataState {
     public long nextSegmentId = 1;
     public int nextEpoch = 1;
     public long nextProducerId;
+    public SecurityState security = SecurityState.EMPTY;
     private PSortedMap<String, TopicRecord> topicsByName = TreePMap.empty();
     private PSortedMap<TopicId, TopicRecord> topicsById = TreePMap.empty();
     private PSortedMap<String, String> collisionForms = TreePMap.empty();
@@ -205,6 +214,7 @@ public final class MetadataState {
       topicsById = state.topicsById;
       collisionForms = state.collisionForms;
       groupConfigs = state.groupConfigs;
+      security = state.security;
       nextSegmentId = state.nextSegmentId;
       nextEpoch = state.nextEpoch;
       nextProducerId = state.nextProducerId;

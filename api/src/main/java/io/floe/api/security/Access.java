@@ -1,0 +1,37 @@
+package io.floe.api.security;
+
+import io.floe.api.Caller;
+import io.floe.model.security.AclOperation;
+import io.floe.model.security.Resource;
+import io.floe.model.security.ResourceType;
+
+/// Decides what callers may do. The node API asks it before every operation. A listener asks too,
+/// to filter what it shows, and to deny before it looks a name up: a denial must not tell whether
+/// something exists.
+///
+/// Thread-safety: any thread; no method blocks.
+public interface Access {
+  /// Whether anything can be denied or logged. If not, a listener may skip its checks.
+  boolean isOn();
+
+  /// Decides an operation that the caller asked for. A denial is audited and counted.
+  boolean authorize(Caller caller, AclOperation operation, Resource resource);
+
+  /// Decides without a trace, for filtering a list or trying an alternative.
+  boolean allows(Caller caller, AclOperation operation, Resource resource);
+
+  /// As [#authorize], if the operation is allowed on at least one resource of a type.
+  boolean authorizeAny(Caller caller, AclOperation operation, ResourceType type);
+
+  /// As [#authorize], for what no ACL can grant.
+  ///
+  /// @param operation for the audit log, such as `force-seal`
+  boolean authorizeSuperUser(Caller caller, String operation);
+
+  /// As [#authorize]. Errors: [AccessDeniedException].
+  default void require(Caller caller, AclOperation operation, Resource resource) {
+    if (!authorize(caller, operation, resource)) {
+      throw AccessDeniedException.of(caller, operation, resource.type());
+    }
+  }
+}

@@ -1,0 +1,13 @@
+package io.floe.api.security;
+
+import io.floe.api.Caller;
+import io.floe.model.security.QuotaKind;
+
+/// The token buckets of one node, which all its listeners share.
+///
+/// Thread-safety: any thread; no method blocks.
+public interface Quotas {
+  /// Charges a caller, and returns for how many milliseconds it must now pause; 0 within its quota.
+  /// An amount of 0 only asks. [QuotaKind#CONNECTIONS] is charged to the caller's host.
+  long charge(Caller caller, QuotaKind kind, long amount);
+}

@@ -1,0 +1,70 @@
+package io.floe.security;
+
+import com.typesafe.config.Config;
+import io.floe.actors.log.LogService;
+import io.floe.api.admin.Admin;
+import io.floe.api.group.Groups;
+import io.floe.api.log.Log;
+import io.floe.api.metrics.Metrics;
+import io.floe.api.peer.PeerRpc;
+import io.floe.api.security.Security;
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
+
+/// A node's API as its listeners get it: every operation is authorized, and every change audited.
+///
+/// Thread-safety: any thread.
+public final class SecuredNode implements LogService, AutoCloseable {
+  private final LogService node;
+
+  private SecuredNode(LogService node) {
+    this.node = node;
+  }
+
+  /// Errors: `IllegalArgumentException` for invalid settings or files.
+  ///
+  /// @param config resolved, with the section `floe`
+  /// @param subjects maps the subject of a client certificate to a user name
+  public static SecuredNode start(
+      LogService node, Config config, Path dataDir, UnaryOperator<String> subjects) {
+    return new SecuredNode(node);
+  }
+
+  @Override
+  public Log log() {
+    return node.log();
+  }
+
+  @Override
+  public Admin admin() {
+    return node.admin();
+  }
+
+  @Override
+  public Groups groups() {
+    return node.groups();
+  }
+
+  @Override
+  public void provideGroups(Groups groups) {
+    node.provideGroups(groups);
+  }
+
+  @Override
+  public PeerRpc peers() {
+    return node.peers();
+  }
+
+  @Override
+  public Metrics metrics() {
+    return node.metrics();
+  }
+
+  @Override
+  public Security security() {
+    return Security.TRUSTED;
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,5 @@
+/// TLS contexts that follow their files.
+@NullMarked
+package io.floe.security.tls;
+
+import org.jspecify.annotations.NullMarked;
