@@ -7,7 +7,11 @@ import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
+import io.floe.api.security.Authenticator;
 import io.floe.api.security.Security;
+import io.floe.security.access.NodeAccess;
+import io.floe.security.audit.NodeAudit;
+import io.floe.security.settings.SecuritySettings;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 
@@ -16,9 +20,11 @@ import java.util.function.UnaryOperator;
 /// Thread-safety: any thread.
 public final class SecuredNode implements LogService, AutoCloseable {
   private final LogService node;
+  private final Security security;
 
-  private SecuredNode(LogService node) {
+  private SecuredNode(LogService node, Security security) {
     this.node = node;
+    this.security = security;
   }
 
   /// Errors: `IllegalArgumentException` for invalid settings or files.
@@ -27,7 +33,18 @@ public final class SecuredNode implements LogService, AutoCloseable {
   /// @param subjects maps the subject of a client certificate to a user name
   public static SecuredNode start(
       LogService node, Config config, Path dataDir, UnaryOperator<String> subjects) {
-    return new SecuredNode(node);
+    SecuritySettings settings = SecuritySettings.of(config);
+    NodeAudit audit = new NodeAudit(_ -> {});
+    node.metrics().register(audit);
+    NodeAccess access =
+        new NodeAccess(
+            settings.mode(),
+            settings.superUsers(),
+            () -> node.log().metadata().security().acls(),
+            audit);
+    Authenticator authenticator = Security.TRUSTED.authenticator();
+    return new SecuredNode(
+        node, new Security(authenticator, access, Security.TRUSTED.quotas(), audit));
   }
 
   @Override
@@ -62,7 +79,7 @@ public final class SecuredNode implements LogService, AutoCloseable {
 
   @Override
   public Security security() {
-    return Security.TRUSTED;
+    return security;
   }
 
   @Override

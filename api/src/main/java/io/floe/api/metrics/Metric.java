@@ -68,6 +68,15 @@ public enum Metric {
       Type.HISTOGRAM, "Time from proposing a metadata change to its result."),
   FEATURE_LEVEL(Type.GAUGE, "Feature level of the cluster."),
 
+  // Security
+  AUTHENTICATION_FAILURES_TOTAL(Type.COUNTER, "Failed logins and TLS handshakes.", "listener"),
+  AUTHORIZATION_DENIALS_TOTAL(
+      Type.COUNTER, "Checks that ACLs denied, or would deny in the mode log.", "listener"),
+  QUOTA_THROTTLE_SECONDS_TOTAL(Type.COUNTER, "Time for which clients were over their quotas."),
+  AUDIT_DROPPED_TOTAL(Type.COUNTER, "Events that are missing from the audit log."),
+  CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS(
+      Type.GAUGE, "When a certificate in use expires, in seconds since the epoch.", "name"),
+
   // Health
   DOCTOR_FINDINGS(Type.GAUGE, "Findings in this node's view of the cluster.", "kind", "severity"),
   DOCTOR_PARTITIONS(Type.GAUGE, "Partitions that findings affect.", "kind"),

@@ -17,8 +17,27 @@ public interface Access {
   /// Decides an operation that the caller asked for. A denial is audited and counted.
   boolean authorize(Caller caller, AclOperation operation, Resource resource);
 
-  /// Decides without a trace, for filtering a list or trying an alternative.
+  /// Decides without counting a denial, for filtering a list.
   boolean allows(Caller caller, AclOperation operation, Resource resource);
+
+  /// What the ACLs say, without a trace, for trying an alternative before [#authorize]. It differs
+  /// from [#allows] in the mode `log`, where it may be false, so it must never deny by itself.
+  default boolean grants(Caller caller, AclOperation operation, Resource resource) {
+    return allows(caller, operation, resource);
+  }
+
+  /// As [#authorize], for creating a topic: CREATE on the cluster or on the topic.
+  default boolean authorizeCreate(Caller caller, String topic) {
+    return grants(caller, AclOperation.CREATE, Resource.CLUSTER)
+        || authorize(caller, AclOperation.CREATE, Resource.topic(topic));
+  }
+
+  /// As [#authorize], for getting a producer id: IDEMPOTENT_WRITE on the cluster, or WRITE on any
+  /// topic.
+  default boolean authorizeProducerId(Caller caller) {
+    return grants(caller, AclOperation.IDEMPOTENT_WRITE, Resource.CLUSTER)
+        || authorizeAny(caller, AclOperation.WRITE, ResourceType.TOPIC);
+  }
 
   /// As [#authorize], if the operation is allowed on at least one resource of a type.
   boolean authorizeAny(Caller caller, AclOperation operation, ResourceType type);

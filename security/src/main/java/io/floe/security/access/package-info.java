@@ -1,0 +1,5 @@
+/// Decides what callers may do.
+@NullMarked
+package io.floe.security.access;
+
+import org.jspecify.annotations.NullMarked;
