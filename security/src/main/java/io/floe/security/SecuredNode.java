@@ -7,10 +7,10 @@ import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
-import io.floe.api.security.Authenticator;
 import io.floe.api.security.Security;
 import io.floe.security.access.NodeAccess;
 import io.floe.security.audit.NodeAudit;
+import io.floe.security.authentication.NodeAuthenticator;
 import io.floe.security.settings.SecuritySettings;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
@@ -21,10 +21,12 @@ import java.util.function.UnaryOperator;
 public final class SecuredNode implements LogService, AutoCloseable {
   private final LogService node;
   private final Security security;
+  private final NodeAuthenticator authenticator;
 
-  private SecuredNode(LogService node, Security security) {
+  private SecuredNode(LogService node, Security security, NodeAuthenticator authenticator) {
     this.node = node;
     this.security = security;
+    this.authenticator = authenticator;
   }
 
   /// Errors: `IllegalArgumentException` for invalid settings or files.
@@ -42,9 +44,10 @@ public final class SecuredNode implements LogService, AutoCloseable {
             settings.superUsers(),
             () -> node.log().metadata().security().acls(),
             audit);
-    Authenticator authenticator = Security.TRUSTED.authenticator();
+    NodeAuthenticator authenticator =
+        NodeAuthenticator.start(settings, () -> node.log().metadata().security(), subjects);
     return new SecuredNode(
-        node, new Security(authenticator, access, Security.TRUSTED.quotas(), audit));
+        node, new Security(authenticator, access, Security.TRUSTED.quotas(), audit), authenticator);
   }
 
   @Override
@@ -83,5 +86,7 @@ public final class SecuredNode implements LogService, AutoCloseable {
   }
 
   @Override
-  public void close() {}
+  public void close() {
+    authenticator.close();
+  }
 }
