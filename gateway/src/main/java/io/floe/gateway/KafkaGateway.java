@@ -1,5 +1,16 @@
 package io.floe.gateway;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.stream.Collectors;
+import java.util.Set;
+import java.util.List;
+import java.util.ArrayList;
+import io.floe.security.tls.ReloadingTls;
+import io.floe.security.settings.ListenerSecurity;
+import io.floe.gateway.network.Listener;
+import io.floe.gateway.kafka.login.LoginGate;
+import io.floe.actors.node.HostPort;
 import io.floe.actors.log.LogService;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.KafkaRequests;
@@ -19,30 +30,66 @@ import java.util.Map;
 ///
 /// Thread-safety: any thread.
 public final class KafkaGateway implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(KafkaGateway.class);
+
   private final SocketServer server;
   private final KafkaRequests requests;
+  private final List<ReloadingTls> certificates;
   private final InetSocketAddress address;
 
-  private KafkaGateway(SocketServer server, KafkaRequests requests, InetSocketAddress address) {
+  private KafkaGateway(SocketServer server, KafkaRequests requests, List<ReloadingTls> certificates, InetSocketAddress address) {
+    this.certificates = certificates;
     this.address = address;
     this.server = server;
     this.requests = requests;
   }
 
   /// Serves bound sockets, which the gateway then owns, as it does the group coordinator.
+  ///
+  /// Errors: `TlsFileException`.
   public static KafkaGateway start(
       LogService node, GatewaySettings settings, ConsumerGroups groups, ListenSocket... sockets) {
     ResponseMemory responseMemory = new ResponseMemory(settings.responseMemoryBytes());
-    Map<String, ServerSocketChannel> listeners = new LinkedHashMap<>();
-    for (ListenSocket socket : sockets) {
-      listeners.put(socket.listener().name(), socket.channel());
+    Map<Listener, ServerSocketChannel> listeners = new LinkedHashMap<>();
+    List<ReloadingTls> certificates = new ArrayList<>();
+    try {
+      for (ListenSocket socket : sockets) {
+        String name = socket.listener().name();
+        ListenerSecurity security = settings.securityOf(name);
+        ReloadingTls tls = null;
+        if (security.tls() != null) {
+          tls =
+              ReloadingTls.start(
+                  SocketServer.metricLabel(name), security.tls(), security.node().reloadInterval());
+          certificates.add(tls);
+        }
+        listeners.put(new Listener(name, security, tls, node.security()), socket.channel());
+        warnIfExposed(socket, security);
+      }
+    } catch (RuntimeException e) {
+      certificates.forEach(ReloadingTls::close);
+      throw e;
     }
-    KafkaRequests requests =
-        new KafkaRequests(node, settings, groups, responseMemory, listeners.keySet());
-    SocketServer server = new SocketServer(listeners, settings.network(), responseMemory, requests);
+    certificates.forEach(node.metrics()::register);
+    Set<String> names = listeners.keySet().stream().map(Listener::name).collect(Collectors.toSet());
+    KafkaRequests requests = new KafkaRequests(node, settings, groups, responseMemory, names);
+    SocketServer server =
+        new SocketServer(listeners, settings.network(), responseMemory, new LoginGate(requests));
     node.metrics().register(server);
     server.start();
-    return new KafkaGateway(server, requests, sockets[0].address());
+    return new KafkaGateway(server, requests, certificates, sockets[0].address());
+  }
+
+  private static void warnIfExposed(ListenSocket socket, ListenerSecurity security) {
+    boolean hasLogin = security.authentication() != ListenerSecurity.Method.NONE;
+    if (socket.address().getAddress().isLoopbackAddress() || (hasLogin && security.tls() != null)) {
+      return;
+    }
+    String lacks = hasLogin ? "TLS" : security.tls() == null ? "TLS or a login" : "a login";
+    LOG.atWarn()
+        .addKeyValue("listener", SocketServer.metricLabel(socket.listener().name()))
+        .addKeyValue("address", new HostPort(socket.listener().bind().host(), socket.address().getPort()))
+        .log("a Kafka listener accepts remote clients without " + lacks);
   }
 
   /// Where the first listener listens, with the real port.
@@ -67,5 +114,6 @@ public final class KafkaGateway implements AutoCloseable {
     requests.beginShutdown();
     server.close();
     requests.close();
+    certificates.forEach(ReloadingTls::close);
   }
 }

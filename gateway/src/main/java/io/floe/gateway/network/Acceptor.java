@@ -23,7 +23,7 @@ final class Acceptor {
   /// A refused connection is logged at most this often.
   private static final long REFUSAL_LOG_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private final String listener;
+  private final Listener listener;
   private final ServerSocketChannel listening;
   private final NetworkSettings settings;
   private final ConnectionCount counts;
@@ -32,7 +32,7 @@ final class Acceptor {
   private long nextRefusalLogNanos = System.nanoTime();
 
   Acceptor(
-      String listener,
+      Listener listener,
       ServerSocketChannel listening,
       NetworkSettings settings,
       ConnectionCount counts,
@@ -42,7 +42,7 @@ final class Acceptor {
     this.settings = settings;
     this.counts = counts;
     this.threads = threads;
-    this.acceptor = new Thread(this::accept, "floe-kafka-acceptor-" + listener);
+    this.acceptor = new Thread(this::accept, "floe-kafka-acceptor-" + listener.name());
     this.acceptor.setDaemon(true);
   }
 
@@ -78,7 +78,7 @@ final class Acceptor {
   }
 
   private boolean adopt(SocketChannel socket, NetworkThread thread) {
-    String refusal = counts.add(listener, socket.socket().getInetAddress());
+    String refusal = counts.add(listener.name(), socket.socket().getInetAddress());
     if (refusal != null) {
       logRefusal(socket, refusal);
       NetworkThread.closeQuietly(socket);
@@ -92,7 +92,7 @@ final class Acceptor {
         socket.setOption(StandardSocketOptions.SO_SNDBUF, settings.sendBufferBytes());
       }
     } catch (IOException e) {
-      counts.remove(listener, socket.socket().getInetAddress());
+      counts.remove(listener.name(), socket.socket().getInetAddress());
       NetworkThread.closeQuietly(socket);
       return false;
     }
@@ -106,7 +106,7 @@ final class Acceptor {
       nextRefusalLogNanos = now + REFUSAL_LOG_NANOS;
       LOG.atWarn()
           .addKeyValue("peer", socket.socket().getInetAddress())
-          .addKeyValue("listener", listener)
+          .addKeyValue("listener", listener.name())
           .addKeyValue("cause", refusal)
           .log("connection refused");
     }

@@ -1,5 +1,6 @@
 package io.floe.gateway.network;
 
+import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -15,19 +16,24 @@ import org.jspecify.annotations.Nullable;
 /// One client's connection: its requests in flight, in order, and the one answer being sent.
 ///
 /// Reading stops while too many requests or bytes are in flight, and goes on when answers were
-/// sent. An answer is first taken up when all answers before it are out.
+/// sent. It also stops while the client is throttled. An answer is first taken up when all answers
+/// before it are out.
 ///
-/// Thread-safety: confined to its network thread, but for [#wake] and [#releaseRequest].
+/// Thread-safety: confined to its network thread, but for [#wake], [#throttle] and
+/// [#releaseRequest].
 public final class Connection {
   /// How far a request may be behind while others wait for memory to be received at all: longer
   /// than a lost packet takes to come again.
   private static final double SHORT_TIMEOUT_SECONDS = 2;
 
+  static final String REVOKED = "its user was deleted";
+
   private static final AtomicLong OPENED = new AtomicLong();
 
   private final long number = OPENED.incrementAndGet();
   private final String id;
-  private final String listener;
+  private final Session session;
+  private final ConnectionMemory memory;
   private final InetAddress clientAddress;
   private final NetworkThread thread;
   private final Selector selector;
@@ -35,10 +41,21 @@ public final class Connection {
   private final ArrayDeque<Exchange> inFlight = new ArrayDeque<>();
   private final AtomicBoolean isWoken = new AtomicBoolean();
 
+  /// The longest pause that was asked for since the network thread last looked.
+  private final AtomicLong throttleMillis = new AtomicLong();
+
   private long inFlightBytes;
   private boolean isMuted;
   private boolean isGone;
   private boolean isDraining;
+  private boolean isClosing;
+  private boolean isThrottled;
+  private long throttleEndNanos;
+
+  /// Whether there was traffic since the last sweep.
+  private boolean isActive = true;
+
+  private long activeNanos;
 
   private @Nullable TimedSend sending;
   private Answer.@Nullable Message sendingMessage;
@@ -50,13 +67,14 @@ public final class Connection {
 
   Connection(
       String id,
-      String listener,
+      Session session,
       InetAddress clientAddress,
       NetworkThread thread,
       Selector selector,
       NetworkSettings settings) {
     this.id = id;
-    this.listener = listener;
+    this.session = session;
+    this.memory = new ConnectionMemory(session, thread.memory(), settings.requestBytesMax());
     this.clientAddress = clientAddress;
     this.thread = thread;
     this.selector = selector;
@@ -73,7 +91,19 @@ public final class Connection {
   }
 
   String listener() {
-    return listener;
+    return session.listener().name();
+  }
+
+  Session session() {
+    return session;
+  }
+
+  ConnectionMemory memory() {
+    return memory;
+  }
+
+  void markActive() {
+    isActive = true;
   }
 
   long number() {
@@ -92,7 +122,7 @@ public final class Connection {
   }
 
   void releaseRequest(ByteBuffer request) {
-    thread.memory().release(request);
+    memory.release(request);
   }
 
   boolean isIdle() {
@@ -110,7 +140,50 @@ public final class Connection {
   /// Stops reading for good; what is in flight is still answered.
   void drain() {
     isDraining = true;
-    muteOrUnmute();
+    if (session.login() == null && isIdle()) {
+      // Nothing is lost, and a channel cannot be muted during its TLS handshake.
+      thread.close(this);
+    } else {
+      muteOrUnmute();
+    }
+  }
+
+  /// Stops reading, and closes the connection when what is in flight has been answered.
+  void closeWhenAnswered() {
+    isClosing = true;
+    drain();
+  }
+
+  void runAfter(long millis, Runnable action) {
+    thread.runAt(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), this, action);
+  }
+
+  void throttle(long millis) {
+    if (millis > 0) {
+      throttleMillis.accumulateAndGet(millis, Math::max);
+      wake();
+    }
+  }
+
+  private void beginThrottle(long millis) {
+    long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    if (!isThrottled) {
+      isThrottled = true;
+      throttleEndNanos = endNanos;
+      thread.runAt(endNanos, this, this::endThrottle);
+      muteOrUnmute();
+    } else if (endNanos - throttleEndNanos > 0) {
+      throttleEndNanos = endNanos;
+    }
+  }
+
+  private void endThrottle() {
+    if (System.nanoTime() - throttleEndNanos < 0) {
+      thread.runAt(throttleEndNanos, this, this::endThrottle);
+    } else {
+      isThrottled = false;
+      muteOrUnmute();
+    }
   }
 
   private void muteOrUnmute() {
@@ -121,6 +194,7 @@ public final class Connection {
     }
     boolean isFull =
         isDraining
+            || isThrottled
             || inFlight.size() >= settings.inFlightRequestsMax()
             || inFlightBytes >= settings.inFlightBytesMax();
     if (isFull && !isMuted) {
@@ -135,9 +209,18 @@ public final class Connection {
   /// Takes up whatever can be done for the first exchanges.
   void advance() {
     isWoken.set(false);
+    if (throttleMillis.get() > 0) {
+      beginThrottle(throttleMillis.getAndSet(0));
+    }
+    if (!isGone && session.isRevoked()) {
+      thread.close(this, REVOKED);
+    }
     while (!isGone && sending == null) {
       Exchange first = inFlight.peek();
       if (first == null) {
+        if (isClosing) {
+          thread.close(this);
+        }
         return;
       }
       Runnable whenFirst = first.takeWhenFirst();
@@ -211,6 +294,7 @@ public final class Connection {
       return;
     }
     isGone = true;
+    session.close();
     sending = null;
     sendingMessage = null;
     for (Exchange exchange : inFlight) {
@@ -226,6 +310,9 @@ public final class Connection {
       if (due != null) {
         due.run();
       }
+    }
+    if (session.isRevoked()) {
+      return REVOKED;
     }
     double timeoutSeconds = settings.transferTimeout().toNanos() / 1e9;
     TimedSend answer = sending;
@@ -248,6 +335,15 @@ public final class Connection {
     return partialPace.behindSeconds(receiving.bytesRead(), nowNanos) > timeoutSeconds
         ? "sends a request too slowly"
         : null;
+  }
+
+  /// Whether the idle timeout has passed. The time of a throttle does not count.
+  boolean isTimedOut(long nowNanos) {
+    if (isActive || isThrottled) {
+      isActive = isThrottled;
+      activeNanos = nowNanos;
+    }
+    return nowNanos - activeNanos > settings.idleTimeout().toNanos();
   }
 
   private static boolean isWaitingForMemory(NetworkReceive receiving) {

@@ -1,5 +1,6 @@
 package io.floe.gateway.network;
 
+import io.floe.api.Caller;
 import io.floe.api.metrics.RequestMetrics;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -21,6 +22,7 @@ public final class Exchange {
   private final Connection connection;
   private ByteBuffer request;
   private final int requestBytes;
+  private Caller caller;
   private final AtomicInteger holders = new AtomicInteger(1);
 
   private final long receivedNanos = System.nanoTime();
@@ -40,6 +42,7 @@ public final class Exchange {
     this.connection = connection;
     this.request = request;
     this.requestBytes = request.limit();
+    this.caller = connection.session().caller();
   }
 
   /// The request behind its size field.
@@ -63,6 +66,32 @@ public final class Exchange {
 
   public InetAddress clientAddress() {
     return connection.clientAddress();
+  }
+
+  public Session session() {
+    return connection.session();
+  }
+
+  /// Who sent the request.
+  public Caller caller() {
+    return caller;
+  }
+
+  /// Adds the client id to the caller. Call it before the request goes to another thread.
+  public void identify(String clientId) {
+    caller = session().caller(clientId);
+  }
+
+  /// Stops reading the connection for this long, because the client is over a quota.
+  public void throttle(long millis) {
+    connection.throttle(millis);
+  }
+
+  /// Reads no more requests, answers after the delay, and then closes the connection. Only on the
+  /// network thread.
+  public void answerAndClose(Answer last, long delayMillis) {
+    connection.closeWhenAnswered();
+    connection.runAfter(delayMillis, () -> answer(last));
   }
 
   int requestBytes() {

@@ -1,9 +1,12 @@
 package io.floe.gateway.network;
 
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.LogContext;
+import org.apache.kafka.common.metrics.Metrics;
+import io.floe.api.security.Login;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.channels.SocketChannel;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /// One event loop with the connections that were given to it.
 ///
-/// Kafka's own selector does the reading, writing, TLS, SASL and idle expiry; this loop gives each
+/// Kafka's own selector does the reading, writing and TLS; this loop gives each
 /// received request to the handler at once, so that a connection can have several in flight, and
 /// sends the answers in order. Only this thread touches the selector.
 ///
@@ -33,7 +36,7 @@ final class NetworkThread implements Runnable {
 
   private static final long FAILURE_PAUSE_NANOS = 100_000_000;
 
-  private record Accepted(SocketChannel socket, String listener) {}
+  private record Accepted(SocketChannel socket, Listener listener) {}
 
   private final int index;
   private final Selector selector;
@@ -45,6 +48,7 @@ final class NetworkThread implements Runnable {
   private final Map<String, Connection> connections = new HashMap<>();
   private final ConcurrentLinkedQueue<Accepted> adopted = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<Connection> woken = new ConcurrentLinkedQueue<>();
+  private final Timers timers = new Timers();
   private final Thread thread;
 
   private int nextConnection;
@@ -58,14 +62,27 @@ final class NetworkThread implements Runnable {
 
   NetworkThread(
       int index,
-      Selector selector,
+      Metrics metrics,
       RequestMemory memory,
       ResponseMemory responseMemory,
       NetworkSettings settings,
       RequestHandler handler,
       ConnectionCount counts) {
     this.index = index;
-    this.selector = selector;
+    this.selector =
+        new Selector(
+            NetworkReceive.UNLIMITED,
+            Selector.NO_IDLE_TIMEOUT_MS, // It would close throttled connections.
+            Selector.NO_FAILED_AUTHENTICATION_DELAY,
+            metrics,
+            Time.SYSTEM,
+            "floe-kafka",
+            Map.of("thread", Integer.toString(index)),
+            false,
+            false,
+            new ClientChannels(connections::get),
+            memory,
+            new LogContext("[network " + index + "] "));
     this.memory = memory;
     this.responseMemory = responseMemory;
     this.settings = settings;
@@ -84,7 +101,7 @@ final class NetworkThread implements Runnable {
   }
 
   /// Takes over an accepted socket that was counted.
-  void adopt(SocketChannel socket, String listener) {
+  void adopt(SocketChannel socket, Listener listener) {
     adopted.add(new Accepted(socket, listener));
     selector.wakeup();
   }
@@ -95,6 +112,11 @@ final class NetworkThread implements Runnable {
     if (isAsleep && Thread.currentThread() != thread) {
       selector.wakeup();
     }
+  }
+
+  /// Runs an action of a connection at that time. Only on this thread.
+  void runAt(long dueNanos, Connection connection, Runnable action) {
+    timers.add(dueNanos, () -> guarded(connection, action));
   }
 
   void wakeUp() {
@@ -140,10 +162,11 @@ final class NetworkThread implements Runnable {
 
   private void turn() throws IOException {
     registerAdopted();
+    timers.runDue();
     advanceWoken();
     isAsleep = true;
     // Whoever enqueued before it saw isAsleep did not wake the selector: look once more.
-    selector.poll(woken.isEmpty() && adopted.isEmpty() ? SWEEP_MILLIS : 0);
+    selector.poll(woken.isEmpty() && adopted.isEmpty() ? timers.sleepMillis(SWEEP_MILLIS) : 0);
     isAsleep = false;
     for (NetworkReceive receive : selector.completedReceives()) {
       received(receive);
@@ -168,7 +191,7 @@ final class NetworkThread implements Runnable {
     }
     if (!isDraining) {
       isDraining = true;
-      connections.values().forEach(connection -> guarded(connection, connection::drain));
+      List.copyOf(connections.values()).forEach(connection -> guarded(connection, connection::drain));
     }
     return System.nanoTime() - shutdownDeadlineNanos >= 0
         || connections.values().stream().allMatch(Connection::isIdle);
@@ -177,19 +200,27 @@ final class NetworkThread implements Runnable {
   private void registerAdopted() {
     Accepted accepted;
     while ((accepted = adopted.poll()) != null) {
-      SocketChannel socket = accepted.socket();
-      InetAddress address = socket.socket().getInetAddress();
-      String id = ServerConnectionId.generateConnectionId(socket.socket(), index, nextConnection);
-      nextConnection = (nextConnection + 1) & Integer.MAX_VALUE;
-      try {
-        selector.register(id, socket);
-        connections.put(
-            id, new Connection(id, accepted.listener(), address, this, selector, settings));
-      } catch (IOException | RuntimeException e) {
-        LOG.atDebug().addKeyValue("peer", address).setCause(e).log("connection lost during setup");
-        counts.remove(accepted.listener(), address);
-        closeQuietly(socket);
-      }
+      register(accepted.socket(), accepted.listener());
+    }
+  }
+
+  private void register(SocketChannel socket, Listener listener) {
+    InetAddress address = socket.socket().getInetAddress();
+    Session session = Session.open(listener, address);
+    if (session == null) {
+      counts.remove(listener.name(), address);
+      closeQuietly(socket);
+      return;
+    }
+    String id = ServerConnectionId.generateConnectionId(socket.socket(), index, nextConnection);
+    nextConnection = (nextConnection + 1) & Integer.MAX_VALUE;
+    connections.put(id, new Connection(id, session, address, this, selector, settings));
+    try {
+      selector.register(id, socket);
+    } catch (IOException | RuntimeException e) {
+      LOG.atDebug().addKeyValue("peer", address).setCause(e).log("connection lost during setup");
+      forget(id);
+      closeQuietly(socket);
     }
   }
 
@@ -207,7 +238,11 @@ final class NetworkThread implements Runnable {
       return;
     }
     Exchange exchange = connection.received(receive.payload());
-    guarded(connection, () -> handler.handle(exchange));
+    if (connection.session().isRevoked()) {
+      close(connection, Connection.REVOKED);
+    } else {
+      guarded(connection, () -> handler.handle(exchange));
+    }
     exchange.letGo();
   }
 
@@ -232,7 +267,7 @@ final class NetworkThread implements Runnable {
     close(connection);
   }
 
-  private void close(Connection connection) {
+  void close(Connection connection) {
     selector.close(connection.id());
     forget(connection.id());
   }
@@ -252,19 +287,23 @@ final class NetworkThread implements Runnable {
     }
     nextSweepNanos = now + SWEEP_MILLIS * 1_000_000;
     boolean isMemoryShort = responseMemory.isShort();
-    List<Connection> late = new ArrayList<>(0);
-    List<String> reasons = new ArrayList<>(0);
-    for (Connection connection : connections.values()) {
+    for (Connection connection : List.copyOf(connections.values())) {
+      Session session = connection.session();
       KafkaChannel channel = selector.channel(connection.id());
       String reason =
           connection.sweep(now, channel == null ? null : channel.currentReceive(), isMemoryShort);
       if (reason != null) {
-        late.add(connection);
-        reasons.add(reason);
+        close(connection, reason);
+      } else if (session.isLoginOverdue(now)) {
+        session.fail(
+            null,
+            Login.NONE,
+            "no login within %d ms (floe.security.authentication.timeout)"
+                .formatted(session.listener().loginLimits().timeout().toMillis()));
+        close(connection);
+      } else if (connection.isTimedOut(now)) {
+        close(connection);
       }
-    }
-    for (int i = 0; i < late.size(); i++) {
-      close(late.get(i), reasons.get(i));
     }
   }
 
@@ -275,7 +314,7 @@ final class NetworkThread implements Runnable {
     Accepted accepted;
     while ((accepted = adopted.poll()) != null) {
       SocketChannel socket = accepted.socket();
-      counts.remove(accepted.listener(), socket.socket().getInetAddress());
+      counts.remove(accepted.listener().name(), socket.socket().getInetAddress());
       closeQuietly(socket);
     }
     selector.close();

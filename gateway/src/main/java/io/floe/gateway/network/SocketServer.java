@@ -21,9 +21,6 @@ import org.apache.kafka.common.utils.Time;
 /// The listening sockets of a node, and the network threads that serve their connections. All
 /// listeners share the threads, the connection limits and the memory.
 ///
-/// The security protocol is a parameter of Kafka's channel builder: TLS and SASL need its
-/// configuration here and nothing elsewhere.
-///
 /// Thread-safety: any thread.
 public final class SocketServer implements MetricSource, AutoCloseable {
   private final NetworkSettings settings;
@@ -37,15 +34,15 @@ public final class SocketServer implements MetricSource, AutoCloseable {
 
   /// Serves bound sockets, which it then owns.
   ///
-  /// @param listeners the sockets by the names of their listeners
+  /// @param listeners the sockets by their listeners
   public SocketServer(
-      Map<String, ServerSocketChannel> listeners,
+      Map<Listener, ServerSocketChannel> listeners,
       NetworkSettings settings,
       ResponseMemory responseMemory,
       RequestHandler handler) {
     this.settings = settings;
     this.responseMemory = responseMemory;
-    this.listenerNames = List.copyOf(listeners.keySet());
+    this.listenerNames = listeners.keySet().stream().map(Listener::name).toList();
     this.counts =
         new ConnectionCount(settings.connectionsMax(), settings.connectionsPerAddressMax());
     memory =
@@ -54,39 +51,10 @@ public final class SocketServer implements MetricSource, AutoCloseable {
     for (int i = 0; i < settings.networkThreads(); i++) {
       threads.add(
           new NetworkThread(
-              i, newSelector(i, memory), memory, responseMemory, settings, handler, counts));
+              i, metrics, memory, responseMemory, settings, handler, counts));
     }
     listeners.forEach(
-        (name, socket) -> acceptors.add(new Acceptor(name, socket, settings, counts, threads)));
-  }
-
-  private Selector newSelector(int index, RequestMemory memory) {
-    LogContext logContext = new LogContext("[network " + index + "] ");
-    ListenerName listener = ListenerName.forSecurityProtocol(SecurityProtocol.PLAINTEXT);
-    return new Selector(
-        settings.requestBytesMax(),
-        settings.idleTimeout().toMillis(),
-        Selector.NO_FAILED_AUTHENTICATION_DELAY,
-        metrics,
-        Time.SYSTEM,
-        "floe-kafka",
-        Map.of("thread", Integer.toString(index)),
-        false,
-        false,
-        ChannelBuilders.serverChannelBuilder(
-            listener,
-            false,
-            SecurityProtocol.PLAINTEXT,
-            new AbstractConfig(new ConfigDef(), Map.of(), false),
-            null,
-            null,
-            Time.SYSTEM,
-            logContext,
-            version -> {
-              throw new IllegalStateException("only SASL asks for versions before it is done");
-            }),
-        memory,
-        logContext);
+        (listener, socket) -> acceptors.add(new Acceptor(listener, socket, settings, counts, threads)));
   }
 
   public void start() {

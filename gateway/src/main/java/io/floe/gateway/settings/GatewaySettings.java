@@ -1,5 +1,9 @@
 package io.floe.gateway.settings;
 
+import java.util.Objects;
+import java.util.Map;
+import java.util.HashMap;
+import io.floe.security.settings.ListenerSecurity;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.floe.api.spi.AdvertisedAddress;
@@ -18,10 +22,12 @@ import java.util.function.Supplier;
 /// Errors: [#of] throws `IllegalArgumentException` with all mistakes together.
 ///
 /// @param listeners the default listener, then the named ones
+/// @param security of each listener, by its name
 /// @param nodeHost advertised by listeners that bind a wildcard address; empty for the machine's
 ///   name
 public record GatewaySettings(
     List<ListenerSettings> listeners,
+    Map<String, ListenerSecurity> security,
     String nodeHost,
     int readThreads,
     NetworkSettings network,
@@ -35,20 +41,27 @@ public record GatewaySettings(
     boolean isAutoCreateTopics,
     int defaultPartitions,
     int defaultReplicationFactor) {
+  private static final String SECTION = "floe.gateway";
   private static final int NETWORK_THREADS_DEFAULT_MAX = 8;
 
   /// Reads `floe.gateway` of a resolved configuration.
   public static GatewaySettings of(Config config) {
-    return new Reader(config.getConfig("floe.gateway")).read(AdvertisedAddress.nodeHost(config));
+    return new Reader(config).read(AdvertisedAddress.nodeHost(config));
+  }
+
+  public ListenerSecurity securityOf(String listener) {
+    return Objects.requireNonNull(security.get(listener), listener);
   }
 
   /// Collects the mistakes of all settings, so that they can be fixed at once.
   private static final class Reader {
+    private final Config root;
     private final Config config;
     private final List<String> mistakes = new ArrayList<>();
 
-    Reader(Config config) {
-      this.config = config;
+    Reader(Config root) {
+      this.root = root;
+      this.config = root.getConfig(SECTION);
     }
 
     GatewaySettings read(String nodeHost) {
@@ -78,9 +91,11 @@ public record GatewaySettings(
               bytes("send-buffer", 0, 1 << 30),
               bytes("receive-buffer", 0, 1 << 30),
               duration("shutdown-timeout", Duration.ZERO, Duration.ofMinutes(10)));
+      List<ListenerSettings> listeners = ListenerSettings.readAll(config, mistakes);
       GatewaySettings settings =
           new GatewaySettings(
-              ListenerSettings.readAll(config, mistakes),
+              listeners,
+              security(listeners),
               nodeHost,
               orElse(number("read-threads", 0, 1_024), () -> Math.max(4, 2 * processors)),
               network,
@@ -98,9 +113,28 @@ public record GatewaySettings(
               number("default-partitions", 1, MetadataLimits.TOPIC_PARTITIONS_MAX),
               number("default-replication-factor", 1, MetadataLimits.REPLICATION_FACTOR_MAX));
       if (!mistakes.isEmpty()) {
-        throw new InvalidSettingsException("floe.gateway", mistakes);
+        throw new InvalidSettingsException(SECTION, mistakes);
       }
       return settings;
+    }
+
+    private Map<String, ListenerSecurity> security(List<ListenerSettings> listeners) {
+      Map<String, ListenerSecurity> byName = new HashMap<>();
+      for (ListenerSettings listener : listeners) {
+        try {
+          byName.put(
+              listener.name(),
+              ListenerSecurity.of(root, listener.section(), ListenerSecurity.Protocol.KAFKA));
+        } catch (InvalidSettingsException e) {
+          for (String mistake : InvalidSettingsException.collect(() -> { throw e; })) {
+            if (!mistake.startsWith(SECTION + ".")) {
+              throw e;
+            }
+            mistakes.add(mistake.substring(SECTION.length() + 1));
+          }
+        }
+      }
+      return Map.copyOf(byName);
     }
 
     private static int defaultNetworkThreads(int processors) {

@@ -27,7 +27,7 @@ public record ListenerSettings(
   private static final String GATEWAY = "floe.gateway";
 
   private static final List<String> KEYS =
-      List.of("listen-host", "listen-port", "advertised-host", "advertised-port");
+      List.of("listen-host", "listen-port", "advertised-host", "advertised-port", "security");
 
   /// Reads the default listener, and then the named ones in the order of their keys.
   ///

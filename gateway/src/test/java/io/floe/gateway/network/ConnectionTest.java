@@ -1,5 +1,6 @@
 package io.floe.gateway.network;
 
+import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
@@ -45,14 +46,15 @@ final class ConnectionTest {
     NetworkThread thread =
         new NetworkThread(
             0,
-            selector,
+            metrics,
             memory,
             new ResponseMemory(1 << 20),
             read,
             exchange -> {},
             new ConnectionCount(1, 1));
-    return new Connection(
-        "c", "PLAINTEXT", InetAddress.getLoopbackAddress(), thread, selector, read);
+    InetAddress client = InetAddress.getLoopbackAddress();
+    Session session = Objects.requireNonNull(Session.open(NetworkThreadTest.plaintext(), client));
+    return new Connection("c", session, client, thread, selector, read);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.floe.gateway.network;
 
+import io.floe.api.security.Security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
@@ -18,13 +19,18 @@ import org.junit.jupiter.api.Timeout;
 final class NetworkThreadTest {
   private int port;
 
+  static Listener plaintext() {
+    return new Listener(
+        "PLAINTEXT", GatewayFixture.settings("").securityOf("PLAINTEXT"), null, Security.TRUSTED);
+  }
+
   private SocketServer start(RequestHandler handler) throws IOException {
     ServerSocketChannel listening =
         ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     port = listening.socket().getLocalPort();
     SocketServer server =
         new SocketServer(
-            Map.of("PLAINTEXT", listening),
+            Map.of(plaintext(), listening),
             GatewayFixture.settings("network-threads = 1").network(),
             new ResponseMemory(1 << 20),
             handler);
