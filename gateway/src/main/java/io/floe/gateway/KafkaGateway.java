@@ -1,26 +1,26 @@
 package io.floe.gateway;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.stream.Collectors;
-import java.util.Set;
-import java.util.List;
-import java.util.ArrayList;
-import io.floe.security.tls.ReloadingTls;
-import io.floe.security.settings.ListenerSecurity;
-import io.floe.gateway.network.Listener;
-import io.floe.gateway.kafka.login.LoginGate;
-import io.floe.actors.node.HostPort;
 import io.floe.actors.log.LogService;
+import io.floe.actors.node.HostPort;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.KafkaRequests;
+import io.floe.gateway.kafka.login.LoginGate;
+import io.floe.gateway.network.Listener;
 import io.floe.gateway.network.ResponseMemory;
 import io.floe.gateway.network.SocketServer;
 import io.floe.gateway.settings.GatewaySettings;
+import io.floe.security.settings.ListenerSecurity;
+import io.floe.security.tls.ReloadingTls;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The running Kafka listeners on a node's log.
 ///
@@ -37,7 +37,11 @@ public final class KafkaGateway implements AutoCloseable {
   private final List<ReloadingTls> certificates;
   private final InetSocketAddress address;
 
-  private KafkaGateway(SocketServer server, KafkaRequests requests, List<ReloadingTls> certificates, InetSocketAddress address) {
+  private KafkaGateway(
+      SocketServer server,
+      KafkaRequests requests,
+      List<ReloadingTls> certificates,
+      InetSocketAddress address) {
     this.certificates = certificates;
     this.address = address;
     this.server = server;
@@ -88,7 +92,8 @@ public final class KafkaGateway implements AutoCloseable {
     String lacks = hasLogin ? "TLS" : security.tls() == null ? "TLS or a login" : "a login";
     LOG.atWarn()
         .addKeyValue("listener", SocketServer.metricLabel(socket.listener().name()))
-        .addKeyValue("address", new HostPort(socket.listener().bind().host(), socket.address().getPort()))
+        .addKeyValue(
+            "address", new HostPort(socket.listener().bind().host(), socket.address().getPort()))
         .log("a Kafka listener accepts remote clients without " + lacks);
   }
 

@@ -24,6 +24,7 @@ import io.floe.gateway.kafka.group.GroupRequests;
 import io.floe.gateway.kafka.produce.ProduceRequests;
 import io.floe.gateway.kafka.produce.ProducerIdRequests;
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.protocol.RequestContexts;
 import io.floe.gateway.network.Answer;
 import io.floe.gateway.network.Exchange;
 import io.floe.gateway.network.RequestHandler;
@@ -45,8 +46,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.network.ClientInformation;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -97,8 +96,6 @@ import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.SyncGroupRequest;
 import org.apache.kafka.common.requests.UnregisterBrokerRequest;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /// Parses requests and gives each to the class that knows its kind.
 ///
@@ -219,7 +216,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     try {
       header = RequestHeader.parse(exchange.request());
       exchange.countAs(metrics, header.apiKey().name);
-      context = context(exchange, header);
+      context = RequestContexts.identify(exchange, header);
       if (isUnparsable(header)) {
         exchange.answer(
             new Answer.Hangup(
@@ -265,18 +262,6 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
 
   private static boolean isUnparsable(RequestHeader header) {
     return header.apiKey() != ApiKeys.API_VERSIONS && !header.isApiVersionSupported();
-  }
-
-  private static RequestContext context(Exchange exchange, RequestHeader header) {
-    return new RequestContext(
-        header,
-        exchange.connectionId(),
-        exchange.clientAddress(),
-        KafkaPrincipal.ANONYMOUS,
-        new ListenerName(exchange.listener()),
-        SecurityProtocol.PLAINTEXT,
-        ClientInformation.EMPTY,
-        false);
   }
 
   private void dispatch(Exchange exchange, RequestContext context, AbstractRequest request) {

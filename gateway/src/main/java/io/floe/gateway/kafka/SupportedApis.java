@@ -101,7 +101,15 @@ final class SupportedApis {
     } else if (!call.request().isValid()) {
       call.refuse(Errors.INVALID_REQUEST.exception("client software name or version is invalid"));
     } else {
-      call.answer(new ApiVersionsResponse(new ApiVersionsResponseData().setApiKeys(versions())));
+      ApiVersionCollection versions = versions();
+      if (call.exchange().session().listener().hasSasl()) {
+        // LoginGate takes these before they come here.
+        versions.add(
+            new ApiVersion().setApiKey(ApiKeys.SASL_HANDSHAKE.id).setMaxVersion((short) 1));
+        versions.add(
+            new ApiVersion().setApiKey(ApiKeys.SASL_AUTHENTICATE.id).setMaxVersion((short) 2));
+      }
+      call.answer(new ApiVersionsResponse(new ApiVersionsResponseData().setApiKeys(versions)));
     }
   }
 

@@ -1,8 +1,5 @@
 package io.floe.gateway.network;
 
-import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.common.utils.LogContext;
-import org.apache.kafka.common.metrics.Metrics;
 import io.floe.api.security.Login;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,20 +9,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.NetworkSend;
 import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.network.ServerConnectionId;
+import org.apache.kafka.common.utils.LogContext;
+import org.apache.kafka.common.utils.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One event loop with the connections that were given to it.
 ///
-/// Kafka's own selector does the reading, writing and TLS; this loop gives each
-/// received request to the handler at once, so that a connection can have several in flight, and
-/// sends the answers in order. Only this thread touches the selector.
+/// Kafka's own selector does the reading, writing and TLS; this loop gives each received request to
+/// the handler at once, so that a connection can have several in flight, and sends the answers in
+/// order. Only this thread touches the selector.
 ///
 /// Thread-safety: [#adopt], [#enqueue], [#wakeUp] and [#beginShutdown] from any thread.
 final class NetworkThread implements Runnable {
@@ -191,7 +191,8 @@ final class NetworkThread implements Runnable {
     }
     if (!isDraining) {
       isDraining = true;
-      List.copyOf(connections.values()).forEach(connection -> guarded(connection, connection::drain));
+      List.copyOf(connections.values())
+          .forEach(connection -> guarded(connection, connection::drain));
     }
     return System.nanoTime() - shutdownDeadlineNanos >= 0
         || connections.values().stream().allMatch(Connection::isIdle);

@@ -8,15 +8,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.network.ChannelBuilders;
-import org.apache.kafka.common.network.ListenerName;
-import org.apache.kafka.common.network.Selector;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.apache.kafka.common.utils.LogContext;
-import org.apache.kafka.common.utils.Time;
 
 /// The listening sockets of a node, and the network threads that serve their connections. All
 /// listeners share the threads, the connection limits and the memory.
@@ -49,12 +41,11 @@ public final class SocketServer implements MetricSource, AutoCloseable {
         new RequestMemory(
             settings.requestMemoryBytes(), () -> threads.forEach(NetworkThread::wakeUp));
     for (int i = 0; i < settings.networkThreads(); i++) {
-      threads.add(
-          new NetworkThread(
-              i, metrics, memory, responseMemory, settings, handler, counts));
+      threads.add(new NetworkThread(i, metrics, memory, responseMemory, settings, handler, counts));
     }
     listeners.forEach(
-        (listener, socket) -> acceptors.add(new Acceptor(listener, socket, settings, counts, threads)));
+        (listener, socket) ->
+            acceptors.add(new Acceptor(listener, socket, settings, counts, threads)));
   }
 
   public void start() {

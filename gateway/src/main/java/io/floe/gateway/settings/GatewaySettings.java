@@ -1,9 +1,5 @@
 package io.floe.gateway.settings;
 
-import java.util.Objects;
-import java.util.Map;
-import java.util.HashMap;
-import io.floe.security.settings.ListenerSecurity;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.floe.api.spi.AdvertisedAddress;
@@ -11,9 +7,13 @@ import io.floe.gateway.kafka.session.FetchSessionSettings;
 import io.floe.gateway.network.NetworkSettings;
 import io.floe.model.InvalidSettingsException;
 import io.floe.model.metadata.MetadataLimits;
+import io.floe.security.settings.ListenerSecurity;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /// The gateway's settings. Meanings, units, defaults and reasons stand in `reference.conf`, under
@@ -126,7 +126,11 @@ public record GatewaySettings(
               listener.name(),
               ListenerSecurity.of(root, listener.section(), ListenerSecurity.Protocol.KAFKA));
         } catch (InvalidSettingsException e) {
-          for (String mistake : InvalidSettingsException.collect(() -> { throw e; })) {
+          for (String mistake :
+              InvalidSettingsException.collect(
+                  () -> {
+                    throw e;
+                  })) {
             if (!mistake.startsWith(SECTION + ".")) {
               throw e;
             }

@@ -1,8 +1,8 @@
 package io.floe.gateway.network;
 
-import io.floe.api.security.Security;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.security.Security;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.kafka.RawClient;
 import java.io.IOException;

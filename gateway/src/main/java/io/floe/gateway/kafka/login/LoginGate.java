@@ -44,7 +44,9 @@ public final class LoginGate implements RequestHandler {
       hangUp(exchange);
     } else if (login != null && session.isExpired()) {
       session.fail(
-          null, login.mechanism(), "the session expired, and the client did not authenticate again");
+          null,
+          login.mechanism(),
+          "the session expired, and the client did not authenticate again");
       hangUp(exchange);
     } else {
       requests.handle(exchange);

@@ -36,7 +36,7 @@ public record Call<R extends AbstractRequest>(
 
   /// On whose behalf the request calls the node API.
   public Caller caller() {
-    return Caller.ANONYMOUS;
+    return exchange.caller();
   }
 
   /// Name of the listener that the client came through. It is told only that listener's addresses.
