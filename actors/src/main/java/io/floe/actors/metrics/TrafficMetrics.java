@@ -7,6 +7,7 @@ import io.floe.api.metrics.MetricSource;
 import io.floe.model.TopicId;
 import io.floe.model.metrics.DurationHistogram;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,13 @@ import java.util.concurrent.atomic.LongAdder;
 /// Thread-safety: any thread. The data path uses [TopicTraffic] and never takes this lock.
 public final class TrafficMetrics implements MetricSource {
   final DurationHistogram appendDurations = new DurationHistogram();
-  final EnumCounters<AppendResult.Reason> refusals = new EnumCounters<>(AppendResult.Reason.class);
+
+  /// An append that is not authorized never reaches a partition.
+  final EnumCounters<AppendResult.Reason> refusals =
+      new EnumCounters<>(
+          AppendResult.Reason.class,
+          EnumSet.complementOf(EnumSet.of(AppendResult.Reason.NOT_AUTHORIZED)));
+
   final LongAdder invalidBatches = new LongAdder();
 
   private final Map<TopicId, TopicTraffic> topics = new HashMap<>();

@@ -47,6 +47,8 @@ public sealed interface AppendResult {
     /// The disk is full: nothing was written; heals when space is back.
     NO_SPACE,
     /// The store failed and takes nothing until it was recovered by a restart.
-    STORE_FAILED
+    STORE_FAILED,
+    /// The caller may not write the topic.
+    NOT_AUTHORIZED
   }
 }

@@ -78,7 +78,7 @@ final class AppendHandler {
                 case OUT_OF_ORDER_SEQUENCE -> Reply.Refusal.OUT_OF_ORDER_SEQUENCE;
                 case PRODUCER_FENCED -> Reply.Refusal.PRODUCER_FENCED;
                 case NOT_WRITER -> Reply.Refusal.NOT_WRITER;
-                case UNKNOWN_PARTITION -> Reply.Refusal.UNKNOWN_PARTITION;
+                case UNKNOWN_PARTITION, NOT_AUTHORIZED -> Reply.Refusal.UNKNOWN_PARTITION;
                 case OVERLOADED -> Reply.Refusal.OVERLOADED;
                 case NO_SPACE -> Reply.Refusal.NO_SPACE;
                 case STORE_FAILED -> Reply.Refusal.STORE_FAILED;

@@ -29,6 +29,7 @@ public final class KafkaErrors {
       case OVERLOADED -> Errors.REQUEST_TIMED_OUT;
       // Producers retry until their delivery timeout, so the append succeeds if space comes back.
       case NO_SPACE, STORE_FAILED -> Errors.KAFKA_STORAGE_ERROR;
+      case NOT_AUTHORIZED -> Errors.TOPIC_AUTHORIZATION_FAILED;
     };
   }
 

@@ -148,7 +148,11 @@ final class LeaderAppend {
               switch (refused.reason()) {
                 case NOT_WRITER, UNKNOWN_PARTITION -> Outcome.MOVED;
                 case NO_SPACE -> Outcome.NO_SPACE;
-                case OVERLOADED, STORE_FAILED, OUT_OF_ORDER_SEQUENCE, PRODUCER_FENCED ->
+                case OVERLOADED,
+                    STORE_FAILED,
+                    OUT_OF_ORDER_SEQUENCE,
+                    PRODUCER_FENCED,
+                    NOT_AUTHORIZED ->
                     Outcome.REFUSED;
               },
               refused.message());

@@ -493,6 +493,7 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
       case OUT_OF_ORDER_SEQUENCE ->
           batch.isFirst && queue.unacked.peek() == batch ? Reason.OUT_OF_ORDER_SEQUENCE : null;
       case PRODUCER_FENCED -> Reason.PRODUCER_FENCED;
+      case NOT_AUTHORIZED -> Reason.UNKNOWN_PARTITION;
     };
   }
 
