@@ -4,11 +4,15 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -19,56 +23,150 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads PEM files. Errors: [TlsFileException].
+/// Reads PEM files. Text between the blocks is skipped, so one file may hold a key and its chain.
+///
+/// Errors: [TlsFileException], which never quotes a file's contents.
 public final class Pem {
   private static final int FILE_BYTES_MAX = 4 << 20;
-  private static final Pattern BLOCK =
-      Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
+  private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
+  private static final String CERTIFICATE = "CERTIFICATE";
+  private static final String KEY = "PRIVATE KEY";
+
+  private record Block(String label, String body) {}
 
   private Pem() {}
 
   /// The certificates of a file, in order; at least one.
   public static List<X509Certificate> certificates(Path file) {
     List<X509Certificate> found = new ArrayList<>();
-    for (byte[] der : blocks(file, "CERTIFICATE")) {
+    for (Block block : blocks(file, CERTIFICATE)) {
       try {
         found.add(
             (X509Certificate)
                 CertificateFactory.getInstance("X.509")
-                    .generateCertificate(new ByteArrayInputStream(der)));
+                    .generateCertificate(new ByteArrayInputStream(decode(file, block))));
       } catch (CertificateException e) {
-        throw new TlsFileException(file, "a certificate is malformed: " + e.getMessage());
+        throw new TlsFileException(file, "certificate " + (found.size() + 1) + " is malformed");
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 
   /// The private key of a file, which must belong to `certificate`.
   public static PrivateKey key(Path file, X509Certificate certificate) {
+    List<Block> blocks = blocks(file, KEY);
+    if (blocks.size() > 1) {
+      throw new TlsFileException(file, "has " + blocks.size() + " private keys, but must have one");
+    }
+    Block block = blocks.get(0);
+    if (!block.label().equals(KEY)) {
+      throw new TlsFileException(
+          file,
+          "the key is %s, but must be unencrypted PKCS#8; convert it with: openssl pkcs8 -topk8"
+                  .formatted(format(block))
+              + " -nocrypt -in "
+              + file
+              + " -out NEW-FILE");
+    }
+    PublicKey own = certificate.getPublicKey();
+    String signature =
+        switch (own.getAlgorithm()) {
+          case "RSA" -> "SHA256withRSA";
+          case "EC" -> "SHA256withECDSA";
+          case "EdDSA", "Ed25519", "Ed448" -> "EdDSA";
+          default ->
+              throw new TlsFileException(
+                  file,
+                  "its certificate has a key of type %s; use RSA, EC or Ed25519"
+                      .formatted(own.getAlgorithm()));
+        };
     try {
-      return KeyFactory.getInstance(certificate.getPublicKey().getAlgorithm())
-          .generatePrivate(new PKCS8EncodedKeySpec(blocks(file, "PRIVATE KEY").get(0)));
+      PrivateKey key =
+          KeyFactory.getInstance(own.getAlgorithm())
+              .generatePrivate(new PKCS8EncodedKeySpec(decode(file, block)));
+      if (isPair(key, own, signature)) {
+        return key;
+      }
     } catch (GeneralSecurityException e) {
-      throw new TlsFileException(file, "the key does not match its certificate");
+      throw mismatch(file, certificate, "; it is no valid " + own.getAlgorithm() + " key for it");
+    }
+    throw mismatch(file, certificate, "");
+  }
+
+  private static TlsFileException mismatch(Path file, X509Certificate certificate, String detail) {
+    return new TlsFileException(
+        file, "the key does not match its certificate " + TlsFailures.name(certificate) + detail);
+  }
+
+  private static String format(Block block) {
+    if (block.label().startsWith("ENCRYPTED") || block.body().contains("Proc-Type:")) {
+      return "encrypted";
+    }
+    return switch (block.label()) {
+      case "RSA " + KEY -> "in PKCS#1 format";
+      case "EC " + KEY -> "in SEC1 format";
+      default -> "in the format " + block.label();
+    };
+  }
+
+  private static boolean isPair(PrivateKey key, PublicKey own, String algorithm)
+      throws GeneralSecurityException {
+    byte[] text = KEY.getBytes(StandardCharsets.US_ASCII);
+    Signature signer = Signature.getInstance(algorithm);
+    signer.initSign(key);
+    signer.update(text);
+    Signature verifier = Signature.getInstance(algorithm);
+    verifier.initVerify(own);
+    verifier.update(text);
+    return verifier.verify(signer.sign());
+  }
+
+  /// The bytes of a file with certificates or keys.
+  public static byte[] read(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+      if (bytes.length > FILE_BYTES_MAX) {
+        throw new TlsFileException(file, "is larger than " + (FILE_BYTES_MAX >> 20) + " MiB");
+      }
+      return bytes;
+    } catch (NoSuchFileException e) {
+      throw new TlsFileException(file, "there is no such file");
+    } catch (AccessDeniedException e) {
+      throw new TlsFileException(
+          file, "the user " + System.getProperty("user.name") + " has no permission to read it");
+    } catch (IOException e) {
+      throw new TlsFileException(file, "cannot be read: " + e.getMessage());
     }
   }
 
-  private static List<byte[]> blocks(Path file, String label) {
-    List<byte[]> found = new ArrayList<>();
-    try (InputStream in = Files.newInputStream(file)) {
-      Matcher block =
-          BLOCK.matcher(new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.ISO_8859_1));
-      while (block.find()) {
-        if (block.group(1).equals(label)) {
-          found.add(Base64.getMimeDecoder().decode(block.group(2)));
-        }
+  /// The blocks whose label ends with `kind`; at least one.
+  private static List<Block> blocks(Path file, String kind) {
+    String text = new String(read(file), StandardCharsets.ISO_8859_1);
+    List<Block> found = new ArrayList<>();
+    Matcher begin = BEGIN.matcher(text);
+    int position = 0;
+    while (begin.find(position)) {
+      String label = begin.group(1);
+      position = text.indexOf("-----END " + label + "-----", begin.end());
+      if (position < 0) {
+        throw new TlsFileException(file, "is cut off: a PEM block " + label + " has no end");
       }
-    } catch (IOException | IllegalArgumentException e) {
-      throw new TlsFileException(file, "cannot be read: " + e);
+      if (label.endsWith(kind)) {
+        found.add(new Block(label, text.substring(begin.end(), position)));
+      }
     }
     if (found.isEmpty()) {
-      throw new TlsFileException(file, "has no PEM block " + label);
+      throw new TlsFileException(
+          file, "has no PEM block that begins with -----BEGIN " + kind + "-----");
     }
     return found;
+  }
+
+  private static byte[] decode(Path file, Block block) {
+    try {
+      return Base64.getDecoder().decode(block.body().replaceAll("\\s", ""));
+    } catch (IllegalArgumentException e) {
+      throw new TlsFileException(file, "a PEM block " + block.label() + " is not valid Base64");
+    }
   }
 }

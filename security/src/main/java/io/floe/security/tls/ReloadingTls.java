@@ -1,11 +1,20 @@
 package io.floe.security.tls;
 
+import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
+import io.floe.api.tls.TlsFileException;
 import io.floe.api.tls.TlsFiles;
 import io.floe.api.tls.TlsMaterial;
 import io.floe.security.settings.ListenerSecurity;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 
 /// The TLS context of a listener, which follows its files. Open connections keep the context that
@@ -14,9 +23,14 @@ import javax.net.ssl.SSLEngine;
 ///
 /// Thread-safety: any thread.
 public final class ReloadingTls implements MetricSource, AutoCloseable {
-  private final TlsMaterial current;
+  private final String label;
+  private final Reloader reloader;
+  private final List<Consumer<TlsMaterial>> listeners = new CopyOnWriteArrayList<>();
+  private volatile TlsMaterial current;
 
-  private ReloadingTls(TlsMaterial current) {
+  private ReloadingTls(String label, Reloader reloader, TlsMaterial current) {
+    this.label = label;
+    this.reloader = reloader;
     this.current = current;
   }
 
@@ -24,12 +38,36 @@ public final class ReloadingTls implements MetricSource, AutoCloseable {
   ///
   /// @param label of the listener, for the log and the metrics
   public static ReloadingTls start(String label, TlsFiles files, Duration interval) {
-    return new ReloadingTls(TlsMaterial.load(files));
+    return start(label, files, interval, TlsMaterial::load);
+  }
+
+  /// As [#start(String, TlsFiles, Duration)], with a loader that may refuse more.
+  public static ReloadingTls start(
+      String label, TlsFiles files, Duration interval, Function<TlsFiles, TlsMaterial> loader) {
+    Reloader reloader =
+        new Reloader(
+            "the TLS files of " + label,
+            Stream.of(files.certificate(), files.key(), files.authorities())
+                .filter(Objects::nonNull)
+                .toList());
+    ReloadingTls tls = new ReloadingTls(label, reloader, loader.apply(files));
+    reloader.start(interval, () -> tls.use(loader.apply(files)));
+    return tls;
+  }
+
+  private void use(TlsMaterial loaded) {
+    current = loaded;
+    listeners.forEach(listener -> listener.accept(loaded));
   }
 
   /// What a new connection must use.
   public TlsMaterial current() {
     return current;
+  }
+
+  /// Calls `listener` after each reload, on the thread that reloads.
+  public void onReload(Consumer<TlsMaterial> listener) {
+    listeners.add(listener);
   }
 
   /// An engine for a connection that this end accepted.
@@ -46,9 +84,25 @@ public final class ReloadingTls implements MetricSource, AutoCloseable {
     return engine;
   }
 
+  /// Reports the first expiry in the chain under the label, and that of the CAs under `LABEL-ca`.
   @Override
-  public void collect(MetricSink sink) {}
+  public void collect(MetricSink sink) {
+    TlsMaterial material = current;
+    report(sink, label, material.chain());
+    report(sink, label + "-ca", material.authorities());
+  }
+
+  private static void report(MetricSink sink, String name, List<X509Certificate> certificates) {
+    certificates.stream()
+        .mapToLong(certificate -> certificate.getNotAfter().toInstant().getEpochSecond())
+        .min()
+        .ifPresent(
+            seconds ->
+                sink.value(Metric.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS, (double) seconds, name));
+  }
 
   @Override
-  public void close() {}
+  public void close() {
+    reloader.close();
+  }
 }

@@ -1,0 +1,87 @@
+package io.floe.security.tls;
+
+import io.floe.api.tls.Pem;
+import io.floe.api.tls.TlsFileException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs a task when the contents of some files change. Modification times are not used, because
+/// copies and Kubernetes' symbolic links do not keep them in order.
+///
+/// A task that fails is tried again at each check, since a certificate can become valid with time.
+/// Its failure is logged once.
+///
+/// Thread-safety: [#close] on any thread. The task runs on the reloader's own.
+public final class Reloader implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
+
+  private final String what;
+  private final List<Path> files;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private List<ByteBuffer> loaded;
+  private @Nullable String lastFailure;
+
+  /// Notes the present contents. Call it before the first load, so that no change is missed.
+  ///
+  /// Errors: [TlsFileException].
+  ///
+  /// @param what the files are, for the log
+  public Reloader(String what, List<Path> files) {
+    this.what = what;
+    this.files = List.copyOf(files);
+    this.loaded = contents();
+  }
+
+  /// Starts the checks.
+  ///
+  /// @param load throws `IllegalArgumentException` for invalid files, and then changes nothing
+  public void start(Duration interval, Runnable load) {
+    Thread.ofPlatform().daemon().name("floe-reload").start(() -> run(interval, load));
+  }
+
+  private void run(Duration interval, Runnable load) {
+    try {
+      while (!closed.await(interval.toMillis(), TimeUnit.MILLISECONDS)) {
+        check(load);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  void check(Runnable load) {
+    try {
+      List<ByteBuffer> now = contents();
+      if (!now.equals(loaded)) {
+        load.run();
+        loaded = now;
+        LOG.atInfo().addKeyValue("files", files).log("Reloaded {}", what);
+      }
+      lastFailure = null;
+    } catch (RuntimeException e) {
+      String failure = e instanceof IllegalArgumentException ? "" + e.getMessage() : e.toString();
+      if (!failure.equals(lastFailure)) {
+        LOG.atWarn()
+            .addKeyValue("cause", failure)
+            .log("Cannot reload {}; the previous contents stay in use", what);
+      }
+      lastFailure = failure;
+    }
+  }
+
+  private List<ByteBuffer> contents() {
+    return files.stream().map(Pem::read).map(ByteBuffer::wrap).toList();
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+  }
+}
