@@ -4,12 +4,16 @@ import io.floe.actors.admin.MetadataQuorum;
 import io.floe.actors.admin.NodeAdmin;
 import io.floe.actors.admin.NodeView;
 import io.floe.actors.metadata.ClusterReply;
+import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterView;
 import io.floe.api.admin.StoreUsage;
 import io.floe.consensus.metadata.core.CommandResult;
+import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.quorum.LevelChanges;
 import io.floe.consensus.metadata.quorum.LevelRange;
 import io.floe.consensus.metadata.quorum.MembershipChanges;
@@ -143,13 +147,17 @@ public final class MemoryAdmin implements MetadataQuorum {
   }
 
   @Override
-  public CompletionStage<CommandResult> submit(MetadataCommand command) {
+  public CompletionStage<Outcome> propose(MetadataCommand command) {
     Phaser others = proposals;
     others.arrive();
     return CompletableFuture.supplyAsync(
         () -> {
           others.awaitAdvance(0);
-          return apply(command);
+          List<MetadataEvent> events =
+              MetadataMachine.decide(log.metadata(), command) instanceof Decision.Accepted accepted
+                  ? accepted.events()
+                  : List.of();
+          return new Outcome(apply(command), events);
         },
         thread);
   }

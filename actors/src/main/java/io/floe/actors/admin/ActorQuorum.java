@@ -4,7 +4,6 @@ import io.floe.actors.metadata.ClusterReply;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterView;
-import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.quorum.LevelChanges;
 import io.floe.consensus.metadata.quorum.NodeSupport;
@@ -26,10 +25,9 @@ record ActorQuorum(ActorRef<MetadataProtocol> actor, Scheduler scheduler)
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(12);
 
   @Override
-  public CompletionStage<CommandResult> submit(MetadataCommand command) {
-    return AskPattern.<MetadataProtocol, MetadataProtocol.Outcome>ask(
-            actor, replyTo -> new MetadataProtocol.Submit(command, replyTo), TIMEOUT, scheduler)
-        .thenApply(MetadataProtocol.Outcome::reply);
+  public CompletionStage<MetadataProtocol.Outcome> propose(MetadataCommand command) {
+    return AskPattern.ask(
+        actor, replyTo -> new MetadataProtocol.Submit(command, replyTo), TIMEOUT, scheduler);
   }
 
   @Override

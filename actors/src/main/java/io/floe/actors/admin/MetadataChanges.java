@@ -244,21 +244,26 @@ final class MetadataChanges {
   }
 
   private static AdminResult result(Refusal refusal) {
-    Reason reason =
-        switch (refusal.reason()) {
-          case INVALID_NAME -> Reason.INVALID_NAME;
-          case INVALID_PARTITIONS -> Reason.INVALID_PARTITIONS;
-          case INVALID_REPLICATION_FACTOR -> Reason.INVALID_REPLICATION_FACTOR;
-          case INVALID_CONFIG -> Reason.INVALID_CONFIG;
-          case TOPIC_EXISTS -> Reason.TOPIC_EXISTS;
-          case UNKNOWN_TOPIC -> Reason.UNKNOWN_TOPIC;
-          case UNKNOWN_SEGMENT -> Reason.UNKNOWN_SEGMENT;
-          case UNKNOWN_NODE -> Reason.UNKNOWN_NODE;
-          case CONFLICT -> Reason.CONFLICT;
-          case LIMIT_REACHED -> Reason.LIMIT_REACHED;
-          case INVALID_ASSIGNMENT -> Reason.INVALID_ASSIGNMENT;
-          case NOT_STORED -> Reason.NOT_STORED;
-        };
-    return new AdminResult.Refused(reason, TopicConfigNames.withSuggestion(refusal.message()));
+    return new AdminResult.Refused(
+        reason(refusal), TopicConfigNames.withSuggestion(refusal.message()));
+  }
+
+  static Reason reason(Refusal refusal) {
+    return switch (refusal.reason()) {
+      case INVALID_NAME -> Reason.INVALID_NAME;
+      case INVALID_PARTITIONS -> Reason.INVALID_PARTITIONS;
+      case INVALID_REPLICATION_FACTOR -> Reason.INVALID_REPLICATION_FACTOR;
+      case INVALID_CONFIG -> Reason.INVALID_CONFIG;
+      case TOPIC_EXISTS -> Reason.TOPIC_EXISTS;
+      case UNKNOWN_TOPIC -> Reason.UNKNOWN_TOPIC;
+      case UNKNOWN_SEGMENT -> Reason.UNKNOWN_SEGMENT;
+      case UNKNOWN_NODE -> Reason.UNKNOWN_NODE;
+      case CONFLICT -> Reason.CONFLICT;
+      case LIMIT_REACHED -> Reason.LIMIT_REACHED;
+      case INVALID_ASSIGNMENT -> Reason.INVALID_ASSIGNMENT;
+      case NOT_STORED -> Reason.NOT_STORED;
+      case UNKNOWN_USER -> Reason.UNKNOWN_USER;
+      case USER_EXISTS -> Reason.USER_EXISTS;
+    };
   }
 }

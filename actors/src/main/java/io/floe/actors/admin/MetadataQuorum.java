@@ -1,6 +1,7 @@
 package io.floe.actors.admin;
 
 import io.floe.actors.metadata.ClusterReply;
+import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.core.CommandResult;
@@ -17,7 +18,12 @@ import java.util.concurrent.CompletionStage;
 /// What admin operations need from the metadata quorum. A stage fails when its outcome is unknown.
 public interface MetadataQuorum {
   /// Proposes a command. Completes when it is refused, or committed and applied on this node.
-  CompletionStage<CommandResult> submit(MetadataCommand command);
+  CompletionStage<Outcome> propose(MetadataCommand command);
+
+  /// As [#propose], without the events.
+  default CompletionStage<CommandResult> submit(MetadataCommand command) {
+    return propose(command).thenApply(Outcome::reply);
+  }
 
   /// Completes when the nodes have applied a version of the metadata, or after a timeout.
   CompletionStage<?> awaitApplied(long version, Set<NodeId> nodes);

@@ -108,7 +108,7 @@ public final class NodeAdmin implements Admin {
 
   @Override
   public SecurityAdmin security() {
-    throw new UnsupportedOperationException("the metadata stores no users, ACLs or quotas");
+    return new NodeSecurityAdmin(node, quorum);
   }
 
   @Override

@@ -85,6 +85,7 @@ public final class Partitions {
         case MetadataEvent.ReplicasAssigned assigned -> {}
         case MetadataEvent.ProducerIdsAllocated allocated -> {}
         case MetadataEvent.GroupConfigsAltered altered -> {}
+        case MetadataEvent.SecurityEvent security -> {}
       }
     }
   }

@@ -31,6 +31,9 @@ public sealed interface AdminResult {
     CONFLICT,
     LIMIT_REACHED,
     /// The metadata log could not store the change, usually because its disk is full.
-    NOT_STORED
+    NOT_STORED,
+    /// The user, or one of its credentials, does not exist.
+    UNKNOWN_USER,
+    USER_EXISTS
   }
 }

@@ -14,6 +14,10 @@ import java.util.concurrent.CompletionStage;
 
 /// Admin operations on users, ACLs and quotas. The rules of [Admin] apply. A change is all or
 /// nothing, and completes when the live nodes have applied it.
+///
+/// `SecurityRules` and `MetadataLimits` say what is valid. An invalid user name is refused with
+/// `INVALID_NAME`; any other invalid value, and any change below feature level 3, with
+/// `INVALID_CONFIG`. An IPv6 address may have any notation, and is listed in its long one.
 public interface SecurityAdmin {
   /// Lists the users, in name order.
   CompletionStage<List<UserDescription>> users(Caller caller);
@@ -24,7 +28,7 @@ public interface SecurityAdmin {
   /// Lists the matching ACLs, in order.
   CompletionStage<List<Acl>> acls(Caller caller, AclFilter filter);
 
-  /// Adds ACLs. One that exists is no error.
+  /// Adds up to `MetadataLimits.ACLS_PER_CHANGE_MAX` ACLs. One that exists is no error.
   CompletionStage<AdminResult> createAcls(Caller caller, List<Acl> acls, boolean validateOnly);
 
   CompletionStage<AclDeletion> deleteAcls(Caller caller, AclFilter filter, boolean validateOnly);

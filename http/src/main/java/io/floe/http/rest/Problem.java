@@ -63,8 +63,8 @@ public final class Problem extends RuntimeException {
               INVALID_CONFIG,
               INVALID_ASSIGNMENT ->
               400;
-          case UNKNOWN_TOPIC, UNKNOWN_SEGMENT, UNKNOWN_NODE -> 404;
-          case INVALID_REQUEST, TOPIC_EXISTS, CONFLICT, LIMIT_REACHED -> 409;
+          case UNKNOWN_TOPIC, UNKNOWN_SEGMENT, UNKNOWN_NODE, UNKNOWN_USER -> 404;
+          case INVALID_REQUEST, TOPIC_EXISTS, USER_EXISTS, CONFLICT, LIMIT_REACHED -> 409;
           case NOT_STORED -> 507;
         };
     String code = refusal.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');

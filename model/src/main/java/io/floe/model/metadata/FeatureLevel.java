@@ -19,10 +19,15 @@ public enum FeatureLevel {
       "Topics accept the settings of Kafka 3 and 4, among them LogAppendTime, timestamp limits and"
           + " every compression.type.",
       "Replicas can be assigned by hand, and a reassignment sets the preferred nodes of a partition.",
-      "min.insync.replicas may exceed a topic's replication factor, and is capped at it.");
+      "min.insync.replicas may exceed a topic's replication factor, and is capped at it."),
+
+  SECURITY(
+      3,
+      "The metadata log and its snapshots use format version 8.",
+      "The cluster stores users, ACLs and quotas.");
 
   /// The highest level that this release supports.
-  public static final FeatureLevel HIGHEST = TOPIC_SETTINGS;
+  public static final FeatureLevel HIGHEST = SECURITY;
 
   private final int number;
 

@@ -59,5 +59,21 @@ public final class MetadataLimits {
 
   public static final int CLUSTER_ID_LENGTH_MAX = 64;
 
+  /// UTF-8 bytes of a user name, of an ACL's resource name and of a quota's client id.
+  public static final int SECURITY_NAME_BYTES_MAX = 255;
+
+  /// Kafka's tools use salts of at most 26 bytes, and librdkafka of 64.
+  public static final int SALT_BYTES_MAX = 128;
+
+  /// With the longest names, all users, ACLs and quotas take 42 MB before compression. A snapshot
+  /// may have 72 MiB.
+  public static final int USERS_MAX = 10_000;
+
+  public static final int ACLS_MAX = 50_000;
+  public static final int QUOTA_ENTITIES_MAX = 10_000;
+
+  /// ACLs that one command adds. With the longest names they still fit one entry of the log.
+  public static final int ACLS_PER_CHANGE_MAX = 200;
+
   private MetadataLimits() {}
 }

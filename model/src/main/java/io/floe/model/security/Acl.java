@@ -40,6 +40,12 @@ public record Acl(
         Permission.ALLOW);
   }
 
+  /// This ACL with its host in the form in which it is stored.
+  public Acl withCanonicalHost() {
+    String canonical = IpAddresses.canonical(host);
+    return new Acl(resourceType, patternType, name, principal, canonical, operation, permission);
+  }
+
   /// Whether the pattern covers a resource of this ACL's type with this name.
   public boolean covers(String resourceName) {
     return patternType == PatternType.PREFIXED

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 ///   new one of the same name
 /// @param credentials not empty; one for each mechanism, in the order of the mechanisms
 public record UserRecord(String name, long createdVersion, List<ScramCredential> credentials) {
+  /// The `createdVersion` of a cluster's first user, who can log in before the metadata stores it.
+  public static final long FIRST_USER_VERSION = 0;
+
   public UserRecord {
     credentials = List.copyOf(credentials);
   }

@@ -39,6 +39,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.RegisterNode;
 import io.floe.consensus.metadata.core.MetadataCommand.ReplaceReplica;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpen;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
+import io.floe.consensus.metadata.core.MetadataCommand.SecurityCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.SetDraining;
 import io.floe.consensus.metadata.core.MetadataCommand.TrimItem;
 import io.floe.consensus.metadata.core.MetadataCommand.TrimPartitions;
@@ -62,7 +63,7 @@ import java.util.List;
 ///   0         1      2
 ///   +---------+------+----------------------------------------------
 ///   | version | type | fields of the type
-///   |  1 – 7  |      |
+///   |  1 – 8  |      |
 ///   +---------+------+----------------------------------------------
 ///
 ///   type  command              fields
@@ -102,6 +103,8 @@ import java.util.List;
 ///   23    AssignReplicas       see [AssignmentCodec], also for nodes, node lists and indexes
 ///   24    CancelReassignments  uuid, indexes
 ///   25    ElectPreferredLeaders  uuid, indexes
+///   since version 8, which is feature level 3:
+///   26–29 users, ACLs, quotas  see [SecurityCodec]
 ///
 ///   placing: u8 rule (2 spread), nodes to avoid; since version 7 also the assigned node lists.
 ///   Types 3 and 5 mean the first rule, by which those entries were judged; type 2 replaces any
@@ -207,15 +210,18 @@ public final class CommandCodec {
         out.u8(17).i32(c.items().size());
         c.items().forEach(item -> writeTrim(out, item));
       }
+      case SecurityCommand c -> SecurityCodec.writeCommand(out, c);
     }
     return out.toBytes();
   }
 
   /// The lowest feature level at which every node can read the command.
   public static FeatureLevel levelOf(MetadataCommand command) {
-    return versionOf(command) < MetadataCodec.VERSION_7
-        ? FeatureLevel.INITIAL
-        : FeatureLevel.TOPIC_SETTINGS;
+    return switch (versionOf(command)) {
+      case MetadataCodec.VERSION_8 -> FeatureLevel.SECURITY;
+      case MetadataCodec.VERSION_7 -> FeatureLevel.TOPIC_SETTINGS;
+      default -> FeatureLevel.INITIAL;
+    };
   }
 
   private static int versionOf(MetadataCommand command) {
@@ -237,6 +243,7 @@ public final class CommandCodec {
           MetadataCodec.VERSION_7;
       case AlterTopicConfigs alter ->
           alter.replicationFactor() == null ? MetadataCodec.VERSION_1 : MetadataCodec.VERSION_6;
+      case SecurityCommand _ -> MetadataCodec.VERSION_8;
       default -> MetadataCodec.VERSION_1;
     };
   }
@@ -345,6 +352,10 @@ public final class CommandCodec {
       case 23 -> AssignmentCodec.readCommand(in);
       case 24 -> new CancelReassignments(readTopicId(in), AssignmentCodec.readIndexes(in));
       case 25 -> new ElectPreferredLeaders(readTopicId(in), AssignmentCodec.readIndexes(in));
+      case 26 -> SecurityCodec.readAlterUser(in);
+      case 27 -> new MetadataCommand.CreateAcls(SecurityCodec.readAcls(in));
+      case 28 -> new MetadataCommand.DeleteAcls(SecurityCodec.readFilter(in));
+      case 29 -> SecurityCodec.readAlterQuotas(in);
       default -> throw new MalformedBytes("unknown type " + type + " of a metadata command");
     };
   }

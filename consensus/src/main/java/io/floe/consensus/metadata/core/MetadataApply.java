@@ -14,6 +14,7 @@ import io.floe.consensus.metadata.core.MetadataEvent.ProducerIdsAllocated;
 import io.floe.consensus.metadata.core.MetadataEvent.ReplicaReplaced;
 import io.floe.consensus.metadata.core.MetadataEvent.ReplicasAssigned;
 import io.floe.consensus.metadata.core.MetadataEvent.SealedAndOpened;
+import io.floe.consensus.metadata.core.MetadataEvent.SecurityEvent;
 import io.floe.consensus.metadata.core.MetadataEvent.SegmentForceSealed;
 import io.floe.consensus.metadata.core.MetadataEvent.SegmentSealingBegun;
 import io.floe.consensus.metadata.core.MetadataEvent.SegmentSealsBegun;
@@ -36,6 +37,9 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.security.Acl;
+import io.floe.model.security.SecurityState;
+import io.floe.model.security.UserRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -114,8 +118,30 @@ final class MetadataApply {
         check(allocated.firstId() == draft.nextProducerId && allocated.count() > 0, FITS, event);
         draft.nextProducerId += allocated.count();
       }
+      case SecurityEvent change -> draft.security = secured(state.security(), change);
     }
     return draft.done();
+  }
+
+  private static SecurityState secured(SecurityState state, SecurityEvent event) {
+    return switch (event) {
+      case MetadataEvent.UserSet(UserRecord user) ->
+          state.withUsers(state.users().plus(user.name(), user));
+      case MetadataEvent.UserDeleted(String name) -> {
+        check(state.users().containsKey(name), FITS, event);
+        yield state.withUsers(state.users().minus(name));
+      }
+      case MetadataEvent.AclsCreated(List<Acl> acls) -> state.withAcls(state.acls().plusAll(acls));
+      case MetadataEvent.AclsDeleted(List<Acl> acls) -> {
+        check(state.acls().containsAll(acls), FITS, event);
+        yield state.withAcls(state.acls().minusAll(acls));
+      }
+      case MetadataEvent.QuotasSet set ->
+          state.withQuotas(
+              set.quotas().isEmpty()
+                  ? state.quotas().minus(set.entity())
+                  : state.quotas().plus(set.entity(), set.quotas()));
+    };
   }
 
   /// Configs after changes.

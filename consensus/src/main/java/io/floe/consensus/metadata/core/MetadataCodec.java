@@ -15,6 +15,7 @@ import io.floe.consensus.metadata.core.MetadataEvent.ReplicasAssigned;
 import io.floe.consensus.metadata.core.MetadataEvent.SealBegun;
 import io.floe.consensus.metadata.core.MetadataEvent.SealRefused;
 import io.floe.consensus.metadata.core.MetadataEvent.SealedAndOpened;
+import io.floe.consensus.metadata.core.MetadataEvent.SecurityEvent;
 import io.floe.consensus.metadata.core.MetadataEvent.SegmentForceSealed;
 import io.floe.consensus.metadata.core.MetadataEvent.SegmentSealingBegun;
 import io.floe.consensus.metadata.core.MetadataEvent.SegmentSealsBegun;
@@ -59,7 +60,7 @@ import org.pcollections.TreePMap;
 ///   0         1      2
 ///   +---------+------+----------------------------------------------
 ///   | version | type | fields of the type
-///   |  1 – 7  |      |
+///   |  1 – 8  |      |
 ///   +---------+------+----------------------------------------------
 ///
 ///   type  event                   fields
@@ -93,6 +94,8 @@ import org.pcollections.TreePMap;
 ///   since version 7, which is feature level 2:
 ///   20    FeatureLevelRaised      u16 level
 ///   23    ReplicasAssigned        see [AssignmentCodec]
+///   since version 8, which is feature level 3:
+///   26–30 users, ACLs and quotas  see [SecurityCodec]
 ///
 ///   text       u16 length, UTF-8          uuid      i64 high, i64 low
 ///   partition  uuid, i32 index            replica   i32 node, i64 store incarnation
@@ -108,7 +111,7 @@ import org.pcollections.TreePMap;
 ///    record    replicas, u16 ack quorum, u8 state: 0 open
 ///                                                  1 sealing, i64 attempt, i32 sealer
 ///                                                  2 sealed, as above
-///   reason     1 to 12, in the order of [Refusal.Reason]
+///   reason     1 to 14, in the order of [Refusal.Reason]
 /// ```
 ///
 /// All numbers are big-endian. A change of any of this takes a new version number; older versions
@@ -133,6 +136,9 @@ public final class MetadataCodec {
 
   /// Only for clusters at [FeatureLevel#TOPIC_SETTINGS] or above.
   static final int VERSION_7 = 7;
+
+  /// Only for clusters at [FeatureLevel#SECURITY] or above.
+  static final int VERSION_8 = 8;
 
   /// Smallest size of a stored segment record: what bounds a hostile count of them.
   static final int SEGMENT_BYTES_MIN = 8 + 4 + 8 + 4 + 8 + 2 + 2 + 1;
@@ -210,6 +216,7 @@ public final class MetadataCodec {
         writePartition(out.u8(17), e.partition());
         writeGap(out.i64(e.first().value()), e.gap());
       }
+      case SecurityEvent e -> SecurityCodec.writeEvent(out, e);
     }
     return out.toBytes();
   }
@@ -226,6 +233,7 @@ public final class MetadataCodec {
       case FeatureLevelRaised _ -> VERSION_7;
       case TopicConfigsAltered altered ->
           altered.replicationFactor() == null ? VERSION_1 : VERSION_6;
+      case SecurityEvent _ -> VERSION_8;
       default -> VERSION_1;
     };
   }
@@ -272,9 +280,9 @@ public final class MetadataCodec {
     if (version < VERSION_1) {
       throw new MalformedBytes("metadata of format version " + version);
     }
-    if (version > VERSION_7) {
+    if (version > VERSION_8) {
       throw new MalformedBytes(
-          "metadata of format version " + version + "; this program reads versions 1 to 7",
+          "metadata of format version " + version + "; this program reads versions 1 to 8",
           UnsupportedLevel.ofFormat(version));
     }
   }
@@ -310,6 +318,12 @@ public final class MetadataCodec {
       case 18 -> new TopicConfigsAltered(readTopicId(in), readChanges(in), in.u16());
       case 20 -> new FeatureLevelRaised(readLevel(in));
       case 23 -> AssignmentCodec.readEvent(in);
+      case 26 -> new MetadataEvent.UserSet(SecurityCodec.readUser(in));
+      case 27 -> new MetadataEvent.AclsCreated(SecurityCodec.readAcls(in));
+      case 28 -> new MetadataEvent.AclsDeleted(SecurityCodec.readAcls(in));
+      case 29 ->
+          new MetadataEvent.QuotasSet(SecurityCodec.readEntity(in), SecurityCodec.readQuotas(in));
+      case 30 -> new MetadataEvent.UserDeleted(in.text());
       default -> throw new MalformedBytes("unknown type " + type + " of a metadata event");
     };
   }
@@ -601,6 +615,8 @@ public final class MetadataCodec {
       case LIMIT_REACHED -> 10;
       case NOT_STORED -> 11;
       case INVALID_ASSIGNMENT -> 12;
+      case UNKNOWN_USER -> 13;
+      case USER_EXISTS -> 14;
     };
   }
 

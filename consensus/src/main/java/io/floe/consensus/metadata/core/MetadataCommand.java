@@ -12,9 +12,18 @@ import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.StoredProducers;
 import io.floe.model.metadata.WriterId;
+import io.floe.model.security.Acl;
+import io.floe.model.security.AclFilter;
+import io.floe.model.security.QuotaEntity;
+import io.floe.model.security.QuotaKind;
+import io.floe.model.security.ScramCredential;
+import io.floe.model.security.ScramMechanism;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /// A proposed change of the metadata. Every command says what it expects to find, so that one that
 /// arrives twice or late is refused instead of applied to something else.
@@ -363,4 +372,45 @@ public sealed interface MetadataCommand {
 
   /// Reserves the next block of producer ids for a node.
   record AllocateProducerIds(NodeId node, int count) implements MetadataCommand {}
+
+  /// A change of users, ACLs or quotas.
+  sealed interface SecurityCommand extends MetadataCommand {}
+
+  /// Sets and removes credentials of a user; all or nothing. A user without any is deleted.
+  record AlterUser(
+      String name, Expected expected, List<ScramCredential> set, Set<ScramMechanism> removed)
+      implements SecurityCommand {
+    public AlterUser {
+      set = List.copyOf(set);
+      removed = TreePSet.from(removed);
+    }
+
+    /// What the command expects to find.
+    public enum Expected {
+      REMOVED_CREDENTIALS,
+      NEW_USER,
+      EXISTING_USER,
+      /// A cluster that has never had a user.
+      FIRST_USER
+    }
+  }
+
+  /// Adds those of the ACLs that do not exist yet; all or nothing.
+  record CreateAcls(List<Acl> acls) implements SecurityCommand {
+    public CreateAcls {
+      acls = List.copyOf(acls);
+    }
+  }
+
+  /// Deletes the ACLs that match when the command is applied, whatever its proposer saw.
+  record DeleteAcls(AclFilter filter) implements SecurityCommand {}
+
+  /// Sets and removes quotas of one entity; all or nothing.
+  record AlterQuotas(QuotaEntity entity, SortedMap<QuotaKind, Double> set, Set<QuotaKind> removed)
+      implements SecurityCommand {
+    public AlterQuotas {
+      set = TreePMap.from(set);
+      removed = TreePSet.from(removed);
+    }
+  }
 }

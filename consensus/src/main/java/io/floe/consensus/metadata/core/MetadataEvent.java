@@ -13,6 +13,10 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.StoredProducers;
+import io.floe.model.security.Acl;
+import io.floe.model.security.QuotaEntity;
+import io.floe.model.security.QuotaKind;
+import io.floe.model.security.UserRecord;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -188,4 +192,28 @@ public sealed interface MetadataEvent {
 
   /// The node owns the ids from `firstId` on, `count` of them.
   record ProducerIdsAllocated(NodeId node, long firstId, int count) implements MetadataEvent {}
+
+  /// A change of users, ACLs or quotas.
+  sealed interface SecurityEvent extends MetadataEvent {}
+
+  /// A user was created, or has other credentials.
+  record UserSet(UserRecord user) implements SecurityEvent {}
+
+  record UserDeleted(String name) implements SecurityEvent {}
+
+  record AclsCreated(List<Acl> acls) implements SecurityEvent {
+    public AclsCreated {
+      acls = List.copyOf(acls);
+    }
+  }
+
+  record AclsDeleted(List<Acl> acls) implements SecurityEvent {
+    public AclsDeleted {
+      acls = List.copyOf(acls);
+    }
+  }
+
+  /// The quotas that an entity has from now on; with none it is forgotten.
+  record QuotasSet(QuotaEntity entity, PSortedMap<QuotaKind, Double> quotas)
+      implements SecurityEvent {}
 }

@@ -30,6 +30,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
 import io.floe.consensus.metadata.core.MetadataCommand.RegisterNode;
 import io.floe.consensus.metadata.core.MetadataCommand.ReplaceReplica;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpen;
+import io.floe.consensus.metadata.core.MetadataCommand.SecurityCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.SetDraining;
 import io.floe.consensus.metadata.core.MetadataCommand.TrimPartitions;
 import io.floe.consensus.metadata.core.MetadataCommand.UnregisterNode;
@@ -99,6 +100,7 @@ public final class MetadataMachine {
       case TrimPartitions trim -> TrimDecision.decide(state, trim);
       case SetDraining set -> setDraining(state, set);
       case AllocateProducerIds allocate -> allocateProducerIds(state, allocate);
+      case SecurityCommand security -> SecurityDecision.decide(state, security);
     };
   }
 

@@ -18,13 +18,21 @@ import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.StoredProducers;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.metadata.WriterId;
+import io.floe.model.security.Acl;
+import io.floe.model.security.QuotaEntity;
+import io.floe.model.security.QuotaKind;
+import io.floe.model.security.SecurityState;
+import io.floe.model.security.UserRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
+import org.pcollections.PSortedSet;
 import org.pcollections.PVector;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 import org.pcollections.TreePVector;
 
 /// The stored form of a whole state: a sequence of chunks, so that neither side ever holds it in
@@ -34,7 +42,7 @@ import org.pcollections.TreePVector;
 ///   0         1
 ///   +---------+-----------------------------------------------------
 ///   | version | pieces of this chunk …
-///   |  1 – 7  |
+///   |  1 – 8  |
 ///   +---------+-----------------------------------------------------
 ///
 ///   kind  piece       fields
@@ -44,13 +52,17 @@ import org.pcollections.TreePVector;
 ///   3     topic       uuid, text name, u16 replication factor, configs, i64 version
 ///   4     partition   i64 log start offset; the next index of the topic before it
 ///   5     segment     segment record; the next of the partition before it
-///   6     end         i32 topics, i32 partitions, i32 segments
+///   6     end         i32 topics, i32 partitions, i32 segments; since version 8 also
+///                     u8 hasHadUsers, i32 users, i32 ACLs, i32 quota entities
 ///   7     gap         gap of the partition before it; since version 2
 ///   8     producers   producers at the start of the partition before it, i32 length, bytes; since
 ///                     version 3
 ///   9     group       text id, configs; since version 4
 ///   10    level       u16 feature level, if above 1; directly after the head; since version 7
 ///   11    assignment  of the partition before it, see [AssignmentCodec]; since version 7
+///   12    user        user, see [SecurityCodec]; since version 8
+///   13    acl         acl; since version 8
+///   14    quotas      entity, quotas; since version 8
 /// ```
 ///
 /// Every piece begins with its kind (u8); the other forms are those of [MetadataCodec]. A chunk
@@ -70,6 +82,9 @@ public final class MetadataSnapshot {
   private static final int GROUP = 9;
   private static final int LEVEL = 10;
   private static final int ASSIGNMENT = 11;
+  private static final int USER = 12;
+  private static final int ACL = 13;
+  private static final int QUOTAS = 14;
 
   private final Consumer<byte[]> chunks;
   private final int version;
@@ -88,6 +103,9 @@ public final class MetadataSnapshot {
 
   /// The lowest version that can say all of a state.
   private static int versionOf(MetadataState state) {
+    if (!state.security().equals(SecurityState.EMPTY)) {
+      return MetadataCodec.VERSION_8;
+    }
     if (state.featureLevel() != FeatureLevel.INITIAL) {
       return MetadataCodec.VERSION_7;
     }
@@ -127,11 +145,26 @@ public final class MetadataSnapshot {
     for (String group : state.configuredGroups()) {
       MetadataCodec.writeConfigs(piece(GROUP).text(group), state.groupConfigs(group));
     }
+    SecurityState security = state.security();
+    write(security);
     for (TopicRecord topic : state.topics()) {
       write(topic);
     }
     piece(END).i32(state.topicCount()).i32(state.partitionCount()).i32(state.segmentCount());
+    if (version >= MetadataCodec.VERSION_8) {
+      out.flag(security.hasHadUsers()).i32(security.users().size());
+      out.i32(security.acls().size()).i32(security.quotas().size());
+    }
     chunks.accept(out.toBytes());
+  }
+
+  private void write(SecurityState security) {
+    security.users().values().forEach(user -> SecurityCodec.writeUser(piece(USER), user));
+    security.acls().forEach(acl -> SecurityCodec.writeAcl(piece(ACL), acl));
+    for (var quotas : security.quotas().entrySet()) {
+      SecurityCodec.writeEntity(piece(QUOTAS), quotas.getKey());
+      SecurityCodec.writeQuotas(out, quotas.getValue());
+    }
   }
 
   private void write(TopicRecord topic) {
@@ -180,6 +213,9 @@ public final class MetadataSnapshot {
     private final Map<List<ReplicaId>, List<ReplicaId>> replicas = new HashMap<>();
 
     private final Map<WriterId, WriterId> writers = new HashMap<>();
+    private PSortedMap<String, UserRecord> users = TreePMap.empty();
+    private PSortedSet<Acl> acls = TreePSet.empty();
+    private PSortedMap<QuotaEntity, PSortedMap<QuotaKind, Double>> quotas = TreePMap.empty();
     private boolean hasHead;
     private boolean hasEnd;
     private @Nullable OpenTopic topic;
@@ -239,6 +275,13 @@ public final class MetadataSnapshot {
         case GAP -> openTopic().addGap(MetadataCodec.readGap(in));
         case PRODUCERS -> openTopic().addProducers(StoredProducers.of(in.bytes()));
         case ASSIGNMENT -> openTopic().addAssignment(AssignmentCodec.readAssignment(in));
+        case USER -> {
+          UserRecord user = SecurityCodec.readUser(in);
+          users = users.plus(user.name(), user);
+        }
+        case ACL -> acls = acls.plus(SecurityCodec.readAcl(in));
+        case QUOTAS ->
+            quotas = quotas.plus(SecurityCodec.readEntity(in), SecurityCodec.readQuotas(in));
         case END -> readEnd(in);
         default -> throw new MalformedBytes("metadata snapshot: unknown piece " + kind);
       }
@@ -282,12 +325,20 @@ public final class MetadataSnapshot {
       finishTopic();
       hasEnd = true;
       MetadataState state = draft.done();
-      if (in.i32() != state.topicCount()
-          || in.i32() != state.partitionCount()
-          || in.i32() != state.segmentCount()) {
-        throw new MalformedBytes("metadata snapshot: counts differ, a chunk is missing");
+      checkCounts(in, state.topicCount(), state.partitionCount(), state.segmentCount());
+      if (in.version() >= MetadataCodec.VERSION_8) {
+        draft.security = new SecurityState(users, acls, quotas, in.flag());
+        checkCounts(in, users.size(), acls.size(), quotas.size());
       }
       in.end();
+    }
+
+    private static void checkCounts(ByteReader in, int... counts) {
+      for (int count : counts) {
+        if (in.i32() != count) {
+          throw new MalformedBytes("metadata snapshot: counts differ, a chunk is missing");
+        }
+      }
     }
 
     private OpenTopic openTopic() {

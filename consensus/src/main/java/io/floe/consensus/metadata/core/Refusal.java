@@ -22,6 +22,9 @@ public record Refusal(Reason reason, String message) {
     /// command itself.
     NOT_STORED,
     /// A replica assignment names unknown nodes, a node twice, or the wrong number of them.
-    INVALID_ASSIGNMENT
+    INVALID_ASSIGNMENT,
+    /// The user, or one of its credentials, does not exist.
+    UNKNOWN_USER,
+    USER_EXISTS
   }
 }
