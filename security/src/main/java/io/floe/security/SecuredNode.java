@@ -1,5 +1,6 @@
 package io.floe.security;
 
+import io.floe.security.authentication.FirstUser;
 import com.typesafe.config.Config;
 import io.floe.actors.log.LogService;
 import io.floe.api.admin.Admin;
@@ -22,11 +23,13 @@ public final class SecuredNode implements LogService, AutoCloseable {
   private final LogService node;
   private final Security security;
   private final NodeAuthenticator authenticator;
+  private final FirstUser firstUser;
 
-  private SecuredNode(LogService node, Security security, NodeAuthenticator authenticator) {
+  private SecuredNode(LogService node, Security security, NodeAuthenticator authenticator, FirstUser firstUser) {
     this.node = node;
     this.security = security;
     this.authenticator = authenticator;
+    this.firstUser = firstUser;
   }
 
   /// Errors: `IllegalArgumentException` for invalid settings or files.
@@ -36,6 +39,7 @@ public final class SecuredNode implements LogService, AutoCloseable {
   public static SecuredNode start(
       LogService node, Config config, Path dataDir, UnaryOperator<String> subjects) {
     SecuritySettings settings = SecuritySettings.of(config);
+    FirstUser firstUser = FirstUser.start(node, settings.firstUser());
     NodeAudit audit = new NodeAudit(_ -> {});
     node.metrics().register(audit);
     NodeAccess access =
@@ -45,9 +49,9 @@ public final class SecuredNode implements LogService, AutoCloseable {
             () -> node.log().metadata().security().acls(),
             audit);
     NodeAuthenticator authenticator =
-        NodeAuthenticator.start(settings, () -> node.log().metadata().security(), subjects);
+        NodeAuthenticator.start(settings, firstUser::logins, subjects);
     return new SecuredNode(
-        node, new Security(authenticator, access, Security.TRUSTED.quotas(), audit), authenticator);
+        node, new Security(authenticator, access, Security.TRUSTED.quotas(), audit), authenticator, firstUser);
   }
 
   @Override
@@ -88,5 +92,6 @@ public final class SecuredNode implements LogService, AutoCloseable {
   @Override
   public void close() {
     authenticator.close();
+    firstUser.close();
   }
 }

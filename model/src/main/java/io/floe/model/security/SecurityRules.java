@@ -24,6 +24,9 @@ public final class SecurityRules {
     if (name.equals(Acl.WILDCARD)) {
       return "the user name cannot be '*', which means every user in an ACL";
     }
+    if (name.equals("ANONYMOUS")) {
+      return "the user name ANONYMOUS is reserved for clients that do not log in";
+    }
     return hasControlCharacter(name) ? "the user name contains a control character" : null;
   }
 
