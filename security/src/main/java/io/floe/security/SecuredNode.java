@@ -1,6 +1,5 @@
 package io.floe.security;
 
-import io.floe.security.authentication.FirstUser;
 import com.typesafe.config.Config;
 import io.floe.actors.log.LogService;
 import io.floe.api.admin.Admin;
@@ -11,6 +10,7 @@ import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
 import io.floe.security.access.NodeAccess;
 import io.floe.security.audit.NodeAudit;
+import io.floe.security.authentication.FirstUser;
 import io.floe.security.authentication.NodeAuthenticator;
 import io.floe.security.settings.SecuritySettings;
 import java.nio.file.Path;
@@ -25,7 +25,8 @@ public final class SecuredNode implements LogService, AutoCloseable {
   private final NodeAuthenticator authenticator;
   private final FirstUser firstUser;
 
-  private SecuredNode(LogService node, Security security, NodeAuthenticator authenticator, FirstUser firstUser) {
+  private SecuredNode(
+      LogService node, Security security, NodeAuthenticator authenticator, FirstUser firstUser) {
     this.node = node;
     this.security = security;
     this.authenticator = authenticator;
@@ -51,7 +52,10 @@ public final class SecuredNode implements LogService, AutoCloseable {
     NodeAuthenticator authenticator =
         NodeAuthenticator.start(settings, firstUser::logins, subjects);
     return new SecuredNode(
-        node, new Security(authenticator, access, Security.TRUSTED.quotas(), audit), authenticator, firstUser);
+        node,
+        new Security(authenticator, access, Security.TRUSTED.quotas(), audit),
+        authenticator,
+        firstUser);
   }
 
   @Override

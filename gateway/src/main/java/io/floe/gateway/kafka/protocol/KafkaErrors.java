@@ -53,6 +53,8 @@ public final class KafkaErrors {
       case LIMIT_REACHED -> Errors.POLICY_VIOLATION;
       case INVALID_ASSIGNMENT -> Errors.INVALID_REPLICA_ASSIGNMENT;
       case NOT_STORED -> Errors.KAFKA_STORAGE_ERROR;
+      case UNKNOWN_USER -> Errors.RESOURCE_NOT_FOUND;
+      case USER_EXISTS -> Errors.DUPLICATE_RESOURCE;
     };
   }
 
