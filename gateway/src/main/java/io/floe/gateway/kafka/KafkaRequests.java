@@ -167,7 +167,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     producerIds = new ProducerIdRequests(log);
     fetch = new FetchRequests(log, settings, responseMemory, readers, timer);
     offsets = new OffsetRequests(log, readers);
-    topics = new TopicRequests(log, admin, settings, coordinator);
+    topics = new TopicRequests(log, admin, settings, coordinator, node.security().quotas());
     metadata = new MetadataRequests(log, admin, settings, topics);
     coordinators = new CoordinatorRequests(coordinator);
     groups = new GroupRequests(log, coordinator, topics);

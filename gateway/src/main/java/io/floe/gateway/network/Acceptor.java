@@ -1,12 +1,18 @@
 package io.floe.gateway.network;
 
+import io.floe.api.Caller;
+import io.floe.api.security.Quotas;
+import io.floe.gateway.network.ConnectionCount.Refusal;
+import io.floe.model.security.QuotaKind;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,9 +84,9 @@ final class Acceptor {
   }
 
   private boolean adopt(SocketChannel socket, NetworkThread thread) {
-    String refusal = counts.add(listener.name(), socket.socket().getInetAddress());
-    if (refusal != null) {
-      logRefusal(socket, refusal);
+    InetAddress address = socket.socket().getInetAddress();
+    Session session = admit(address);
+    if (session == null) {
       NetworkThread.closeQuietly(socket);
       return false;
     }
@@ -92,20 +98,50 @@ final class Acceptor {
         socket.setOption(StandardSocketOptions.SO_SNDBUF, settings.sendBufferBytes());
       }
     } catch (IOException e) {
-      counts.remove(listener.name(), socket.socket().getInetAddress());
+      session.close();
+      counts.remove(listener.name(), address);
       NetworkThread.closeQuietly(socket);
       return false;
     }
-    thread.adopt(socket, listener);
+    thread.adopt(socket, session);
     return true;
   }
 
-  private void logRefusal(SocketChannel socket, String refusal) {
+  /// The session of a new connection, which is then counted; null if it is refused.
+  private @Nullable Session admit(InetAddress address) {
+    Caller client = Session.anonymous(listener, address);
+    Quotas quotas = listener.security().quotas();
+    // A refused connection is not charged, or a client that retries quickly would never get in.
+    if (quotas.charge(client, QuotaKind.CONNECTIONS, 0) > 0) {
+      counts.refused(listener.name(), Refusal.RATE);
+      logRefusal(address, "the address is over its quota connection_creation_rate");
+      return null;
+    }
+    String refusal = counts.add(listener.name(), address);
+    if (refusal != null) {
+      logRefusal(address, refusal);
+      return null;
+    }
+    Session session = Session.open(listener, address);
+    if (session == null) {
+      counts.remove(listener.name(), address);
+      counts.refused(listener.name(), Refusal.PENDING_LOGINS);
+      logRefusal(
+          address,
+          "too many connections have not logged in yet"
+              + " (floe.security.authentication.pending-max, pending-per-address-max)");
+      return null;
+    }
+    quotas.charge(client, QuotaKind.CONNECTIONS, 1);
+    return session;
+  }
+
+  private void logRefusal(InetAddress address, String refusal) {
     long now = System.nanoTime();
     if (now - nextRefusalLogNanos >= 0) {
       nextRefusalLogNanos = now + REFUSAL_LOG_NANOS;
       LOG.atWarn()
-          .addKeyValue("peer", socket.socket().getInetAddress())
+          .addKeyValue("peer", address)
           .addKeyValue("listener", listener.name())
           .addKeyValue("cause", refusal)
           .log("connection refused");

@@ -159,10 +159,8 @@ public final class Connection {
   }
 
   void throttle(long millis) {
-    if (millis > 0) {
-      throttleMillis.accumulateAndGet(millis, Math::max);
-      wake();
-    }
+    throttleMillis.accumulateAndGet(millis, Math::max);
+    wake();
   }
 
   private void beginThrottle(long millis) {

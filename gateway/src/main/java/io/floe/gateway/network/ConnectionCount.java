@@ -3,6 +3,7 @@ package io.floe.gateway.network;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import java.net.InetAddress;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +18,23 @@ final class ConnectionCount {
   private final Map<String, OfListener> byListener = new HashMap<>();
   private int total;
 
+  /// Why a connection is refused.
+  enum Refusal {
+    TOTAL("connections-max"),
+    ADDRESS("connections-per-address-max"),
+    PENDING_LOGINS("pending-logins"),
+    RATE("connection-rate");
+
+    private final String label;
+
+    Refusal(String label) {
+      this.label = label;
+    }
+  }
+
   private static final class OfListener {
     int open;
-    long refusedAtMax;
-    long refusedAtAddressMax;
+    final EnumMap<Refusal, Long> refused = new EnumMap<>(Refusal.class);
   }
 
   ConnectionCount(int max, int perAddressMax) {
@@ -31,12 +45,12 @@ final class ConnectionCount {
   /// Counts a connection, or says why it must be refused.
   synchronized @Nullable String add(String listener, InetAddress address) {
     if (total >= max) {
-      of(listener).refusedAtMax++;
+      refused(listener, Refusal.TOTAL);
       return "there are " + max + " connections (floe.gateway.connections-max)";
     }
     int there = byAddress.getOrDefault(address, 0);
     if (there >= perAddressMax) {
-      of(listener).refusedAtAddressMax++;
+      refused(listener, Refusal.ADDRESS);
       return "there are "
           + perAddressMax
           + " connections from this address (floe.gateway.connections-per-address-max)";
@@ -53,25 +67,30 @@ final class ConnectionCount {
     total--;
   }
 
+  synchronized void refused(String listener, Refusal why) {
+    of(listener).refused.merge(why, 1L, Long::sum);
+  }
+
   synchronized int total() {
     return total;
   }
 
   void collect(MetricSink sink, String listener) {
     int open;
-    long refusedAtMax;
-    long refusedAtAddressMax;
+    Map<Refusal, Long> refused;
     synchronized (this) {
-      OfListener counts = of(listener);
-      open = counts.open;
-      refusedAtMax = counts.refusedAtMax;
-      refusedAtAddressMax = counts.refusedAtAddressMax;
+      open = of(listener).open;
+      refused = new EnumMap<>(of(listener).refused);
     }
     String label = SocketServer.metricLabel(listener);
-    Metric rejected = Metric.CONNECTIONS_REJECTED_TOTAL;
     sink.value(Metric.CONNECTIONS, open, label);
-    sink.value(rejected, (double) refusedAtMax, label, "connections-max");
-    sink.value(rejected, (double) refusedAtAddressMax, label, "connections-per-address-max");
+    for (Refusal why : Refusal.values()) {
+      sink.value(
+          Metric.CONNECTIONS_REJECTED_TOTAL,
+          (double) refused.getOrDefault(why, 0L),
+          label,
+          why.label);
+    }
   }
 
   private OfListener of(String listener) {

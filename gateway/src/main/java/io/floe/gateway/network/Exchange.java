@@ -23,6 +23,7 @@ public final class Exchange {
   private ByteBuffer request;
   private final int requestBytes;
   private Caller caller;
+  private volatile int throttleMillis;
   private final AtomicInteger holders = new AtomicInteger(1);
 
   private final long receivedNanos = System.nanoTime();
@@ -84,7 +85,15 @@ public final class Exchange {
 
   /// Stops reading the connection for this long, because the client is over a quota.
   public void throttle(long millis) {
-    connection.throttle(millis);
+    if (millis > throttleMillis) {
+      throttleMillis = (int) Math.min(millis, Integer.MAX_VALUE);
+      connection.throttle(throttleMillis);
+    }
+  }
+
+  /// The longest throttle that this request has caused.
+  public int throttleMillis() {
+    return throttleMillis;
   }
 
   /// Reads no more requests, answers after the delay, and then closes the connection. Only on the

@@ -36,7 +36,7 @@ final class NetworkThread implements Runnable {
 
   private static final long FAILURE_PAUSE_NANOS = 100_000_000;
 
-  private record Accepted(SocketChannel socket, Listener listener) {}
+  private record Accepted(SocketChannel socket, Session session) {}
 
   private final int index;
   private final Selector selector;
@@ -101,8 +101,8 @@ final class NetworkThread implements Runnable {
   }
 
   /// Takes over an accepted socket that was counted.
-  void adopt(SocketChannel socket, Listener listener) {
-    adopted.add(new Accepted(socket, listener));
+  void adopt(SocketChannel socket, Session session) {
+    adopted.add(new Accepted(socket, session));
     selector.wakeup();
   }
 
@@ -201,18 +201,12 @@ final class NetworkThread implements Runnable {
   private void registerAdopted() {
     Accepted accepted;
     while ((accepted = adopted.poll()) != null) {
-      register(accepted.socket(), accepted.listener());
+      register(accepted.socket(), accepted.session());
     }
   }
 
-  private void register(SocketChannel socket, Listener listener) {
+  private void register(SocketChannel socket, Session session) {
     InetAddress address = socket.socket().getInetAddress();
-    Session session = Session.open(listener, address);
-    if (session == null) {
-      counts.remove(listener.name(), address);
-      closeQuietly(socket);
-      return;
-    }
     String id = ServerConnectionId.generateConnectionId(socket.socket(), index, nextConnection);
     nextConnection = (nextConnection + 1) & Integer.MAX_VALUE;
     connections.put(id, new Connection(id, session, address, this, selector, settings));
@@ -315,7 +309,8 @@ final class NetworkThread implements Runnable {
     Accepted accepted;
     while ((accepted = adopted.poll()) != null) {
       SocketChannel socket = accepted.socket();
-      counts.remove(accepted.listener().name(), socket.socket().getInetAddress());
+      accepted.session().close();
+      counts.remove(accepted.session().listener().name(), socket.socket().getInetAddress());
       closeQuietly(socket);
     }
     selector.close();

@@ -1,6 +1,7 @@
 package io.floe.gateway.kafka.admin;
 
 import io.floe.api.log.MetadataView;
+import io.floe.gateway.network.Listener;
 import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.NodeRecord;
@@ -60,7 +61,10 @@ public final class BrokerConfigs {
                 "Where the node listens (floe.gateway.listen-host, listen-port, listeners)."),
             new Entry(
                 "listener.security.protocol.map",
-                join(settings.listeners(), each -> each.name() + ":PLAINTEXT"),
+                join(
+                    settings.listeners(),
+                    each ->
+                        each.name() + ":" + Listener.protocolOf(settings.securityOf(each.name()))),
                 ConfigType.STRING,
                 "The security protocol of each listener."),
             number(

@@ -7,6 +7,7 @@ import io.floe.api.admin.Admin;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.api.log.MetadataView;
+import io.floe.api.security.Quotas;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
@@ -67,11 +68,17 @@ public final class TopicRequests {
   private final Admin admin;
   private final GatewaySettings settings;
   private final ConsumerGroups groups;
+  private final PartitionQuota quota;
   private final ConcurrentHashMap<String, CompletableFuture<ApiError>> beingCreated =
       new ConcurrentHashMap<>();
 
   public TopicRequests(
-      MetadataView log, Admin admin, GatewaySettings settings, ConsumerGroups groups) {
+      MetadataView log,
+      Admin admin,
+      GatewaySettings settings,
+      ConsumerGroups groups,
+      Quotas quotas) {
+    this.quota = new PartitionQuota(quotas);
     this.log = log;
     this.admin = admin;
     this.groups = groups;
@@ -92,7 +99,7 @@ public final class TopicRequests {
     TopicSpec topic =
         TopicSpec.of(
             name, settings.defaultPartitions(), settings.defaultReplicationFactor(), Map.of());
-    return create(caller, topic, false, CREATE_BY_USE_TIMEOUT_MILLIS)
+    return createWithinQuota(caller, topic)
         .handle(
             (result, failure) -> {
               ApiError outcome = failure == null ? result : ApiError.fromThrowable(failure);
@@ -136,10 +143,16 @@ public final class TopicRequests {
         .thenApply(
             validation -> {
               if (validation.isSuccess()) {
-                var _ = create(caller, spec, false, CREATE_BY_USE_TIMEOUT_MILLIS);
+                var _ = createWithinQuota(caller, spec);
               }
               return validation;
             });
+  }
+
+  private CompletableFuture<ApiError> createWithinQuota(Caller caller, TopicSpec topic) {
+    return quota.admit(caller, topic.partitions())
+        ? create(caller, topic, false, CREATE_BY_USE_TIMEOUT_MILLIS)
+        : CompletableFuture.completedFuture(PartitionQuota.EXCEEDED);
   }
 
   private CompletableFuture<ApiError> create(
@@ -181,6 +194,12 @@ public final class TopicRequests {
     }
     TopicSpec spec = spec(topic);
     boolean validateOnly = call.request().data().validateOnly();
+    if (!validateOnly && log.metadata().topic(topic.name()) == null) {
+      ApiError throttled = quota.admit(call, spec.partitions());
+      if (throttled != null) {
+        return CompletableFuture.completedFuture(result(topic, throttled));
+      }
+    }
     return create(call.caller(), spec, validateOnly, call.request().data().timeoutMs())
         .thenApply(
             error -> {
@@ -332,7 +351,7 @@ public final class TopicRequests {
     MetadataState state = log.metadata();
     Set<TopicId> seen = new HashSet<>();
     for (DeleteTopicState topic : wanted) {
-      results.add(delete(call.caller(), state, topic, seen, call.request().data().timeoutMs()));
+      results.add(delete(call, state, topic, seen));
     }
     call.answerWhenAll(
         results,
@@ -344,11 +363,10 @@ public final class TopicRequests {
   }
 
   private CompletableFuture<DeletableTopicResult> delete(
-      Caller caller,
+      Call<DeleteTopicsRequest> call,
       MetadataState state,
       DeleteTopicState wanted,
-      Set<TopicId> seen,
-      int timeoutMillis) {
+      Set<TopicId> seen) {
     DeletableTopicResult result =
         new DeletableTopicResult().setName(wanted.name()).setTopicId(wanted.topicId());
     boolean isById = wanted.name() == null;
@@ -370,7 +388,13 @@ public final class TopicRequests {
       return completed(
           result, new ApiError(Errors.INVALID_REQUEST, "the topic is twice in the request"));
     }
-    return Outcomes.await(timeoutMillis, () -> admin.deleteTopic(caller, topic.id(), false))
+    ApiError throttled = quota.admit(call, topic.partitions().size());
+    if (throttled != null) {
+      return completed(result, throttled);
+    }
+    return Outcomes.await(
+            call.request().data().timeoutMs(),
+            () -> admin.deleteTopic(call.caller(), topic.id(), false))
         .thenCompose(error -> completed(result, error));
   }
 
@@ -414,10 +438,13 @@ public final class TopicRequests {
       return refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such topic");
     }
     ApiError problem = ManualAssignments.problem(log.metadata(), wanted, topic.partitions().size());
+    var request = call.request().data();
+    if (problem == null && !request.validateOnly()) {
+      problem = quota.admit(call, wanted.count() - topic.partitions().size());
+    }
     if (problem != null) {
       return CompletableFuture.completedFuture(problem);
     }
-    var request = call.request().data();
     return Outcomes.await(
         request.timeoutMs(),
         () ->

@@ -8,6 +8,7 @@ import io.floe.gateway.kafka.session.FetchPart;
 import io.floe.gateway.kafka.session.SessionFetch;
 import io.floe.gateway.network.ResponseMemory;
 import io.floe.model.NodeId;
+import io.floe.model.security.QuotaKind;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -35,6 +36,7 @@ final class FetchReader {
   private final FetchResponseBuilder response;
   private long reservedBytes;
   private int nextPart;
+  private boolean isThrottled;
   private boolean isAnswered;
 
   FetchReader(
@@ -55,7 +57,10 @@ final class FetchReader {
 
   /// Called on the network thread, after all earlier responses have been sent.
   void start() {
-    reservedBytes = wantedBytes();
+    // As in Kafka, a client over its quota gets no records. Otherwise it could evade the pause by
+    // reconnecting.
+    isThrottled = call.charge(QuotaKind.FETCH_BYTES, 0);
+    reservedBytes = isThrottled ? 0 : wantedBytes();
     Runnable granted = () -> call.runOn(executor, this::readParts);
     call.exchange().onAbandoned(() -> memory.cancel(granted));
     memory.reserve(reservedBytes, granted);
@@ -112,8 +117,7 @@ final class FetchReader {
 
   private boolean tryRead(FetchPart part, PartitionLog log) {
     int limit = response.limitBytes(part);
-    if (limit <= 0
-        && !response.isEmpty()
+    if ((isThrottled || (limit <= 0 && !response.isEmpty()))
         && part.offset() < log.highWatermark()
         && part.offset() >= log.logStartOffset()) {
       response.add(part, log, new LogRead.AtEnd(part.offset()));
@@ -141,6 +145,7 @@ final class FetchReader {
 
   private void answer() {
     FetchResponse built = response.build();
+    call.charge(QuotaKind.FETCH_BYTES, response.recordBytes());
     long heldBytes = response.memoryBytes();
     call.answer(
         built,

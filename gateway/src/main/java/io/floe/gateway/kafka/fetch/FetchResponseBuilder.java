@@ -80,6 +80,10 @@ final class FetchResponseBuilder implements AutoCloseable {
     return sizeBytes == 0;
   }
 
+  long recordBytes() {
+    return sizeBytes;
+  }
+
   /// The bytes that a part may still add; negative after an oversized first batch.
   int limitBytes(FetchPart part) {
     return (int) Math.min(part.bytesMax(), bytesMax - sizeBytes);
@@ -169,13 +173,17 @@ final class FetchResponseBuilder implements AutoCloseable {
     }
     slices.add(slice);
     log.countDelivered(slice.sizeBytes());
-    if (slice.sizeBytes() <= GATHER_BYTES_MAX) {
-      try {
+    try {
+      if (slice.sizeBytes() <= GATHER_BYTES_MAX) {
         return MemoryRecords.readableRecords(slice.asBuffer());
-      } catch (IOException e) {
-        // Sending will fail in the same way, and close the connection.
-        LOG.atWarn().addKeyValue("cause", e.getMessage()).log("a read failed");
       }
+      if (call.exchange().session().listener().hasTls()) {
+        // TLS cannot use sendfile, and the network thread must not wait for the disk.
+        return new BufferRecords(slice.asBuffers(), slice.sizeBytes());
+      }
+    } catch (IOException e) {
+      // Sending will fail in the same way, and close the connection.
+      LOG.atWarn().addKeyValue("cause", e.getMessage()).log("a read failed");
     }
     return new SliceRecords(slice);
   }

@@ -19,6 +19,7 @@ import io.floe.model.batch.RecordValidation;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.security.QuotaKind;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,6 +95,7 @@ public final class ProduceRequests {
   }
 
   public void produce(Call<ProduceRequest> call) {
+    call.charge(QuotaKind.PRODUCE_BYTES, call.exchange().request().limit());
     Pending pending = new Pending(call);
     short acks = call.request().acks();
     Errors refusal = Errors.NONE;

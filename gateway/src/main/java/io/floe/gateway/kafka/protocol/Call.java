@@ -3,6 +3,7 @@ package io.floe.gateway.kafka.protocol;
 import io.floe.api.Caller;
 import io.floe.gateway.network.Answer;
 import io.floe.gateway.network.Exchange;
+import io.floe.model.security.QuotaKind;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,6 +49,16 @@ public record Call<R extends AbstractRequest>(
     return context.header.apiVersion();
   }
 
+  /// Charges the caller's quota, and throttles the client if that exceeds it.
+  ///
+  /// @param amount 0 only checks
+  /// @return whether the client is throttled
+  public boolean charge(QuotaKind kind, long amount) {
+    long millis = exchange.session().listener().security().quotas().charge(caller(), kind, amount);
+    exchange.throttle(millis);
+    return millis > 0;
+  }
+
   public void answer(AbstractResponse response) {
     answer(response, () -> {});
   }
@@ -56,6 +67,9 @@ public record Call<R extends AbstractRequest>(
   ///
   /// @param release run once when the response was sent or dropped
   public void answer(AbstractResponse response, Runnable release) {
+    if (exchange.throttleMillis() > 0) {
+      response.maybeSetThrottleTimeMs(exchange.throttleMillis());
+    }
     exchange.answer(
         new Answer.Message(
             context.buildResponseSend(response), release, ResponseErrors.label(response)));
