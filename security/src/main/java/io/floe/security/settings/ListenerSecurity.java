@@ -2,15 +2,20 @@ package io.floe.security.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
 import io.floe.api.Caller;
 import io.floe.api.security.Authenticator;
 import io.floe.api.tls.TlsFiles;
+import io.floe.model.InvalidSettingsException;
+import io.floe.model.Spelling;
 import io.floe.model.security.ScramMechanism;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The block `security` of one listener.
@@ -19,6 +24,15 @@ import org.jspecify.annotations.Nullable;
 /// @param principal of every client, if `authentication` is NONE
 public record ListenerSecurity(
     @Nullable TlsFiles tls, Method authentication, String principal, SecuritySettings node) {
+  private static final String AUTO = "auto";
+
+  /// For a named listener, which has no block in `reference.conf`.
+  private static final Config DEFAULTS =
+      ConfigFactory.parseString(
+          """
+          tls = auto, authentication = auto, principal = "", certificate-file = "", key-file = ""
+          """);
+
   /// How clients prove who they are.
   public enum Method {
     NONE,
@@ -57,49 +71,117 @@ public record ListenerSecurity(
   /// @param config resolved, with the section `floe`
   /// @param section of the listener, such as `floe.native`; it need not have a block `security`
   public static ListenerSecurity of(Config config, String section, Protocol protocol) {
-    SecuritySettings node = SecuritySettings.of(config);
-    Config defaults =
-        ConfigFactory.parseMap(
-            Map.of(
-                "tls",
-                "auto",
-                "authentication",
-                "auto",
-                "principal",
-                "",
-                "certificate-file",
-                "",
-                "key-file",
-                ""));
-    String path = section + ".security";
-    Config block = config.hasPath(path) ? config.getConfig(path).withFallback(defaults) : defaults;
-    boolean hasTls =
-        block.getString("tls").equals("auto") ? node.isEnabled() : block.getBoolean("tls");
-    String principal = block.getString("principal");
-    String named = block.getString("authentication");
+    return of(config, section, protocol, SecuritySettings.of(config));
+  }
+
+  static ListenerSecurity of(
+      Config config, String section, Protocol protocol, SecuritySettings node) {
+    SectionReader reader = reader(config, section);
+    String tlsChoice = reader.choice("tls", List.of(AUTO, "on", "off"));
+    boolean hasTls = tlsChoice.equals(AUTO) ? node.isEnabled() : tlsChoice.equals("on");
     Path authorities = node.tls() == null ? null : node.tls().authorities();
+    String principal = reader.text("principal");
+    boolean hasMechanism = hasMechanism(node, protocol, hasTls);
+
+    List<String> choices = new ArrayList<>(List.of(AUTO));
+    protocol.methods.forEach(each -> choices.add(each.name().toLowerCase(Locale.ROOT)));
+    String named = reader.choice("authentication", choices);
     Method method;
-    if (!named.equals("auto")) {
+    if (!named.equals(AUTO)) {
       method = Method.valueOf(named.toUpperCase(Locale.ROOT));
     } else if (!node.isEnabled() || !principal.isEmpty()) {
       method = Method.NONE;
+    } else if (protocol.methods.getFirst() != Method.ANY) {
+      method = protocol.methods.getFirst();
+    } else if (!hasTls || authorities == null) {
+      method = Method.CREDENTIALS;
     } else {
-      Method first = protocol.methods.getFirst();
-      method = first == Method.ANY && (!hasTls || authorities == null) ? Method.CREDENTIALS : first;
+      method = hasMechanism ? Method.ANY : Method.CERTIFICATE;
     }
-    TlsFiles tls = null;
-    if (hasTls) {
-      Path own = SecuritySettings.path(block, "certificate-file");
-      TlsFiles files =
-          own == null
-              ? Objects.requireNonNull(node.tls())
-              : new TlsFiles(own, SecuritySettings.path(block, "key-file"), null);
-      tls =
-          new TlsFiles(
-              files.certificate(), files.key(), method.takesCertificate() ? authorities : null);
+
+    String is = "authentication is " + method.name().toLowerCase(Locale.ROOT);
+    if (method.takesCertificate() && !hasTls) {
+      reader.mistake(is + ", but certificates need tls = on");
     }
+    if (method.takesCertificate() && authorities == null) {
+      reader.mistake(is + ", but floe.security.tls.client-ca-file is not set");
+    }
+    if (method.takesCredentials() && !hasMechanism) {
+      reader.mistake(is + ", but no mechanism can be used: " + mechanismsNeeded(protocol));
+    }
+    checkPrincipal(reader, principal, method, node);
+    TlsFiles own = keyPair(reader, hasTls, node);
+    reader.requireNoMistakes();
     return new ListenerSecurity(
-        tls, method, principal.isEmpty() ? Caller.ANONYMOUS.principal() : principal, node);
+        own == null
+            ? null
+            : new TlsFiles(
+                own.certificate(), own.key(), method.takesCertificate() ? authorities : null),
+        method,
+        principal.isEmpty() ? Caller.ANONYMOUS.principal() : principal,
+        node);
+  }
+
+  private static SectionReader reader(Config config, String section) {
+    String path = section + ".security";
+    ConfigValue value = config.hasPath(path) ? config.getValue(path) : ConfigFactory.empty().root();
+    List<String> keys = DEFAULTS.root().keySet().stream().sorted().toList();
+    if (!(value instanceof ConfigObject block)) {
+      throw new InvalidSettingsException(
+          section, List.of("security must be a block with the keys " + String.join(", ", keys)));
+    }
+    SectionReader reader = new SectionReader(path, block.toConfig().withFallback(DEFAULTS));
+    for (String key : new TreeSet<>(block.keySet())) {
+      if (!keys.contains(key)) {
+        reader.mistake(
+            ConfigUtil.joinPath(key) + " is no setting" + Spelling.suggestion(key, keys));
+      }
+    }
+    return reader;
+  }
+
+  private static boolean hasMechanism(SecuritySettings node, Protocol protocol, boolean hasTls) {
+    List<String> names = node.authentication().mechanisms();
+    boolean hasScram = names.stream().anyMatch(name -> ScramMechanism.named(name) != null);
+    return (hasScram && protocol != Protocol.HTTP)
+        || (hasTls && (names.contains(Authenticator.PLAIN) || node.oauth() != null));
+  }
+
+  private static String mechanismsNeeded(Protocol protocol) {
+    return (protocol == Protocol.HTTP ? "it needs" : "it needs SCRAM, or else")
+        + " tls = on with PLAIN or tokens (floe.security.authentication.mechanisms,"
+        + " floe.security.oauth)";
+  }
+
+  private static void checkPrincipal(
+      SectionReader reader, String principal, Method method, SecuritySettings node) {
+    if (!principal.isEmpty()) {
+      reader.checkPrincipal("principal", principal);
+      if (method != Method.NONE) {
+        reader.mistake("principal is set, but only authentication = none uses it");
+      }
+    } else if (method == Method.NONE && node.isEnabled()) {
+      reader.mistake(
+          "principal is not set, but with floe.security.enabled a listener without a login needs"
+              + " one, such as User:legacy");
+    }
+  }
+
+  /// The listener's own certificate, or else the node's; null for plaintext.
+  private static @Nullable TlsFiles keyPair(
+      SectionReader reader, boolean hasTls, SecuritySettings node) {
+    TlsFiles own = SecuritySettings.keyPair(reader, "");
+    if (!hasTls) {
+      if (own != null) {
+        reader.mistake("certificate-file is set, but tls is off");
+      }
+      return null;
+    }
+    TlsFiles files = own == null ? node.tls() : own;
+    if (files == null || files.certificate() == null) {
+      reader.mistake("tls is on, but floe.security.tls.certificate-file is not set");
+    }
+    return files;
   }
 
   /// Those of the node's mechanisms that this listener offers. A password or token never travels in

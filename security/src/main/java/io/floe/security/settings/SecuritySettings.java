@@ -1,8 +1,10 @@
 package io.floe.security.settings;
 
 import com.typesafe.config.Config;
+import io.floe.api.security.Authenticator;
 import io.floe.api.tls.TlsFiles;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The section `floe.security`; `reference.conf` explains each key.
 ///
-/// @param tls of the client listeners; null if no certificate is set
+/// @param tls of the client listeners; null if none of its files is set
 /// @param cluster between nodes; null if no certificate is set
 /// @param oauth null if tokens are not accepted
 /// @param firstUser null if none is set
@@ -27,6 +29,10 @@ public record SecuritySettings(
     Mode mode,
     Set<String> superUsers) {
   static final String SECTION = "floe.security";
+
+  private static final Duration INTERVAL_MIN = Duration.ofMillis(10);
+  private static final List<String> PASSWORD_MECHANISMS =
+      List.of("SCRAM-SHA-512", "SCRAM-SHA-256", Authenticator.PLAIN);
 
   /// What ACLs do.
   public enum Mode {
@@ -61,56 +67,144 @@ public record SecuritySettings(
   /// The section `first-user`.
   public record FirstUser(String name, Path passwordFile) {}
 
-  /// Reads no file. Errors: [InvalidSettingsException].
+  /// Reads no file. Errors: `InvalidSettingsException`.
   ///
   /// @param config resolved, with the section `floe`
   public static SecuritySettings of(Config config) {
-    Config section = config.getConfig(SECTION);
-    boolean isEnabled = section.getBoolean("enabled");
-    Config login = section.getConfig("authentication");
-    Config oauth = section.getConfig("oauth");
-    Path password = path(section, "first-user.password-file");
-    String mode = section.getString("authorization.mode");
+    SectionReader reader = reader(config);
+    SecuritySettings settings = read(reader);
+    reader.requireNoMistakes();
+    return settings;
+  }
+
+  static SectionReader reader(Config config) {
+    return new SectionReader(SECTION, config.getConfig(SECTION));
+  }
+
+  static SecuritySettings read(SectionReader reader) {
+    boolean isEnabled = reader.flag("enabled");
+    Path password = reader.path("first-user.password-file");
+    List<String> superUsers = reader.texts("authorization.super-users");
+    superUsers.forEach(each -> reader.checkPrincipal("authorization.super-users", each));
+    String mode = reader.choice("authorization.mode", List.of("auto", "off", "log", "enforce"));
     return new SecuritySettings(
         isEnabled,
-        files(section.getConfig("tls"), "client-ca-file"),
-        files(section.getConfig("cluster"), "ca-file"),
-        section.getDuration("reload-interval"),
-        new Authentication(
-            login.getStringList("mechanisms"),
-            login.getString("principal-mapping-rules"),
-            login.getDuration("session-lifetime"),
-            login.getDuration("timeout"),
-            Math.toIntExact(login.getBytes("frame-bytes-max")),
-            login.getInt("pending-max"),
-            login.getInt("pending-per-address-max"),
-            login.getDuration("failure-delay")),
-        oauth.getString("jwks-url").isEmpty()
-            ? null
-            : new OAuth(
-                URI.create(oauth.getString("jwks-url")),
-                path(oauth, "ca-file"),
-                oauth.getString("issuer"),
-                oauth.getString("audience"),
-                oauth.getString("principal-claim"),
-                oauth.getDuration("refresh-interval"),
-                oauth.getDuration("clock-skew")),
-        password == null ? null : new FirstUser(section.getString("first-user.name"), password),
+        readTls(reader),
+        readCluster(reader),
+        reader.duration("reload-interval", INTERVAL_MIN),
+        readAuthentication(reader),
+        readOAuth(reader),
+        password == null ? null : new FirstUser(reader.text("first-user.name"), password),
         mode.equals("auto")
             ? (isEnabled ? Mode.ENFORCE : Mode.OFF)
             : Mode.valueOf(mode.toUpperCase(Locale.ROOT)),
-        Set.copyOf(section.getStringList("authorization.super-users")));
+        Set.copyOf(superUsers));
   }
 
-  private static @Nullable TlsFiles files(Config section, String authoritiesKey) {
-    Path certificate = path(section, "certificate-file");
-    return certificate == null
+  private static @Nullable TlsFiles readTls(SectionReader reader) {
+    TlsFiles own = keyPair(reader, "tls.");
+    Path authorities = reader.path("tls.client-ca-file");
+    if (own == null) {
+      return authorities == null ? null : new TlsFiles(null, null, authorities);
+    }
+    return new TlsFiles(own.certificate(), own.key(), authorities);
+  }
+
+  /// The keys `certificate-file` and `key-file`; null unless both are set.
+  static @Nullable TlsFiles keyPair(SectionReader reader, String prefix) {
+    if (!reader.hasAll(prefix + "certificate-file", prefix + "key-file")) {
+      return null;
+    }
+    Path certificate = reader.path(prefix + "certificate-file");
+    Path key = reader.path(prefix + "key-file");
+    return certificate == null || key == null ? null : new TlsFiles(certificate, key, null);
+  }
+
+  private static @Nullable TlsFiles readCluster(SectionReader reader) {
+    if (!reader.hasAll("cluster.certificate-file", "cluster.key-file", "cluster.ca-file")) {
+      return null;
+    }
+    TlsFiles own = keyPair(reader, "cluster.");
+    Path authorities = reader.path("cluster.ca-file");
+    return own == null || authorities == null
         ? null
-        : new TlsFiles(certificate, path(section, "key-file"), path(section, authoritiesKey));
+        : new TlsFiles(own.certificate(), own.key(), authorities);
   }
 
-  static @Nullable Path path(Config section, String key) {
-    String value = section.getString(key);
-    return value.isEmpty() ? null : Path.of(value);
+  private static Authentication readAuthentication(SectionReader reader) {
+    List<String> mechanisms = reader.texts("authentication.mechanisms");
+    for (String name : mechanisms) {
+      if (name.equals(Authenticator.OAUTHBEARER)) {
+        reader.mistake(
+            "authentication.mechanisms has OAUTHBEARER, which oauth.jwks-url switches on instead");
+      } else if (!PASSWORD_MECHANISMS.contains(name)) {
+        reader.mistake(
+            "authentication.mechanisms has \"%s\", which is none of %s"
+                .formatted(name, String.join(", ", PASSWORD_MECHANISMS)));
+      }
+    }
+    Duration lifetime = reader.duration("authentication.session-lifetime", Duration.ZERO);
+    if (!lifetime.isZero() && lifetime.toSeconds() < 1) {
+      reader.mistake(
+          "authentication.session-lifetime is %s, must be 0 or at least 1 s"
+              .formatted(reader.text("authentication.session-lifetime")));
+    }
+    return new Authentication(
+        mechanisms.stream().distinct().toList(),
+        reader.text("authentication.principal-mapping-rules"),
+        lifetime,
+        reader.duration("authentication.timeout", INTERVAL_MIN, Duration.ofHours(1)),
+        reader.bytes("authentication.frame-bytes-max", 1 << 10, 16 << 20),
+        reader.number("authentication.pending-max", 1, 1_000_000),
+        reader.number("authentication.pending-per-address-max", 1, 1_000_000),
+        reader.duration("authentication.failure-delay", Duration.ZERO, Duration.ofMinutes(1)));
+  }
+
+  private static @Nullable OAuth readOAuth(SectionReader reader) {
+    Path authorities = reader.path("oauth.ca-file");
+    String claim = reader.text("oauth.principal-claim");
+    if (claim.isEmpty()) {
+      reader.mistake("oauth.principal-claim is empty");
+    }
+    Duration refresh = reader.duration("oauth.refresh-interval", INTERVAL_MIN);
+    Duration skew = reader.duration("oauth.clock-skew", Duration.ZERO, Duration.ofHours(1));
+    var _ = reader.hasAll("oauth.jwks-url", "oauth.issuer", "oauth.audience");
+    String url = reader.text("oauth.jwks-url");
+    URI jwks = url.isEmpty() ? null : jwks(reader, url);
+    if (authorities != null && (url.isEmpty() || url.startsWith("file:"))) {
+      reader.mistake("oauth.ca-file is set, but oauth.jwks-url is no https: URL");
+    }
+    return jwks == null
+        ? null
+        : new OAuth(
+            jwks,
+            authorities,
+            reader.text("oauth.issuer"),
+            reader.text("oauth.audience"),
+            claim,
+            refresh,
+            skew);
+  }
+
+  /// No message quotes the URL, which may hold a password by mistake.
+  private static @Nullable URI jwks(SectionReader reader, String text) {
+    String problem;
+    try {
+      URI url = new URI(text);
+      boolean isHttps = "https".equals(url.getScheme()) && url.getHost() != null;
+      boolean isFile =
+          "file".equals(url.getScheme()) && !url.isOpaque() && url.getAuthority() == null;
+      if (url.getUserInfo() != null) {
+        problem = "must not have a user name or password";
+      } else if (isHttps || isFile) {
+        return url;
+      } else {
+        problem = "must be https://HOST/PATH or file:///PATH";
+      }
+    } catch (URISyntaxException e) {
+      problem = "is no URL: " + e.getReason();
+    }
+    reader.mistake("oauth.jwks-url " + problem);
+    return null;
   }
 }
