@@ -7,6 +7,7 @@ import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.security.Access;
 import io.floe.gateway.lag.LogRangeServer;
 import io.floe.gateway.walrus.GroupCursorStore;
 import io.floe.gateway.walrus.WriterSide;
@@ -146,7 +147,12 @@ public final class ConsumerGroups implements AutoCloseable {
             this::onTrouble);
     GroupCoordinatorConfig coordinator = settings.coordinator();
     configs = new GroupConfigs(coordinator, settings.kafka());
-    service = service(log.nodeId().value(), coordinator, new CoordinatorTime(clockMillis));
+    service =
+        service(
+            log.nodeId().value(),
+            coordinator,
+            new CoordinatorTime(clockMillis),
+            node.security().access());
     groups = new NodeGroups(log, node.peers(), this);
     cursors = WriterSide.start(log, node.peers(), new GroupCursorStore(log, groups));
     cursorMoves = new CursorMoves(log, cursors);
@@ -156,7 +162,7 @@ public final class ConsumerGroups implements AutoCloseable {
   }
 
   private GroupCoordinatorService service(
-      int nodeId, GroupCoordinatorConfig config, CoordinatorTime time) {
+      int nodeId, GroupCoordinatorConfig config, CoordinatorTime time, Access access) {
     return new GroupCoordinatorService.Builder(nodeId, config)
         .withWriter(offsets)
         .withLoader(offsets)
@@ -168,7 +174,8 @@ public final class ConsumerGroups implements AutoCloseable {
             new GroupCoordinatorMetrics(new com.yammer.metrics.core.MetricsRegistry(), metrics))
         .withGroupConfigManager(configs.manager())
         .withPersister(new NoOpStatePersister())
-        .withAuthorizerPlugin(Optional.empty())
+        .withAuthorizerPlugin(
+            access.isOn() ? Optional.of(RegexAuthorizer.plugin(access, metrics)) : Optional.empty())
         .withPartitionMetadataClient(new NoShareGroups())
         .build();
   }

@@ -26,6 +26,7 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /// What one node's [NodeGroups] asks another node's coordinator, and its form between them: Kafka's
 /// own messages at one fixed version each.
@@ -153,6 +154,11 @@ final class GroupRpc {
   private static ByteBuffer refusal(String why) {
     byte[] text = why.getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocate(1 + text.length).put(REFUSED).put(text).flip();
+  }
+
+  /// Whether a context is one of [#context], which has no client's principal.
+  static boolean isOfNode(AuthorizableRequestContext context) {
+    return context instanceof RequestContext request && request.connectionId.isEmpty();
   }
 
   static RequestContext context(ApiKeys api, short version) {

@@ -1,4 +1,5 @@
 package io.floe.gateway.group;
+
 import io.floe.api.Caller;
 import io.floe.api.security.Access;
 import io.floe.gateway.network.SocketServer;
@@ -8,7 +9,6 @@ import io.floe.model.security.ResourceType;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.acl.AclBinding;
@@ -34,11 +34,8 @@ final class RegexAuthorizer implements Authorizer {
     this.access = access;
   }
 
-  /// Empty if the node does not authorize.
-  static Optional<Plugin<Authorizer>> plugin(Access access, Metrics metrics) {
-    return access.isOn()
-        ? Optional.of(Plugin.wrapInstance(new RegexAuthorizer(access), metrics, Map::of))
-        : Optional.empty();
+  static Plugin<Authorizer> plugin(Access access, Metrics metrics) {
+    return Plugin.wrapInstance(new RegexAuthorizer(access), metrics, Map::of);
   }
 
   /// The coordinator resolves a group's expressions for the member whose heartbeat finds them out

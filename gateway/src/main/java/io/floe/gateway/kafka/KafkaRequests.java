@@ -4,7 +4,10 @@ import io.floe.actors.log.LogService;
 import io.floe.api.admin.Admin;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.RequestMetrics;
+import io.floe.api.security.Access;
+import io.floe.api.security.AccessDeniedException;
 import io.floe.gateway.group.ConsumerGroups;
+import io.floe.gateway.kafka.access.Rights;
 import io.floe.gateway.kafka.admin.BrokerConfigs;
 import io.floe.gateway.kafka.admin.ClusterRequests;
 import io.floe.gateway.kafka.admin.ConfigRequests;
@@ -20,10 +23,13 @@ import io.floe.gateway.kafka.admin.TopicRequests;
 import io.floe.gateway.kafka.fetch.FetchRequests;
 import io.floe.gateway.kafka.fetch.OffsetRequests;
 import io.floe.gateway.kafka.group.CoordinatorRequests;
+import io.floe.gateway.kafka.group.GroupAdminRequests;
+import io.floe.gateway.kafka.group.GroupOffsetRequests;
 import io.floe.gateway.kafka.group.GroupRequests;
 import io.floe.gateway.kafka.produce.ProduceRequests;
 import io.floe.gateway.kafka.produce.ProducerIdRequests;
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.RequestContexts;
 import io.floe.gateway.network.Answer;
 import io.floe.gateway.network.Exchange;
@@ -106,6 +112,7 @@ import org.apache.kafka.common.requests.UnregisterBrokerRequest;
 public final class KafkaRequests implements RequestHandler, AutoCloseable {
   private final Map<String, RequestMetrics> metricsByListener = new HashMap<>();
   private final int otherRequestBytesMax;
+  private final Access access;
   private final ThreadPoolExecutor readers;
   private final ExecutorService validators =
       Executors.newFixedThreadPool(SharedReaders.CONCURRENCY, daemons("floe-kafka-validate-"));
@@ -130,6 +137,8 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
   private final ConsumerGroups coordinator;
   private final CoordinatorRequests coordinators;
   private final GroupRequests groups;
+  private final GroupOffsetRequests groupOffsets;
+  private final GroupAdminRequests groupAdmin;
 
   /// Handles requests to a node.
   ///
@@ -149,6 +158,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     }
     Log log = node.log();
     Admin admin = node.admin();
+    access = node.security().access();
     this.coordinator = coordinator;
     otherRequestBytesMax = settings.otherRequestBytesMax();
     readers =
@@ -165,12 +175,14 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     timer.setRemoveOnCancelPolicy(true);
     produce = new ProduceRequests(log, settings, validators, compressors);
     producerIds = new ProducerIdRequests(log);
-    fetch = new FetchRequests(log, settings, responseMemory, readers, timer);
+    fetch = new FetchRequests(log, access, settings, responseMemory, readers, timer);
     offsets = new OffsetRequests(log, readers);
     topics = new TopicRequests(log, admin, settings, coordinator, node.security().quotas());
     metadata = new MetadataRequests(log, admin, settings, topics);
     coordinators = new CoordinatorRequests(coordinator);
-    groups = new GroupRequests(log, coordinator, topics);
+    groups = new GroupRequests(coordinator, topics);
+    groupOffsets = new GroupOffsetRequests(log, coordinator, node.security().audit());
+    groupAdmin = new GroupAdminRequests(coordinator, node.security().audit());
     topicPartitions = new TopicPartitionsRequests(log, admin);
     cluster = new ClusterRequests(log, admin);
     logDirs = new LogDirsRequests(log, admin, readers);
@@ -247,7 +259,8 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
           new Answer.Hangup(Errors.INVALID_REQUEST.name(), "not a request: " + e.getMessage()));
       return;
     }
-    Call<AbstractRequest> call = new Call<>(exchange, context, request);
+    Call<AbstractRequest> call =
+        new Call<>(exchange, context, request, Rights.of(access, exchange.caller(), request));
     if (header.apiKey() != ApiKeys.API_VERSIONS
         && !SupportedApis.isServed(header.apiKey(), header.apiVersion())) {
       // Told in the request's own answer, so that even a client that did not ask which requests
@@ -257,72 +270,66 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
               header.apiKey() + " version " + header.apiVersion() + " is not supported"));
       return;
     }
-    call.run(() -> dispatch(exchange, context, request));
+    call.run(() -> dispatch(call));
   }
 
   private static boolean isUnparsable(RequestHeader header) {
     return header.apiKey() != ApiKeys.API_VERSIONS && !header.isApiVersionSupported();
   }
 
-  private void dispatch(Exchange exchange, RequestContext context, AbstractRequest request) {
-    switch (request) {
-      case ProduceRequest r -> produce.produce(new Call<>(exchange, context, r));
-      case FetchRequest r -> fetch.fetch(new Call<>(exchange, context, r));
-      case MetadataRequest r -> metadata.metadata(new Call<>(exchange, context, r));
-      case ApiVersionsRequest r -> SupportedApis.handle(new Call<>(exchange, context, r));
-      case ListOffsetsRequest r -> offsets.listOffsets(new Call<>(exchange, context, r));
-      case OffsetsForLeaderEpochRequest r ->
-          offsets.offsetsForLeaderEpoch(new Call<>(exchange, context, r));
-      case InitProducerIdRequest r -> producerIds.init(new Call<>(exchange, context, r));
-      case CreateTopicsRequest r -> topics.create(new Call<>(exchange, context, r));
-      case DeleteTopicsRequest r -> topics.delete(new Call<>(exchange, context, r));
-      case CreatePartitionsRequest r -> topics.createPartitions(new Call<>(exchange, context, r));
-      case DescribeClusterRequest r -> metadata.describeCluster(new Call<>(exchange, context, r));
-      case DescribeQuorumRequest r -> cluster.describe(new Call<>(exchange, context, r));
-      case AddRaftVoterRequest r -> cluster.addVoter(new Call<>(exchange, context, r));
-      case UnregisterBrokerRequest r -> cluster.removeNode(new Call<>(exchange, context, r));
-      case AlterPartitionReassignmentsRequest r ->
-          cluster.reassign(new Call<>(exchange, context, r));
-      case DescribeTopicPartitionsRequest r ->
-          topicPartitions.describe(new Call<>(exchange, context, r));
-      case DescribeConfigsRequest r -> configs.describe(new Call<>(exchange, context, r));
-      case AlterConfigsRequest r -> replacedConfigs.replace(new Call<>(exchange, context, r));
-      case DeleteRecordsRequest r -> deleteRecords.delete(new Call<>(exchange, context, r));
-      case IncrementalAlterConfigsRequest r -> configs.alter(new Call<>(exchange, context, r));
-      case DescribeLogDirsRequest r -> logDirs.describe(new Call<>(exchange, context, r));
-      case ElectLeadersRequest r -> partitionAdmin.electLeaders(new Call<>(exchange, context, r));
-      case ListPartitionReassignmentsRequest r ->
-          partitionAdmin.listReassignments(new Call<>(exchange, context, r));
-      case ListConfigResourcesRequest r -> configResources.list(new Call<>(exchange, context, r));
-      case DescribeAclsRequest r -> SecurityRequests.describeAcls(new Call<>(exchange, context, r));
-      case CreateAclsRequest r -> SecurityRequests.createAcls(new Call<>(exchange, context, r));
-      case DeleteAclsRequest r -> SecurityRequests.deleteAcls(new Call<>(exchange, context, r));
-      case DescribeClientQuotasRequest r ->
-          SecurityRequests.describeQuotas(new Call<>(exchange, context, r));
-      case AlterClientQuotasRequest r ->
-          SecurityRequests.alterQuotas(new Call<>(exchange, context, r));
-      case DescribeUserScramCredentialsRequest r ->
-          SecurityRequests.describeScram(new Call<>(exchange, context, r));
-      case FindCoordinatorRequest r -> coordinators.find(new Call<>(exchange, context, r));
-      case OffsetCommitRequest r -> groups.commit(new Call<>(exchange, context, r));
-      case OffsetFetchRequest r -> groups.fetch(new Call<>(exchange, context, r));
-      case OffsetDeleteRequest r -> groups.deleteOffsets(new Call<>(exchange, context, r));
-      case JoinGroupRequest r -> groups.join(new Call<>(exchange, context, r));
-      case SyncGroupRequest r -> groups.sync(new Call<>(exchange, context, r));
-      case HeartbeatRequest r -> groups.heartbeat(new Call<>(exchange, context, r));
-      case LeaveGroupRequest r -> groups.leave(new Call<>(exchange, context, r));
-      case ConsumerGroupHeartbeatRequest r ->
-          groups.consumerHeartbeat(new Call<>(exchange, context, r));
-      case StreamsGroupHeartbeatRequest r ->
-          groups.streamsHeartbeat(new Call<>(exchange, context, r));
-      case ListGroupsRequest r -> groups.list(new Call<>(exchange, context, r));
-      case DescribeGroupsRequest r -> groups.describe(new Call<>(exchange, context, r));
-      case ConsumerGroupDescribeRequest r ->
-          groups.consumerDescribe(new Call<>(exchange, context, r));
-      case StreamsGroupDescribeRequest r ->
-          groups.streamsDescribe(new Call<>(exchange, context, r));
-      case DeleteGroupsRequest r -> groups.delete(new Call<>(exchange, context, r));
-      default -> throw new IllegalStateException(context.header.apiKey() + " has no handler");
+  private void dispatch(Call<AbstractRequest> call) {
+    AccessDeniedException denial = call.rights().denial();
+    if (denial != null) {
+      call.refuse(KafkaErrors.of(denial).exception());
+      return;
+    }
+    switch (call.request()) {
+      case ProduceRequest r -> produce.produce(call.as(r));
+      case FetchRequest r -> fetch.fetch(call.as(r));
+      case MetadataRequest r -> metadata.metadata(call.as(r));
+      case ApiVersionsRequest r -> SupportedApis.handle(call.as(r));
+      case ListOffsetsRequest r -> offsets.listOffsets(call.as(r));
+      case OffsetsForLeaderEpochRequest r -> offsets.offsetsForLeaderEpoch(call.as(r));
+      case InitProducerIdRequest r -> producerIds.init(call.as(r));
+      case CreateTopicsRequest r -> topics.create(call.as(r));
+      case DeleteTopicsRequest r -> topics.delete(call.as(r));
+      case CreatePartitionsRequest r -> topics.createPartitions(call.as(r));
+      case DescribeClusterRequest r -> metadata.describeCluster(call.as(r));
+      case DescribeQuorumRequest r -> cluster.describe(call.as(r));
+      case AddRaftVoterRequest r -> cluster.addVoter(call.as(r));
+      case UnregisterBrokerRequest r -> cluster.removeNode(call.as(r));
+      case AlterPartitionReassignmentsRequest r -> cluster.reassign(call.as(r));
+      case DescribeTopicPartitionsRequest r -> topicPartitions.describe(call.as(r));
+      case DescribeConfigsRequest r -> configs.describe(call.as(r));
+      case AlterConfigsRequest r -> replacedConfigs.replace(call.as(r));
+      case DeleteRecordsRequest r -> deleteRecords.delete(call.as(r));
+      case IncrementalAlterConfigsRequest r -> configs.alter(call.as(r));
+      case DescribeLogDirsRequest r -> logDirs.describe(call.as(r));
+      case ElectLeadersRequest r -> partitionAdmin.electLeaders(call.as(r));
+      case ListPartitionReassignmentsRequest r -> partitionAdmin.listReassignments(call.as(r));
+      case ListConfigResourcesRequest r -> configResources.list(call.as(r));
+      case DescribeAclsRequest r -> SecurityRequests.describeAcls(call.as(r));
+      case CreateAclsRequest r -> SecurityRequests.createAcls(call.as(r));
+      case DeleteAclsRequest r -> SecurityRequests.deleteAcls(call.as(r));
+      case DescribeClientQuotasRequest r -> SecurityRequests.describeQuotas(call.as(r));
+      case AlterClientQuotasRequest r -> SecurityRequests.alterQuotas(call.as(r));
+      case DescribeUserScramCredentialsRequest r -> SecurityRequests.describeScram(call.as(r));
+      case FindCoordinatorRequest r -> coordinators.find(call.as(r));
+      case OffsetCommitRequest r -> groupOffsets.commit(call.as(r));
+      case OffsetFetchRequest r -> groupOffsets.fetch(call.as(r));
+      case OffsetDeleteRequest r -> groupOffsets.deleteOffsets(call.as(r));
+      case JoinGroupRequest r -> groups.join(call.as(r));
+      case SyncGroupRequest r -> groups.sync(call.as(r));
+      case HeartbeatRequest r -> groups.heartbeat(call.as(r));
+      case LeaveGroupRequest r -> groups.leave(call.as(r));
+      case ConsumerGroupHeartbeatRequest r -> groups.consumerHeartbeat(call.as(r));
+      case StreamsGroupHeartbeatRequest r -> groups.streamsHeartbeat(call.as(r));
+      case ListGroupsRequest r -> groupAdmin.list(call.as(r));
+      case DescribeGroupsRequest r -> groupAdmin.describe(call.as(r));
+      case ConsumerGroupDescribeRequest r -> groupAdmin.consumerDescribe(call.as(r));
+      case StreamsGroupDescribeRequest r -> groupAdmin.streamsDescribe(call.as(r));
+      case DeleteGroupsRequest r -> groupAdmin.delete(call.as(r));
+      default -> throw new IllegalStateException(call.request().apiKey() + " has no handler");
     }
   }
 }

@@ -43,12 +43,13 @@ interface Check {
 
   static Check onAll(AclOperation operation, ResourceType type, Collection<String> names) {
     return (access, caller) ->
-        names.stream().allMatch(name -> access.authorize(caller, operation, new Resource(type, name)))
+        names.stream()
+                .allMatch(name -> access.authorize(caller, operation, new Resource(type, name)))
             ? null
             : AccessDeniedException.of(caller, operation, type);
   }
 
-  /// @param operation for the audit log and the message
+  /// For what no ACL can grant; `operation` names it in the audit log and the message.
   static Check superUser(String operation) {
     return (access, caller) ->
         access.authorizeSuperUser(caller, operation)

@@ -6,6 +6,7 @@ import static io.floe.model.security.AclOperation.ALTER;
 import static io.floe.model.security.AclOperation.ALTER_CONFIGS;
 import static io.floe.model.security.AclOperation.DESCRIBE;
 import static io.floe.model.security.AclOperation.DESCRIBE_CONFIGS;
+
 import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.api.admin.tunnel.NodeOperation;
 import io.floe.model.security.Resource;
@@ -16,9 +17,12 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /// The rules of config resources, and of the reports and operations that travel as configs.
 ///
-/// A report is described as a topic and an operation is a config of a broker, but neither is granted
-/// by a right on configs or by an ACL whose topic pattern matches the report's name.
+/// A report is described as a topic and an operation is a config of a broker, but neither is
+/// granted by a right on configs or by an ACL whose topic pattern matches the report's name.
 final class ConfigRules {
+  /// No such report exists, which only a superuser needs to learn.
+  static final Check UNKNOWN_REPORT = superUser("describe-report");
+
   private ConfigRules() {}
 
   static Check describe(ConfigResource.Type type, String name) {
@@ -64,7 +68,7 @@ final class ConfigRules {
       case AdminConfigs.DOCTOR, AdminConfigs.REBALANCE -> onCluster(DESCRIBE);
       // It holds the users' verifiers.
       case AdminConfigs.BACKUP -> superUser("backup-metadata");
-      default -> Check.NO_RULE;
+      default -> UNKNOWN_REPORT;
     };
   }
 

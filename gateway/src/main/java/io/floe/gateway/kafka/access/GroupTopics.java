@@ -1,4 +1,5 @@
 package io.floe.gateway.kafka.access;
+
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

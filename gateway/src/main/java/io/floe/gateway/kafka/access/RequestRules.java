@@ -13,6 +13,7 @@ import static io.floe.model.security.AclOperation.DESCRIBE_CONFIGS;
 import static io.floe.model.security.AclOperation.IDEMPOTENT_WRITE;
 import static io.floe.model.security.AclOperation.READ;
 import static io.floe.model.security.AclOperation.WRITE;
+
 import io.floe.api.security.Access;
 import io.floe.api.security.AccessDeniedException;
 import io.floe.gateway.kafka.access.Rule.ItemCheck;
@@ -65,8 +66,6 @@ import org.apache.kafka.common.requests.OffsetDeleteRequest;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
-import org.apache.kafka.common.requests.SaslAuthenticateRequest;
-import org.apache.kafka.common.requests.SaslHandshakeRequest;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.SyncGroupRequest;
@@ -144,11 +143,7 @@ final class RequestRules {
           OPEN;
 
       // The cluster
-      case ApiVersionsRequest _,
-          SaslHandshakeRequest _,
-          SaslAuthenticateRequest _,
-          DescribeClusterRequest _ ->
-          OPEN;
+      case ApiVersionsRequest _, DescribeClusterRequest _ -> OPEN;
       case DescribeQuorumRequest _,
           DescribeLogDirsRequest _,
           ListPartitionReassignmentsRequest _,

@@ -1,4 +1,5 @@
 package io.floe.gateway.kafka.access;
+
 import io.floe.api.Caller;
 import io.floe.api.log.MetadataView;
 import io.floe.api.security.Access;
@@ -21,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: any thread.
 public final class Rights {
   /// For a node without authorization.
-  private static final Rights ALL =
-      new Rights(Security.TRUSTED.access(), Caller.ANONYMOUS, null);
+  private static final Rights ALL = new Rights(Security.TRUSTED.access(), Caller.ANONYMOUS, null);
 
   private final Access access;
   private final Caller caller;

@@ -86,7 +86,10 @@ public final class ClusterRequests {
         admin.cluster(call.caller()),
         (view, failure) -> {
           if (view == null) {
-            call.refuse(Errors.REQUEST_TIMED_OUT.exception("the node is busy"));
+            call.refuse(
+                KafkaErrors.denialOr(
+                        failure, new ApiError(Errors.REQUEST_TIMED_OUT, "the node is busy"))
+                    .exception());
           } else {
             call.answer(new DescribeQuorumResponse(described(view, call)));
           }
@@ -214,12 +217,14 @@ public final class ClusterRequests {
     return admin
         .changeCluster(caller, change, node, false)
         .handle(
-            (result, _) ->
+            (result, failure) ->
                 switch (result) {
                   case null ->
-                      new ApiError(
-                          Errors.INVALID_REQUEST,
-                          "no answer in time; it may still happen: check the cluster status");
+                      KafkaErrors.denialOr(
+                          failure,
+                          new ApiError(
+                              Errors.INVALID_REQUEST,
+                              "no answer in time; it may still happen: check the cluster status"));
                   case AdminResult.Done done -> new ApiError(Errors.NONE, done.message());
                   case AdminResult.Refused refused ->
                       new ApiError(KafkaErrors.of(refused.reason()), refused.message());

@@ -9,13 +9,17 @@ import io.floe.api.admin.TopicChange;
 import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.api.admin.tunnel.NodeOperation;
 import io.floe.api.log.MetadataView;
+import io.floe.api.security.AccessDeniedException;
 import io.floe.gateway.group.GroupConfigs;
 import io.floe.gateway.kafka.admin.TopicStatusConfigs.Entry;
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigNames;
 import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.security.AclOperation;
+import io.floe.model.security.Resource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -85,7 +89,7 @@ public final class ConfigRequests {
           for (DescribeConfigsResource resource : call.request().data().resources()) {
             ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
             if (seen.add(new ConfigResource(type, resource.resourceName()))) {
-              results.add(describe(call, resource));
+              results.add(describeIfAllowed(call, type, resource));
             }
           }
           call.answerWhenAll(
@@ -95,12 +99,34 @@ public final class ConfigRequests {
         });
   }
 
+  private CompletableFuture<DescribeConfigsResult> describeIfAllowed(
+      Call<DescribeConfigsRequest> call,
+      ConfigResource.Type type,
+      DescribeConfigsResource resource) {
+    AccessDeniedException denial = call.rights().describeConfigs(type, resource.resourceName());
+    CompletableFuture<DescribeConfigsResult> described =
+        denial == null ? describe(call, resource) : CompletableFuture.failedFuture(denial);
+    return described.exceptionallyCompose(
+        failure -> {
+          ApiError error = KafkaErrors.denial(failure);
+          return error == null
+              ? described
+              : CompletableFuture.completedFuture(
+                  fail(result(resource), error.error(), error.message()));
+        });
+  }
+
+  private static DescribeConfigsResult result(DescribeConfigsResource resource) {
+    return new DescribeConfigsResult()
+        .setResourceType(resource.resourceType())
+        .setResourceName(resource.resourceName());
+  }
+
   private CompletableFuture<DescribeConfigsResult> describe(
       Call<DescribeConfigsRequest> call, DescribeConfigsResource resource) {
     DescribeConfigsRequest request = call.request();
     String name = resource.resourceName();
-    DescribeConfigsResult result =
-        new DescribeConfigsResult().setResourceType(resource.resourceType()).setResourceName(name);
+    DescribeConfigsResult result = result(resource);
     ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
     if (type == ConfigResource.Type.TOPIC && name.startsWith(AdminConfigs.REPORT_PREFIX)) {
       return tunnel
@@ -117,7 +143,8 @@ public final class ConfigRequests {
     }
     if (type == ConfigResource.Type.BROKER
         && name.equals(log.nodeId().toString())
-        && isWanted(resource, AdminConfigs.VERIFY_REPORT)) {
+        && isWanted(resource, AdminConfigs.VERIFY_REPORT)
+        && call.rights().has(AclOperation.DESCRIBE, Resource.CLUSTER)) {
       return tunnel
           .verifyReport(call.caller())
           .thenApply(report -> describeBroker(request, resource, result, report));
@@ -283,7 +310,7 @@ public final class ConfigRequests {
     List<CompletableFuture<AlterConfigsResourceResponse>> results = new ArrayList<>();
     for (AlterConfigsResource resource : call.request().data().resources()) {
       results.add(
-          alter(call.caller(), resource, call.request().data().validateOnly())
+          alter(call, resource, call.request().data().validateOnly())
               .thenApply(
                   error ->
                       new AlterConfigsResourceResponse()
@@ -302,7 +329,12 @@ public final class ConfigRequests {
   /// Applies the changes to one resource, all or none. As in Kafka, deleting a config that is not
   /// set succeeds whatever its name: tools delete every config that they see at its default.
   CompletableFuture<ApiError> alter(
-      Caller caller, AlterConfigsResource resource, boolean validateOnly) {
+      Call<?> call, AlterConfigsResource resource, boolean validateOnly) {
+    AccessDeniedException denial = call.rights().alterConfigs(resource);
+    if (denial != null) {
+      return CompletableFuture.completedFuture(KafkaErrors.of(denial));
+    }
+    Caller caller = call.caller();
     ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
     if (type == ConfigResource.Type.BROKER && resource.resourceName().isEmpty()) {
       return tunnel.alterCluster(caller, List.copyOf(resource.configs()), validateOnly);

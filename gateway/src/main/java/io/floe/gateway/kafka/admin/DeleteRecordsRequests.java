@@ -1,12 +1,12 @@
 package io.floe.gateway.kafka.admin;
 
-import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.TrimResult;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.gateway.kafka.protocol.AdminTimeouts;
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.Partitions;
 import io.floe.gateway.kafka.protocol.Partitions.Lookup;
 import io.floe.model.PartitionId;
@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
@@ -45,7 +46,7 @@ public final class DeleteRecordsRequests {
     for (DeleteRecordsTopic topic : call.request().data().topics()) {
       for (DeleteRecordsPartition partition : topic.partitions()) {
         if (!Topic.isInternal(topic.name())
-            && partitions.find(call.caller(), topic.name(), partition.partitionIndex())
+            && partitions.find(call, topic.name(), partition.partitionIndex())
                 instanceof Lookup.Served(PartitionLog served, var _, var _)
             && wanted.putIfAbsent(served.id(), partition.offset()) != null) {
           repeated.add(served.id());
@@ -64,9 +65,15 @@ public final class DeleteRecordsRequests {
             .toCompletableFuture()
             .copy()
             .orTimeout(waitMillis, TimeUnit.MILLISECONDS)
-            // A partition without a result is reported as timed out.
-            .exceptionally(_ -> Map.of()),
+            .exceptionallyCompose(DeleteRecordsRequests::withoutResults),
         results -> answer(call, repeated, results));
+  }
+
+  /// A partition without a result is reported as timed out. A denial fails the request.
+  private static CompletableFuture<Map<PartitionId, TrimResult>> withoutResults(Throwable failure) {
+    return KafkaErrors.denial(failure) == null
+        ? CompletableFuture.completedFuture(Map.of())
+        : CompletableFuture.failedFuture(failure);
   }
 
   private DeleteRecordsResponse answer(
@@ -80,9 +87,7 @@ public final class DeleteRecordsRequests {
         if (answered.partitions().find(partition.partitionIndex()) == null) {
           answered
               .partitions()
-              .add(
-                  answer(
-                      call.caller(), topic.name(), partition.partitionIndex(), repeated, results));
+              .add(answer(call, topic.name(), partition.partitionIndex(), repeated, results));
         }
       }
       data.topics().add(answered);
@@ -91,7 +96,7 @@ public final class DeleteRecordsRequests {
   }
 
   private DeleteRecordsPartitionResult answer(
-      Caller caller,
+      Call<?> call,
       String topic,
       int index,
       Set<PartitionId> repeated,
@@ -100,10 +105,11 @@ public final class DeleteRecordsRequests {
         new DeleteRecordsPartitionResult()
             .setPartitionIndex(index)
             .setLowWatermark(DeleteRecordsResponse.INVALID_LOW_WATERMARK);
-    if (Topic.isInternal(topic)) {
+    Lookup lookup = partitions.find(call, topic, index);
+    if (!lookup.isDenied() && Topic.isInternal(topic)) {
       return answer.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code());
     }
-    return switch (partitions.find(caller, topic, index)) {
+    return switch (lookup) {
       case Lookup.NotServed not -> answer.setErrorCode(not.error().code());
       case Lookup.Served served ->
           repeated.contains(served.log().id())

@@ -4,6 +4,7 @@ import io.floe.api.admin.Admin;
 import io.floe.api.admin.StoreUsage;
 import io.floe.api.log.MetadataView;
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
@@ -54,6 +55,8 @@ public final class LogDirsRequests {
                 (usage, failure) -> {
                   if (failure == null) {
                     call.runOn(readers, () -> answer(call, usage));
+                  } else if (KafkaErrors.denial(failure) != null) {
+                    call.refuse(Errors.CLUSTER_AUTHORIZATION_FAILED.exception());
                   } else {
                     LOG.atWarn()
                         .addKeyValue("cause", failure.toString())

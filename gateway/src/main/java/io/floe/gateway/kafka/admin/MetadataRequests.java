@@ -68,17 +68,23 @@ public final class MetadataRequests {
       call.refuse(Errors.INVALID_REQUEST.exception(problem));
       return;
     }
-    SortedSet<String> missing = toCreate(call);
-    if (missing.isEmpty()) {
-      call.answerInTurn(() -> response(call));
+    Set<String> uncreatable = new HashSet<>();
+    List<CompletableFuture<?>> creations = new ArrayList<>();
+    for (String name : toCreate(call)) {
+      if (!call.rights().mayCreateTopic(name)) {
+        uncreatable.add(name);
+      } else if (isUsableName(name)) {
+        creations.add(topics.createByUse(call.caller(), name));
+      }
+    }
+    if (creations.isEmpty()) {
+      call.answerInTurn(() -> response(call, uncreatable));
       return;
     }
-    List<CompletableFuture<?>> creations = new ArrayList<>();
-    missing.forEach(name -> creations.add(topics.createByUse(call.caller(), name)));
     // A failed creation shows as a topic that is still unknown, which clients ask for again.
     call.whenComplete(
         CompletableFuture.allOf(creations.toArray(CompletableFuture[]::new)),
-        (_, _) -> call.answerInTurn(() -> response(call)));
+        (_, _) -> call.answerInTurn(() -> response(call, uncreatable)));
   }
 
   private static @Nullable String problem(Call<MetadataRequest> call) {
@@ -109,7 +115,9 @@ public final class MetadataRequests {
         && !call.request().isAllTopics()) {
       MetadataState state = log.metadata();
       for (MetadataRequestTopic topic : call.request().data().topics()) {
-        if (!isById(topic) && state.topic(topic.name()) == null && isUsableName(topic.name())) {
+        if (!isById(topic)
+            && call.rights().mayUseTopic(topic.name())
+            && state.topic(topic.name()) == null) {
           missing.add(topic.name());
         }
       }
@@ -121,7 +129,8 @@ public final class MetadataRequests {
     return name.length() <= settings.topicNameLengthMax() && TopicNames.problem(name) == null;
   }
 
-  private MetadataResponse response(Call<MetadataRequest> call) {
+  /// @param uncreatable the missing topics that the caller may not create
+  private MetadataResponse response(Call<MetadataRequest> call, Set<String> uncreatable) {
     MetadataState state = log.metadata();
     MetadataResponseData data = new MetadataResponseData();
     for (NodeRecord node : Topology.brokers(log, state)) {
@@ -140,10 +149,14 @@ public final class MetadataRequests {
     data.setClusterId(state.clusterId());
     data.setControllerId(log.nodeId().value());
     if (call.request().data().includeClusterAuthorizedOperations()) {
-      data.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER);
+      data.setClusterAuthorizedOperations(AuthorizedOperations.onCluster(call.rights()));
     }
     if (call.request().isAllTopics()) {
-      state.topics().forEach(topic -> data.topics().add(describe(call, state, topic)));
+      for (TopicRecord topic : state.topics()) {
+        if (call.rights().seesTopic(topic.name())) {
+          data.topics().add(describe(call, state, topic));
+        }
+      }
     } else {
       // Each once: a small request that names a large topic often would have an answer without end.
       Set<Object> answered = new HashSet<>();
@@ -153,14 +166,15 @@ public final class MetadataRequests {
               .add(
                   isById(wanted)
                       ? byId(call, state, wanted.topicId())
-                      : byName(call, state, wanted));
+                      : byName(call, state, wanted, uncreatable));
         }
       }
     }
     if (call.request().data().includeTopicAuthorizedOperations()) {
       for (MetadataResponseTopic topic : data.topics()) {
         if (topic.errorCode() == Errors.NONE.code()) {
-          topic.setTopicAuthorizedOperations(AuthorizedOperations.TOPIC);
+          topic.setTopicAuthorizedOperations(
+              AuthorizedOperations.onTopic(call.rights(), topic.name()));
         }
       }
     }
@@ -169,16 +183,23 @@ public final class MetadataRequests {
 
   private MetadataResponseTopic byId(Call<MetadataRequest> call, MetadataState state, Uuid id) {
     TopicRecord topic = state.topic(Topology.topicId(id));
-    return topic == null
-        ? new MetadataResponseTopic()
-            .setErrorCode(Errors.UNKNOWN_TOPIC_ID.code())
-            .setName(null)
-            .setTopicId(id)
-        : describe(call, state, topic);
+    if (topic != null && call.rights().mayUseTopic(topic.name())) {
+      return describe(call, state, topic);
+    }
+    Errors error = topic == null ? Errors.UNKNOWN_TOPIC_ID : Errors.TOPIC_AUTHORIZATION_FAILED;
+    return new MetadataResponseTopic().setErrorCode(error.code()).setName(null).setTopicId(id);
   }
 
   private MetadataResponseTopic byName(
-      Call<MetadataRequest> call, MetadataState state, MetadataRequestTopic wanted) {
+      Call<MetadataRequest> call,
+      MetadataState state,
+      MetadataRequestTopic wanted,
+      Set<String> uncreatable) {
+    if (!call.rights().mayUseTopic(wanted.name()) || uncreatable.contains(wanted.name())) {
+      return new MetadataResponseTopic()
+          .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
+          .setName(wanted.name());
+    }
     TopicRecord topic = state.topic(wanted.name());
     if (topic != null) {
       return describe(call, state, topic);
@@ -239,7 +260,7 @@ public final class MetadataRequests {
             .setClusterId(state.clusterId())
             .setControllerId(log.nodeId().value());
     if (call.request().data().includeClusterAuthorizedOperations()) {
-      data.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER);
+      data.setClusterAuthorizedOperations(AuthorizedOperations.onCluster(call.rights()));
     }
     boolean isAllWanted = call.request().data().includeFencedBrokers();
     for (NodeRecord node : isAllWanted ? Topology.listeners(state) : Topology.brokers(log, state)) {

@@ -15,6 +15,8 @@ final class Outcomes {
   /// For requests that have no timeout field.
   static final int ALTER_TIMEOUT_MILLIS = 30_000;
 
+  static final ApiError TOPIC_DENIED = new ApiError(Errors.TOPIC_AUTHORIZATION_FAILED);
+
   private Outcomes() {}
 
   /// Starts an operation and waits for it as [AdminTimeouts#waitMillis] says. Never fails: an
@@ -26,9 +28,9 @@ final class Outcomes {
         .thenCompose(Supplier::get)
         .orTimeout(AdminTimeouts.waitMillis(timeoutMillis), TimeUnit.MILLISECONDS)
         .handle(
-            (result, _) ->
+            (result, failure) ->
                 switch (result) {
-                  case null -> AdminTimeouts.TIMED_OUT;
+                  case null -> KafkaErrors.denialOr(failure, AdminTimeouts.TIMED_OUT);
                   case AdminResult.Done _ -> ApiError.NONE;
                   case AdminResult.Refused refused ->
                       new ApiError(KafkaErrors.of(refused.reason()), refused.message());

@@ -1,6 +1,5 @@
 package io.floe.gateway.kafka.admin;
 
-import io.floe.api.Caller;
 import io.floe.gateway.group.GroupConfigs;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.model.metadata.TopicConfig;
@@ -43,7 +42,7 @@ public final class ReplaceConfigsRequests {
     List<CompletableFuture<AlterConfigsResourceResponse>> results = new ArrayList<>();
     for (AlterConfigsResource resource : call.request().data().resources()) {
       results.add(
-          replace(call.caller(), resource, call.request().data().validateOnly())
+          replace(call, resource, call.request().data().validateOnly())
               .thenApply(
                   error ->
                       new AlterConfigsResourceResponse()
@@ -57,7 +56,7 @@ public final class ReplaceConfigsRequests {
   }
 
   private CompletableFuture<ApiError> replace(
-      Caller caller, AlterConfigsResource resource, boolean validateOnly) {
+      Call<?> call, AlterConfigsResource resource, boolean validateOnly) {
     var changes =
         new IncrementalAlterConfigsRequestData.AlterConfigsResource()
             .setResourceType(resource.resourceType())
@@ -73,7 +72,7 @@ public final class ReplaceConfigsRequests {
       changes.configs().add(change(OpType.SET, config.name(), config.value()));
     }
     unnamed.forEach(name -> changes.configs().add(change(OpType.DELETE, name, null)));
-    return configs.alter(caller, changes, validateOnly);
+    return configs.alter(call, changes, validateOnly);
   }
 
   private Collection<String> resettable(AlterConfigsResource resource) {

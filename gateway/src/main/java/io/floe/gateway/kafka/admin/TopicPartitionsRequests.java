@@ -55,7 +55,9 @@ public final class TopicPartitionsRequests {
     MetadataState state = log.metadata();
     TreeSet<String> names = new TreeSet<>();
     if (wanted.topics().isEmpty()) {
+      // Before paging, or the cursor could name a hidden topic.
       state.topics().forEach(topic -> names.add(topic.name()));
+      names.removeIf(name -> !call.rights().seesTopic(name));
     } else {
       for (TopicRequest topic : wanted.topics()) {
         names.add(topic.name());
@@ -89,6 +91,10 @@ public final class TopicPartitionsRequests {
     DescribeTopicPartitionsResponseTopic described =
         new DescribeTopicPartitionsResponseTopic().setName(name);
     page.topics().add(described);
+    if (!call.rights().mayUseTopic(name)) {
+      described.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+      return 0;
+    }
     if (topic == null) {
       Errors error =
           TopicNames.problem(name) == null
@@ -99,7 +105,7 @@ public final class TopicPartitionsRequests {
     }
     described
         .setTopicId(Topology.uuid(topic.id()))
-        .setTopicAuthorizedOperations(AuthorizedOperations.TOPIC)
+        .setTopicAuthorizedOperations(AuthorizedOperations.onTopic(call.rights(), name))
         .setIsInternal(TopicNames.isInternal(topic.name()));
     int end = (int) Math.min(topic.partitions().size(), (long) firstPartition + room);
     for (int index = firstPartition; index < end; index++) {

@@ -19,6 +19,8 @@ import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.security.AclOperation;
+import io.floe.model.security.Resource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -114,12 +116,14 @@ public final class TopicRequests {
   ///
   /// @return the topics that cannot be created, each with its reason
   public CompletableFuture<List<String>> createForStreams(
-      Caller caller, Collection<CreatableTopic> topics) {
+      Call<?> call, Collection<CreatableTopic> topics) {
     CompletableFuture<List<String>> refusals = CompletableFuture.completedFuture(new ArrayList<>());
     for (CreatableTopic topic : topics) {
       refusals =
           refusals.thenCombine(
-              createForStreams(caller, topic),
+              call.rights().mayCreateTopic(topic.name())
+                  ? createForStreams(call.caller(), topic)
+                  : refused(Errors.TOPIC_AUTHORIZATION_FAILED, "not authorized to create it"),
               (all, problem) -> {
                 if (problem.isFailure()) {
                   all.add(topic.name() + " (" + problem.messageWithFallback() + ")");
@@ -188,7 +192,8 @@ public final class TopicRequests {
 
   private CompletableFuture<CreatableTopicResult> create(
       Call<CreateTopicsRequest> call, CreatableTopic topic) {
-    ApiError problem = problem(topic);
+    ApiError problem =
+        call.rights().mayUseTopic(topic.name()) ? problem(topic) : Outcomes.TOPIC_DENIED;
     if (problem != null) {
       return CompletableFuture.completedFuture(result(topic, problem));
     }
@@ -206,7 +211,11 @@ public final class TopicRequests {
               if (error.isFailure()) {
                 return result(topic, error);
               }
-              return validateOnly ? wouldBe(topic, spec) : created(topic, spec);
+              CreatableTopicResult result =
+                  validateOnly ? wouldBe(topic, spec) : created(topic, spec);
+              return call.rights().has(AclOperation.DESCRIBE_CONFIGS, Resource.topic(topic.name()))
+                  ? result
+                  : withoutConfigs(result);
             });
   }
 
@@ -315,6 +324,14 @@ public final class TopicRequests {
         .setConfigs(configs(made.configs()));
   }
 
+  private static CreatableTopicResult withoutConfigs(CreatableTopicResult result) {
+    return new CreatableTopicResult()
+        .setName(result.name())
+        .setTopicId(result.topicId())
+        .setErrorMessage(null)
+        .setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+  }
+
   private static CreatableTopicResult described(
       CreatableTopicResult result, int partitions, int replicas) {
     return result.setNumPartitions(partitions).setReplicationFactor((short) replicas);
@@ -376,6 +393,16 @@ public final class TopicRequests {
     }
     TopicRecord topic =
         isById ? state.topic(Topology.topicId(wanted.topicId())) : state.topic(wanted.name());
+    String name = topic == null ? wanted.name() : topic.name();
+    if (name != null && !call.rights().mayUseTopic(name)) {
+      // Only who may describe a topic learns its name, or that it does not exist.
+      if (!call.rights().seesTopic(name)) {
+        return completed(result, Outcomes.TOPIC_DENIED);
+      }
+      if (topic != null) {
+        return completed(result.setName(name), Outcomes.TOPIC_DENIED);
+      }
+    }
     if (topic == null) {
       return completed(
           result,
@@ -433,6 +460,9 @@ public final class TopicRequests {
 
   private CompletableFuture<ApiError> createPartitions(
       Call<CreatePartitionsRequest> call, CreatePartitionsTopic wanted) {
+    if (!call.rights().mayUseTopic(wanted.name())) {
+      return CompletableFuture.completedFuture(Outcomes.TOPIC_DENIED);
+    }
     TopicRecord topic = log.metadata().topic(wanted.name());
     if (topic == null) {
       return refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such topic");

@@ -41,6 +41,7 @@ final class DelayedFetch {
   private long lastReadable = -1;
   private int idleWakes;
   private volatile boolean isExpired;
+  private volatile boolean isAclChanged;
   private boolean isOver;
 
   /// @param executor runs the checks after a wake
@@ -82,6 +83,12 @@ final class DelayedFetch {
   /// Finishes the fetch with whatever is readable.
   void expire() {
     isExpired = true;
+    wake();
+  }
+
+  /// Checks the parts again after a change of the ACLs. A denied part finishes the fetch.
+  void reauthorize() {
+    isAclChanged = true;
     wake();
   }
 
@@ -188,7 +195,8 @@ final class DelayedFetch {
     if (parts.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    idleWakes = readable == lastReadable ? idleWakes + 1 : 0;
+    idleWakes = readable == lastReadable && !isAclChanged ? idleWakes + 1 : 0;
+    isAclChanged = false;
     lastReadable = readable;
     if (idleWakes <= IDLE_WAKES_MAX) {
       waitFors.forEach(Runnable::run);
@@ -208,6 +216,9 @@ final class DelayedFetch {
     // Nothing is readable, so this does not touch the disk.
     CompletableFuture<LogRead> read = log.read(offset, 0);
     var _ = read.thenAccept(LogRead::discard);
-    return !read.isDone() || !(read.join() instanceof LogRead.AtEnd(long end)) || end > offset;
+    return !read.isDone()
+        || read.isCompletedExceptionally()
+        || !(read.join() instanceof LogRead.AtEnd(long end))
+        || end > offset;
   }
 }

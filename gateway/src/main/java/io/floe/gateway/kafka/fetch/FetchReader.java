@@ -4,6 +4,7 @@ import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.gateway.kafka.fetch.FetchTargets.Target;
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.session.FetchPart;
 import io.floe.gateway.kafka.session.SessionFetch;
 import io.floe.gateway.network.ResponseMemory;
@@ -12,7 +13,9 @@ import io.floe.model.security.QuotaKind;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.slf4j.Logger;
@@ -125,14 +128,15 @@ final class FetchReader {
     }
     CompletableFuture<LogRead> read = log.read(part.offset(), Math.max(0, limit));
     if (read.isDone()) {
-      response.add(part, log, read.join());
+      add(part, log, read);
       return true;
     }
     call.whenComplete(
-        read.thenAcceptAsync(
-            result -> {
-              response.add(part, log, result);
+        read.handleAsync(
+            (_, _) -> {
+              add(part, log, read);
               readParts();
+              return true;
             },
             executor),
         (_, failure) -> {
@@ -141,6 +145,17 @@ final class FetchReader {
           }
         });
     return false;
+  }
+
+  /// The ACLs may have changed between the lookup and the read.
+  private void add(FetchPart part, PartitionLog log, CompletableFuture<LogRead> read) {
+    ApiError denial =
+        read.state() == Future.State.FAILED ? KafkaErrors.denial(read.exceptionNow()) : null;
+    if (denial == null) {
+      response.add(part, log, read.join());
+    } else {
+      response.addError(part, new Target.Refused(denial.error(), null));
+    }
   }
 
   private void answer() {

@@ -1,20 +1,24 @@
 package io.floe.gateway.kafka.fetch;
 
 import io.floe.api.log.Log;
+import io.floe.api.security.Access;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Partitions;
 import io.floe.gateway.kafka.session.FetchSessions;
 import io.floe.gateway.kafka.session.SessionFetch;
 import io.floe.gateway.network.ResponseMemory;
 import io.floe.gateway.settings.GatewaySettings;
+import io.floe.model.security.Acl;
 import java.security.SecureRandom;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,9 +42,11 @@ public final class FetchRequests {
   private FetchSessions.Counts loggedSessions;
   private final Set<DelayedFetch> delayed = ConcurrentHashMap.newKeySet();
   private volatile boolean isShuttingDown;
+  private final AtomicReference<@Nullable Set<Acl>> acls = new AtomicReference<>();
 
   public FetchRequests(
       Log log,
+      Access access,
       GatewaySettings settings,
       ResponseMemory memory,
       Executor readers,
@@ -55,6 +61,16 @@ public final class FetchRequests {
     var _ =
         timer.scheduleWithFixedDelay(
             this::logSessions, SESSIONS_LOG_MINUTES, SESSIONS_LOG_MINUTES, TimeUnit.MINUTES);
+    if (access.isOn()) {
+      log.onMetadataChange(() -> follow(log.metadata().security().acls()));
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // The metadata keeps the identity of unchanged ACLs.
+  private void follow(Set<Acl> current) {
+    if (acls.getAndSet(current) != current) {
+      delayed.forEach(DelayedFetch::reauthorize);
+    }
   }
 
   private void logSessions() {
@@ -80,6 +96,7 @@ public final class FetchRequests {
   public void fetch(Call<FetchRequest> call) {
     SessionFetch session =
         sessions.begin(
+            call.caller().principal(),
             call.request().data(),
             call.version(),
             TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));

@@ -72,10 +72,11 @@ final class FetchTargets {
     short version = call.version();
     boolean isById = version >= TOPIC_ID_SINCE;
     String rack = call.request().data().rackId();
+    call.rights().refresh(log);
     Lookup lookup =
         isById
-            ? partitions.find(call.caller(), part.topicId(), part.index())
-            : partitions.find(call.caller(), part.topicName(), part.index());
+            ? partitions.find(call, part.topicId(), part.index())
+            : partitions.find(call, part.topicName(), part.index());
     return switch (lookup) {
       case Lookup.Served(PartitionLog served, var _, PartitionRecord partition) -> {
         Errors error = Partitions.checkEpoch(part.clientEpoch(), served.epoch());

@@ -2,13 +2,13 @@ package io.floe.gateway.kafka.fetch;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.floe.api.Caller;
 import io.floe.api.log.Log;
 import io.floe.api.log.LogReadException;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionLog.EpochEnd;
 import io.floe.api.log.PartitionLog.RecordPosition;
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.Partitions;
 import io.floe.gateway.kafka.protocol.Partitions.Lookup;
 import io.floe.gateway.kafka.protocol.Topology;
@@ -30,6 +30,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
@@ -116,11 +117,13 @@ public final class OffsetRequests {
       String topic,
       ListOffsetsPartition wanted) {
     short version = call.version();
-    if (wanted.timestamp() < 0
+    Lookup lookup = partitions.find(call, topic, wanted.partitionIndex());
+    if (!lookup.isDenied()
+        && wanted.timestamp() < 0
         && SPECIAL_SINCE.getOrDefault(wanted.timestamp(), Integer.MAX_VALUE) > version) {
       return completedFuture(Errors.UNSUPPORTED_VERSION);
     }
-    return switch (partitions.find(call.caller(), topic, wanted.partitionIndex())) {
+    return switch (lookup) {
       case Lookup.NotServed not -> completedFuture(not.error());
       case Lookup.Served served when wanted.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP ->
           // A newer writer on another node may have committed more.
@@ -149,6 +152,10 @@ public final class OffsetRequests {
     return find(served, wanted.timestamp())
         .handle(
             (found, failure) -> {
+              ApiError denial = KafkaErrors.denial(failure);
+              if (denial != null) {
+                return denial.error();
+              }
               if (failure != null) {
                 String cause = LogReadException.from(failure).getMessage();
                 LOG.atWarn()
@@ -197,16 +204,16 @@ public final class OffsetRequests {
       OffsetForLeaderTopicResult answered =
           new OffsetForLeaderTopicResult().setTopic(topic.topic());
       for (OffsetForLeaderPartition partition : topic.partitions()) {
-        answered.partitions().add(endOf(call.caller(), topic.topic(), partition));
+        answered.partitions().add(endOf(call, topic.topic(), partition));
       }
       data.topics().add(answered);
     }
     call.answer(new OffsetsForLeaderEpochResponse(data));
   }
 
-  private EpochEndOffset endOf(Caller caller, String topic, OffsetForLeaderPartition wanted) {
+  private EpochEndOffset endOf(Call<?> call, String topic, OffsetForLeaderPartition wanted) {
     EpochEndOffset answer = new EpochEndOffset().setPartition(wanted.partition());
-    return switch (partitions.find(caller, topic, wanted.partition())) {
+    return switch (partitions.find(call, topic, wanted.partition())) {
       case Lookup.NotServed not -> answer.setErrorCode(not.error().code());
       case Lookup.Served(PartitionLog log, var _, var _) -> {
         Errors error = Partitions.checkEpoch(wanted.currentLeaderEpoch(), log.epoch());

@@ -4,6 +4,10 @@ import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.NodeRecord;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.protocol.Errors;
@@ -33,21 +37,30 @@ public final class CoordinatorRequests {
           Errors.UNSUPPORTED_VERSION.exception("transactions and share groups are not supported"));
       return;
     }
+    List<String> keys =
+        call.version() >= SEVERAL_SINCE
+            ? call.request().data().coordinatorKeys()
+            : List.of(call.request().data().key());
+    Set<String> denied =
+        keys.stream().filter(key -> !call.rights().mayUseGroup(key)).collect(Collectors.toSet());
+    // A denial changes nothing, so it does not create the offsets topic either.
+    boolean isAllDenied = !denied.isEmpty() && denied.containsAll(keys);
     call.whenComplete(
-        groups.ensureTopic(),
-        (_, _) -> call.answerInTurn(() -> new FindCoordinatorResponse(response(call))));
+        isAllDenied ? CompletableFuture.<Void>completedFuture(null) : groups.ensureTopic(),
+        (_, _) -> call.answerInTurn(() -> new FindCoordinatorResponse(response(call, denied))));
   }
 
-  private FindCoordinatorResponseData response(Call<FindCoordinatorRequest> call) {
+  private FindCoordinatorResponseData response(
+      Call<FindCoordinatorRequest> call, Set<String> denied) {
     FindCoordinatorRequest request = call.request();
     FindCoordinatorResponseData data = new FindCoordinatorResponseData();
     if (call.version() >= SEVERAL_SINCE) {
       return data.setCoordinators(
           request.data().coordinatorKeys().stream()
-              .map(group -> coordinator(group, call.listener()))
+              .map(group -> coordinator(group, call.listener(), denied))
               .toList());
     }
-    Coordinator one = coordinator(request.data().key(), call.listener());
+    Coordinator one = coordinator(request.data().key(), call.listener(), denied);
     return data.setErrorCode(one.errorCode())
         .setErrorMessage(one.errorMessage())
         .setNodeId(one.nodeId())
@@ -55,7 +68,10 @@ public final class CoordinatorRequests {
         .setPort(one.port());
   }
 
-  private Coordinator coordinator(String group, String listener) {
+  private Coordinator coordinator(String group, String listener, Set<String> denied) {
+    if (denied.contains(group)) {
+      return answer(group, Errors.GROUP_AUTHORIZATION_FAILED, NO_NODE, "", -1);
+    }
     NodeRecord node = groups.coordinatorOf(group);
     KafkaEndpoint endpoint = node == null ? null : node.kafkaEndpoint(listener);
     return node == null || endpoint == null

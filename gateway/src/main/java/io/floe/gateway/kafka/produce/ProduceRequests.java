@@ -111,11 +111,11 @@ public final class ProduceRequests {
       return;
     }
     for (int i = 0; i < pending.size(); i++) {
-      if (refusal != Errors.NONE) {
+      Lookup lookup = pending.find(i);
+      if (refusal != Errors.NONE && !lookup.isDenied()) {
         pending.fail(i, refusal, refusal.message());
         continue;
       }
-      Lookup lookup = pending.find(i);
       if (pending.needsRecompression(i, lookup)) {
         appendOnOtherThreads(pending, i);
         return;
@@ -328,8 +328,8 @@ public final class ProduceRequests {
     Lookup find(int i) {
       Item item = items.get(i);
       return call.version() >= TOPIC_ID_SINCE
-          ? partitions.find(call.caller(), item.topicId(), item.index())
-          : partitions.find(call.caller(), item.topicName(), item.index());
+          ? partitions.find(call, item.topicId(), item.index())
+          : partitions.find(call, item.topicName(), item.index());
     }
 
     boolean needsRecompression(int i, Lookup lookup) {

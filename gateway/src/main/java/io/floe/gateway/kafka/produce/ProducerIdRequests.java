@@ -2,6 +2,7 @@ package io.floe.gateway.kafka.produce;
 
 import io.floe.api.log.Log;
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.protocol.KafkaErrors;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -39,6 +40,8 @@ public final class ProducerIdRequests {
                         new InitProducerIdResponseData()
                             .setProducerId(id)
                             .setProducerEpoch((short) 0)));
+          } else if (KafkaErrors.denial(failure) != null) {
+            fail(call, Errors.CLUSTER_AUTHORIZATION_FAILED);
           } else {
             LOG.atWarn()
                 .addKeyValue("cause", failure.getMessage())

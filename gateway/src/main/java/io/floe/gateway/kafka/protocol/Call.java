@@ -1,6 +1,7 @@
 package io.floe.gateway.kafka.protocol;
 
 import io.floe.api.Caller;
+import io.floe.gateway.kafka.access.Rights;
 import io.floe.gateway.network.Answer;
 import io.floe.gateway.network.Exchange;
 import io.floe.model.security.QuotaKind;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.RequestContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,9 +33,15 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param exchange place of the answer on the connection, owner of the request's bytes
 /// @param context version, client and correlation id
+/// @param rights what the caller may do with this request
 public record Call<R extends AbstractRequest>(
-    Exchange exchange, RequestContext context, R request) {
+    Exchange exchange, RequestContext context, R request, Rights rights) {
   private static final Logger LOG = LoggerFactory.getLogger(Call.class);
+
+  /// This call, for the handler of its request's type.
+  public <T extends AbstractRequest> Call<T> as(T typed) {
+    return new Call<>(exchange, context, typed, rights);
+  }
 
   /// On whose behalf the request calls the node API.
   public Caller caller() {
@@ -149,7 +157,8 @@ public record Call<R extends AbstractRequest>(
 
   /// Sends an error response, or closes the connection if even that cannot be encoded.
   private void fail(Throwable failure) {
-    Throwable cause = Errors.maybeUnwrapException(failure);
+    ApiError denial = KafkaErrors.denial(failure);
+    Throwable cause = denial == null ? Errors.maybeUnwrapException(failure) : denial.exception();
     try {
       if (!(cause instanceof ApiException)) {
         LOG.atError()

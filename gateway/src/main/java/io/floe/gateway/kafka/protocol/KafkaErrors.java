@@ -3,8 +3,11 @@ package io.floe.gateway.kafka.protocol;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
+import io.floe.api.security.AccessDeniedException;
 import io.floe.model.batch.BatchValidation;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+import org.jspecify.annotations.Nullable;
 
 /// What the log's outcomes are called in the Kafka protocol: the one place that knows.
 ///
@@ -13,6 +16,32 @@ import org.apache.kafka.common.protocol.Errors;
 /// ready yet is never "unknown", since that may create or drop topics.
 public final class KafkaErrors {
   private KafkaErrors() {}
+
+  public static ApiError of(AccessDeniedException denial) {
+    Errors error =
+        switch (denial.resourceType()) {
+          case TOPIC -> Errors.TOPIC_AUTHORIZATION_FAILED;
+          case GROUP -> Errors.GROUP_AUTHORIZATION_FAILED;
+          case TRANSACTIONAL_ID -> Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+          case DELEGATION_TOKEN -> Errors.DELEGATION_TOKEN_AUTHORIZATION_FAILED;
+          case CLUSTER, USER -> Errors.CLUSTER_AUTHORIZATION_FAILED;
+        };
+    return new ApiError(error, denial.getMessage());
+  }
+
+  /// The error for a failed stage of the node API: its denial, or else `otherwise`.
+  public static ApiError denialOr(@Nullable Throwable failure, ApiError otherwise) {
+    ApiError denial = denial(failure);
+    return denial == null ? otherwise : denial;
+  }
+
+  /// Null unless a stage of the node API failed because the caller lacks a right.
+  public static @Nullable ApiError denial(@Nullable Throwable failure) {
+    return failure != null
+            && Errors.maybeUnwrapException(failure) instanceof AccessDeniedException denial
+        ? of(denial)
+        : null;
+  }
 
   /// Producers take a duplicate sequence for success without an offset.
   public static Errors of(AppendResult.Acked acked) {

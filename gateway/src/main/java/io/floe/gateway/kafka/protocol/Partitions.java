@@ -12,12 +12,15 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the partition that a request means, or the error that says why it cannot be served here.
+/// Finds the partition that a request means, or the error that says why it cannot be served here. A
+/// topic that the request may not use is denied, whether it exists or not.
 ///
 /// Thread-safety: stateless.
 public final class Partitions {
   /// The epoch of a client that does not check.
   private static final int ANY_EPOCH = -1;
+
+  private static final Lookup DENIED = new Lookup.NotServed(Errors.TOPIC_AUTHORIZATION_FAILED);
 
   private final Log log;
 
@@ -27,6 +30,9 @@ public final class Partitions {
 
   /// What was found.
   public sealed interface Lookup {
+    default boolean isDenied() {
+      return this instanceof NotServed not && not.error() == Errors.TOPIC_AUTHORIZATION_FAILED;
+    }
 
     /// The partition is served here.
     record Served(PartitionLog log, TopicRecord topic, PartitionRecord partition)
@@ -46,20 +52,26 @@ public final class Partitions {
     }
   }
 
-  public Lookup find(Caller caller, String topicName, int index) {
+  public Lookup find(Call<?> call, String topicName, int index) {
+    if (!call.rights().mayUseTopic(topicName)) {
+      return DENIED;
+    }
     MetadataState state = log.metadata();
     TopicRecord topic = state.topic(topicName);
     return topic == null
         ? new Lookup.NotServed(Errors.UNKNOWN_TOPIC_OR_PARTITION)
-        : find(caller, state, topic, index);
+        : find(call.caller(), state, topic, index);
   }
 
-  public Lookup find(Caller caller, Uuid topicId, int index) {
+  public Lookup find(Call<?> call, Uuid topicId, int index) {
     MetadataState state = log.metadata();
     TopicRecord topic = state.topic(Topology.topicId(topicId));
-    return topic == null
-        ? new Lookup.NotServed(Errors.UNKNOWN_TOPIC_ID)
-        : find(caller, state, topic, index);
+    if (topic == null) {
+      return new Lookup.NotServed(Errors.UNKNOWN_TOPIC_ID);
+    }
+    return call.rights().mayUseTopic(topic.name())
+        ? find(call.caller(), state, topic, index)
+        : DENIED;
   }
 
   private Lookup find(Caller caller, MetadataState state, TopicRecord topic, int index) {

@@ -18,6 +18,7 @@ import org.apache.kafka.common.requests.FetchResponse;
 /// Thread-safety: guarded by itself.
 final class FetchSession {
   private final int id;
+  private final String principal;
   private final boolean hasTopicIds;
   private final long createdMillis;
   private final LinkedHashMap<FetchPart.Key, Reported> partitions = new LinkedHashMap<>();
@@ -35,8 +36,14 @@ final class FetchSession {
     }
   }
 
-  FetchSession(int id, boolean hasTopicIds, long createdMillis, Collection<FetchPart> parts) {
+  FetchSession(
+      int id,
+      String principal,
+      boolean hasTopicIds,
+      long createdMillis,
+      Collection<FetchPart> parts) {
     this.id = id;
+    this.principal = principal;
     this.hasTopicIds = hasTopicIds;
     this.createdMillis = createdMillis;
     this.epoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
@@ -45,6 +52,10 @@ final class FetchSession {
 
   int id() {
     return id;
+  }
+
+  String principal() {
+    return principal;
   }
 
   long createdMillis() {

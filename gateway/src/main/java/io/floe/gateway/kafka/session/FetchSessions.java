@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// | incremental | unknown | above 0 | FETCH_SESSION_ID_NOT_FOUND |
 /// | incremental | of a session | another | INVALID_FETCH_SESSION_EPOCH |
 ///
+/// A session belongs to the principal that began it, and is unknown to every other.
+///
 /// Room is made as Kafka does: the session that was not used for longest goes if that is longer
 /// than the eviction age; else the smallest one, if it is smaller than the new one and older than
 /// the eviction age. Without room the client gets full answers, which is always right.
@@ -69,27 +71,29 @@ public final class FetchSessions {
   }
 
   /// Takes a request.
-  public SessionFetch begin(FetchRequestData request, short version, long nowMillis) {
+  public SessionFetch begin(
+      String principal, FetchRequestData request, short version, long nowMillis) {
     FetchMetadata metadata = new FetchMetadata(request.sessionId(), request.sessionEpoch());
     boolean hasTopicIds = version >= TOPIC_ID_SINCE;
     Collection<FetchPart> parts = parts(request).values();
     if (metadata.isFull()) {
-      remove(metadata.sessionId());
+      remove(principal, metadata.sessionId());
       List<FetchPart> all = List.copyOf(parts);
       return metadata.epoch() == FetchMetadata.FINAL_EPOCH || all.isEmpty() || settings.slots() == 0
           ? new SessionFetch.Sessionless(all)
-          : new First(all, hasTopicIds, nowMillis);
+          : new First(principal, all, hasTopicIds, nowMillis);
     }
-    return goOn(metadata, hasTopicIds, parts, forgotten(request), nowMillis);
+    return goOn(principal, metadata, hasTopicIds, parts, forgotten(request), nowMillis);
   }
 
   private synchronized SessionFetch goOn(
+      String principal,
       FetchMetadata metadata,
       boolean hasTopicIds,
       Collection<FetchPart> changed,
       Collection<FetchPart.Key> forgotten,
       long nowMillis) {
-    FetchSession session = byId.get(metadata.sessionId());
+    FetchSession session = find(principal, metadata.sessionId());
     if (session == null) {
       return new SessionFetch.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
     }
@@ -143,8 +147,13 @@ public final class FetchSessions {
     return keys;
   }
 
-  private synchronized void remove(int sessionId) {
+  private @Nullable FetchSession find(String principal, int sessionId) {
     FetchSession session = byId.get(sessionId);
+    return session != null && session.principal().equals(principal) ? session : null;
+  }
+
+  private synchronized void remove(String principal, int sessionId) {
+    FetchSession session = find(principal, sessionId);
     if (session != null) {
       remove(session);
     }
@@ -158,7 +167,7 @@ public final class FetchSessions {
 
   /// @return null when there is no room
   private synchronized @Nullable FetchSession create(
-      List<FetchPart> parts, boolean hasTopicIds, long nowMillis) {
+      String principal, List<FetchPart> parts, boolean hasTopicIds, long nowMillis) {
     if (!hasRoom(parts.size()) && !makeRoom(parts.size(), nowMillis)) {
       refused++;
       return null;
@@ -167,7 +176,7 @@ public final class FetchSessions {
     while (id == SessionFetch.NO_SESSION || byId.containsKey(id)) {
       id = ids.nextInt() & Integer.MAX_VALUE;
     }
-    FetchSession session = new FetchSession(id, hasTopicIds, nowMillis, parts);
+    FetchSession session = new FetchSession(id, principal, hasTopicIds, nowMillis, parts);
     byId.put(id, session);
     lastUsedMillis.putLast(session, nowMillis);
     partitions += parts.size();
@@ -211,13 +220,15 @@ public final class FetchSessions {
   /// A full fetch that wants a session. It begins with the answer, so that a fetch whose client
   /// goes away takes no room.
   private final class First implements SessionFetch {
+    private final String principal;
     private final List<FetchPart> parts;
     private final boolean hasTopicIds;
     private final long nowMillis;
     private @Nullable FetchSession session;
     private boolean isTried;
 
-    First(List<FetchPart> parts, boolean hasTopicIds, long nowMillis) {
+    First(String principal, List<FetchPart> parts, boolean hasTopicIds, long nowMillis) {
+      this.principal = principal;
       this.parts = parts;
       this.hasTopicIds = hasTopicIds;
       this.nowMillis = nowMillis;
@@ -231,7 +242,7 @@ public final class FetchSessions {
     private @Nullable FetchSession session() {
       if (!isTried) {
         isTried = true;
-        session = create(parts, hasTopicIds, nowMillis);
+        session = create(principal, parts, hasTopicIds, nowMillis);
       }
       return session;
     }

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// lost answers and evictions: after each answer the client knows of each of its partitions what a
 /// full fetch at that moment would have told it.
 final class FetchSessionsPropertyTest {
+  private static final String USER = "User:a";
   private static final int STEPS = 4_000;
   private static final int TOPICS = 4;
   private static final int PARTITIONS = 6;
@@ -142,7 +143,8 @@ final class FetchSessionsPropertyTest {
       client.half.handleError(new RuntimeException("the request is lost"));
       return;
     }
-    FetchResponse response = answer(sessions.begin(request.data(), version, step * 3L), random);
+    FetchResponse response =
+        answer(sessions.begin(USER, request.data(), version, step * 3L), random);
     if (fate == 1) {
       client.half.handleError(new RuntimeException("the answer is lost"));
       return;

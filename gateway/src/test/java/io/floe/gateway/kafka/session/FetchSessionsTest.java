@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// One case after the other; [FetchSessionsPropertyTest] has the many.
 final class FetchSessionsTest {
+  private static final String USER = "User:a";
   private static final short VERSION = 17;
   private static final long AGE = 1_000;
   private static final Uuid TOPIC = new Uuid(1, 1);
@@ -74,7 +75,7 @@ final class FetchSessionsTest {
   }
 
   private int open(FetchSessions in, long now, int... partitions) {
-    SessionFetch full = in.begin(request(0, 0, partitions), VERSION, now);
+    SessionFetch full = in.begin(USER, request(0, 0, partitions), VERSION, now);
     told(full, at(5));
     SessionFetch.Head head = full.finish();
     assertThat(head.error()).isEqualTo(Errors.NONE);
@@ -87,42 +88,44 @@ final class FetchSessionsTest {
 
   @Test
   void tellsAllAtFirstAndThenOnlyWhatIsNew() {
-    SessionFetch full = sessions.begin(request(0, 0, 1, 2, 3), VERSION, 0);
+    SessionFetch full = sessions.begin(USER, request(0, 0, 1, 2, 3), VERSION, 0);
     assertThat(told(full, at(5))).containsExactly(1, 2, 3);
     int id = full.finish().sessionId();
     assertThat(id).isPositive();
 
-    SessionFetch idle = sessions.begin(request(id, 1), VERSION, 0);
+    SessionFetch idle = sessions.begin(USER, request(id, 1), VERSION, 0);
     assertThat(idle.parts()).hasSize(3).allMatch(part -> part.bytesMax() == 0);
     assertThat(told(idle, at(5))).isEmpty();
     assertThat(idle.finish()).isEqualTo(new SessionFetch.Head(Errors.NONE, id));
 
-    SessionFetch news = sessions.begin(request(id, 2), VERSION, 0);
+    SessionFetch news = sessions.begin(USER, request(id, 2), VERSION, 0);
     List<FetchPart> parts = news.parts();
     assertThat(news.isWanted(parts.get(0), at(6), false)).as("high watermark moved").isTrue();
     assertThat(news.isWanted(parts.get(1), at(5).setLogStartOffset(1), false)).isTrue();
     assertThat(news.isWanted(parts.get(2), at(5), true)).as("has records").isTrue();
-    SessionFetch more = sessions.begin(request(id, 3), VERSION, 0);
+    SessionFetch more = sessions.begin(USER, request(id, 3), VERSION, 0);
     assertThat(more.isWanted(parts.get(0), at(6).setPreferredReadReplica(2), false)).isTrue();
   }
 
   @Test
   void tellsErrorsEachTimeAndTheirEnd() {
     int id = open(sessions, 0, 1);
-    assertThat(told(sessions.begin(request(id, 1), VERSION, 0), failed(Errors.UNKNOWN_TOPIC_ID)))
+    assertThat(
+            told(sessions.begin(USER, request(id, 1), VERSION, 0), failed(Errors.UNKNOWN_TOPIC_ID)))
         .containsExactly(1);
-    assertThat(told(sessions.begin(request(id, 2), VERSION, 0), failed(Errors.UNKNOWN_TOPIC_ID)))
+    assertThat(
+            told(sessions.begin(USER, request(id, 2), VERSION, 0), failed(Errors.UNKNOWN_TOPIC_ID)))
         .containsExactly(1);
-    assertThat(told(sessions.begin(request(id, 3), VERSION, 0), at(5))).containsExactly(1);
-    assertThat(told(sessions.begin(request(id, 4), VERSION, 0), at(5))).isEmpty();
+    assertThat(told(sessions.begin(USER, request(id, 3), VERSION, 0), at(5))).containsExactly(1);
+    assertThat(told(sessions.begin(USER, request(id, 4), VERSION, 0), at(5))).isEmpty();
   }
 
   @Test
   void partitionsWithRecordsGoToTheEndOfTheLine() {
     int id = open(sessions, 0, 1, 2, 3);
-    SessionFetch fetch = sessions.begin(request(id, 1), VERSION, 0);
+    SessionFetch fetch = sessions.begin(USER, request(id, 1), VERSION, 0);
     fetch.isWanted(fetch.parts().get(0), at(5), true);
-    assertThat(sessions.begin(request(id, 2), VERSION, 0).parts())
+    assertThat(sessions.begin(USER, request(id, 2), VERSION, 0).parts())
         .extracting(FetchPart::index)
         .containsExactly(2, 3, 1);
   }
@@ -132,7 +135,7 @@ final class FetchSessionsTest {
     int id = open(sessions, 0, 1, 2);
     FetchRequestData changes = forgetting(request(id, 1, 3, 2), 1, 9);
     changes.topics().get(0).partitions().get(1).setFetchOffset(77);
-    SessionFetch fetch = sessions.begin(changes, VERSION, 0);
+    SessionFetch fetch = sessions.begin(USER, changes, VERSION, 0);
     assertThat(fetch.parts()).extracting(FetchPart::index).containsExactly(2, 3);
     assertThat(fetch.parts().get(0).offset()).isEqualTo(77);
     assertThat(told(fetch, at(5))).as("only 3 is new").containsExactly(3);
@@ -142,7 +145,7 @@ final class FetchSessionsTest {
   @Test
   void endsASessionThatHasNothingLeft() {
     int id = open(sessions, 0, 1);
-    SessionFetch last = sessions.begin(forgetting(request(id, 1), 1), VERSION, 0);
+    SessionFetch last = sessions.begin(USER, forgetting(request(id, 1), 1), VERSION, 0);
     assertThat(last.finish()).isEqualTo(new SessionFetch.Head(Errors.NONE, 0));
     assertThat(sessions.counts().sessions()).isZero();
     assertThat(sessions.counts().partitions()).isZero();
@@ -151,17 +154,17 @@ final class FetchSessionsTest {
   @Test
   void refusesUnknownSessionsWrongEpochsAndChangedNaming() {
     int id = open(sessions, 0, 1);
-    assertThat(error(sessions.begin(request(id + 1, 1), VERSION, 0)))
+    assertThat(error(sessions.begin(USER, request(id + 1, 1), VERSION, 0)))
         .isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
-    assertThat(error(sessions.begin(request(id, 2), VERSION, 0)))
+    assertThat(error(sessions.begin(USER, request(id, 2), VERSION, 0)))
         .isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH);
-    assertThat(error(sessions.begin(request(id, -7), VERSION, 0)))
+    assertThat(error(sessions.begin(USER, request(id, -7), VERSION, 0)))
         .isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH);
-    assertThat(error(sessions.begin(request(id, 1), (short) 12, 0)))
+    assertThat(error(sessions.begin(USER, request(id, 1), (short) 12, 0)))
         .isEqualTo(Errors.FETCH_SESSION_TOPIC_ID_ERROR);
     // None of them harmed it.
-    assertThat(error(sessions.begin(request(id, 1), VERSION, 0))).isEqualTo(Errors.NONE);
-    assertThat(error(sessions.begin(request(id, 1), VERSION, 0)))
+    assertThat(error(sessions.begin(USER, request(id, 1), VERSION, 0))).isEqualTo(Errors.NONE);
+    assertThat(error(sessions.begin(USER, request(id, 1), VERSION, 0)))
         .as("an epoch counts once")
         .isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH);
   }
@@ -169,8 +172,8 @@ final class FetchSessionsTest {
   @Test
   void refusesAnAnswerThatALaterRequestOvertook() {
     int id = open(sessions, 0, 1);
-    SessionFetch first = sessions.begin(request(id, 1), VERSION, 0);
-    SessionFetch second = sessions.begin(request(id, 2), VERSION, 0);
+    SessionFetch first = sessions.begin(USER, request(id, 1), VERSION, 0);
+    SessionFetch second = sessions.begin(USER, request(id, 2), VERSION, 0);
     assertThat(error(first)).isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH);
     assertThat(error(second)).isEqualTo(Errors.NONE);
   }
@@ -179,11 +182,11 @@ final class FetchSessionsTest {
   void endsASessionOnAFullFetch() {
     for (int epoch : new int[] {-1, 0}) {
       int id = open(sessions, 0, 1);
-      SessionFetch full = sessions.begin(request(id, epoch, 1), VERSION, 0);
+      SessionFetch full = sessions.begin(USER, request(id, epoch, 1), VERSION, 0);
       assertThat(told(full, at(5))).containsExactly(1);
       int next = full.finish().sessionId();
       assertThat(next == 0).isEqualTo(epoch == -1);
-      assertThat(error(sessions.begin(request(id, 1), VERSION, 0)))
+      assertThat(error(sessions.begin(USER, request(id, 1), VERSION, 0)))
           .isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
     }
   }
@@ -192,7 +195,7 @@ final class FetchSessionsTest {
   void countsAPartitionThatIsNamedTwiceOnce() {
     FetchRequestData twice = request(0, 0, 1, 2, 1);
     twice.topics().get(0).partitions().get(2).setFetchOffset(9);
-    SessionFetch fetch = sessions.begin(twice, VERSION, 0);
+    SessionFetch fetch = sessions.begin(USER, twice, VERSION, 0);
     assertThat(fetch.parts()).extracting(FetchPart::index).containsExactly(1, 2);
     assertThat(fetch.parts().get(0).offset()).as("as it was named last").isEqualTo(9);
   }
@@ -214,12 +217,14 @@ final class FetchSessionsTest {
     int first = open(sessions, 0, 1, 2, 3);
     int second = open(sessions, 1, 1, 2, 3);
     int third = open(sessions, 2, 1, 2, 3);
-    assertThat(error(sessions.begin(request(first, 1), VERSION, AGE))).isEqualTo(Errors.NONE);
+    assertThat(error(sessions.begin(USER, request(first, 1), VERSION, AGE))).isEqualTo(Errors.NONE);
     assertThat(open(sessions, AGE + 2, 1)).as("smaller, but the second is stale").isPositive();
-    assertThat(error(sessions.begin(request(second, 1), VERSION, AGE + 2)))
+    assertThat(error(sessions.begin(USER, request(second, 1), VERSION, AGE + 2)))
         .isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
-    assertThat(error(sessions.begin(request(first, 2), VERSION, AGE + 2))).isEqualTo(Errors.NONE);
-    assertThat(error(sessions.begin(request(third, 1), VERSION, AGE + 2))).isEqualTo(Errors.NONE);
+    assertThat(error(sessions.begin(USER, request(first, 2), VERSION, AGE + 2)))
+        .isEqualTo(Errors.NONE);
+    assertThat(error(sessions.begin(USER, request(third, 1), VERSION, AGE + 2)))
+        .isEqualTo(Errors.NONE);
   }
 
   @Test
@@ -227,11 +232,11 @@ final class FetchSessionsTest {
     int[] ids = {open(sessions, 0, 1, 2), open(sessions, 0, 1), open(sessions, 0, 1, 2, 3)};
     long now = AGE + 1;
     for (int id : ids) {
-      assertThat(error(sessions.begin(request(id, 1), VERSION, now))).isEqualTo(Errors.NONE);
+      assertThat(error(sessions.begin(USER, request(id, 1), VERSION, now))).isEqualTo(Errors.NONE);
     }
     assertThat(open(sessions, now, 9)).as("no smaller one is there").isZero();
     assertThat(open(sessions, now, 8, 9)).isPositive();
-    assertThat(error(sessions.begin(request(ids[1], 2), VERSION, now)))
+    assertThat(error(sessions.begin(USER, request(ids[1], 2), VERSION, now)))
         .isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
     assertThat(sessions.counts().evicted()).isEqualTo(1);
   }
@@ -244,7 +249,7 @@ final class FetchSessionsTest {
     assertThat(open(small, 0, 1)).isPositive();
     assertThat(small.counts().partitions()).isEqualTo(4);
     // One that grows too large ends; its client begins anew.
-    assertThat(error(small.begin(request(id, 1, 4, 5), VERSION, 0)))
+    assertThat(error(small.begin(USER, request(id, 1, 4, 5), VERSION, 0)))
         .isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
     assertThat(small.counts().partitions()).isEqualTo(1);
   }
@@ -252,14 +257,14 @@ final class FetchSessionsTest {
   @Test
   void givesNoneWhenTurnedOff() {
     FetchSessions off = sessions(0, 100);
-    SessionFetch full = off.begin(request(0, 0, 1), VERSION, 0);
+    SessionFetch full = off.begin(USER, request(0, 0, 1), VERSION, 0);
     assertThat(told(full, at(1))).containsExactly(1);
     assertThat(full.finish().sessionId()).isZero();
   }
 
   @Test
   void takesNoRoomForAFetchThatIsNeverAnswered() {
-    sessions.begin(request(0, 0, 1), VERSION, 0);
+    sessions.begin(USER, request(0, 0, 1), VERSION, 0);
     assertThat(sessions.counts().sessions()).isZero();
   }
 }
