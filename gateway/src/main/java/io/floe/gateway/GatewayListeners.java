@@ -21,6 +21,7 @@ import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,8 +43,13 @@ public final class GatewayListeners implements Gateway {
     }
 
     @Override
+    public UnaryOperator<String> principalMapping(String rules) {
+      return new PrincipalMapping(rules);
+    }
+
+    @Override
     public Gateway bind(Config config, boolean hasKafkaListener) throws ListenException {
-      GatewayListeners listeners = new GatewayListeners(config);
+      GatewayListeners listeners = new GatewayListeners(config, hasKafkaListener);
       try {
         listeners.bind(hasKafkaListener);
       } catch (ListenException | RuntimeException e) {
@@ -64,8 +70,8 @@ public final class GatewayListeners implements Gateway {
   private @Nullable KafkaGateway kafka;
   private @Nullable WalrusGateway walrus;
 
-  private GatewayListeners(Config config) {
-    kafkaSettings = GatewaySettings.of(config);
+  private GatewayListeners(Config config, boolean hasKafkaListener) {
+    kafkaSettings = GatewaySettings.of(config, hasKafkaListener);
     walrusSettings = WalrusSettings.of(config);
     groupSettings = GroupSettings.of(config);
   }

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.ServiceLoader;
-import java.util.function.UnaryOperator;
 
 /// A node with its listeners, started and stopped in the right order. This is the only place that
 /// assembles one.
@@ -48,8 +47,12 @@ public final class Server implements AutoCloseable {
 
   /// Starts a node and returns when it accepts clients. A failed start holds no port or directory.
   ///
-  /// Errors: `IllegalArgumentException` for invalid settings of a listener.
+  /// Errors: `IllegalArgumentException` for invalid settings of a listener or of security.
   public static Server start(ServerSettings settings) throws NodeStartException, ListenException {
+    List<String> mistakes = ServerSecurity.mistakes(settings);
+    if (!mistakes.isEmpty()) {
+      throw new IllegalArgumentException(String.join("; ", mistakes));
+    }
     Listeners listeners = new Listeners(settings);
     FloeNode node = null;
     SecuredNode api = null;
@@ -58,7 +61,10 @@ public final class Server implements AutoCloseable {
       node = FloeNode.start(listeners.bind());
       api =
           SecuredNode.start(
-              node.log(), settings.config(), settings.dataDir(), UnaryOperator.identity());
+              node.log(),
+              settings.config(),
+              settings.dataDir(),
+              ServerSecurity.subjects(settings.config()));
       serve(listeners, api);
       isStarted = true;
       return new Server(node, api, listeners, settings);
@@ -85,7 +91,8 @@ public final class Server implements AutoCloseable {
         .findFirst()
         .ifPresent(gateway -> mistakes.addAll(gateway.check(config)));
     mistakes.addAll(InvalidSettingsException.collect(() -> NativeServerSettings.of(config)));
-    return mistakes;
+    mistakes.addAll(ServerSecurity.mistakes(settings));
+    return mistakes.stream().distinct().toList();
   }
 
   private static void serve(Listeners listeners, LogService api) throws NodeStartException {

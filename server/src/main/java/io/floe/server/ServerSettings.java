@@ -52,11 +52,15 @@ public record ServerSettings(
         dataDir, nodeId, cluster, seeds, foundCluster, data, hasKafkaListener, changed);
   }
 
+  boolean hasNativeListener() {
+    return !config.getString(NATIVE_LISTEN).equals(OFF);
+  }
+
   /// Where the native listener binds; null if it is off. The default is a free port of the cluster
   /// host, which the other nodes can reach for their in-process streams.
   @Nullable HostPort nativeAddress() {
     String listen = config.getString(NATIVE_LISTEN);
-    if (listen.equals(OFF)) {
+    if (!hasNativeListener()) {
       return null;
     }
     try {

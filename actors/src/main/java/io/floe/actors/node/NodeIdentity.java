@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param memberAt commit index of the metadata log at which the node first found itself a member;
 ///   0 before
 record NodeIdentity(NodeId nodeId, String clusterId, String store, long memberAt) {
-  private static final String FILE = "identity";
+  static final String FILE = "identity";
   private static final String FORMAT = "2";
 
   /// What a node that had its identity keeps beside it.

@@ -3,6 +3,7 @@ package io.floe.actors.node;
 import com.typesafe.config.Config;
 import io.floe.api.spi.AdvertisedAddress;
 import io.floe.model.metadata.KafkaEndpoint;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +70,11 @@ public record NodeSettings(
             && config.hasPath(section + ".advertised-port");
     Config whole = hasKeys ? config : NodeConfig.of(config);
     return AdvertisedAddress.read(whole.getConfig(section), new ArrayList<>());
+  }
+
+  /// Whether a node has ever been started in the data directory.
+  public boolean hasRun() {
+    return Files.exists(dataDir.resolve(NodeIdentity.FILE));
   }
 
   /// Whether there are no other nodes to come to.

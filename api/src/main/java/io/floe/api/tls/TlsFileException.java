@@ -7,7 +7,14 @@ import java.nio.file.Path;
 public final class TlsFileException extends IllegalArgumentException {
   @Serial private static final long serialVersionUID = 1;
 
+  private final String file;
+
   public TlsFileException(Path file, String problem) {
     super(file + ": " + problem);
+    this.file = file.toString();
+  }
+
+  public String file() {
+    return file;
   }
 }

@@ -10,7 +10,10 @@ import io.floe.cli.config.Setting.Source;
 import io.floe.http.HttpSettings;
 import io.floe.model.InvalidSettingsException;
 import io.floe.model.Spelling;
+import io.floe.security.SecurityCheck;
+import io.floe.security.settings.ListenerSecurity.Protocol;
 import io.floe.server.Server;
+import io.floe.server.ServerSettings;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -273,6 +276,9 @@ final class ConfigurationLoader {
         InvalidSettingsException.collect(
             () -> mistakes.addAll(Server.check(StartSettings.read(config)))));
     mistakes.addAll(InvalidSettingsException.collect(() -> HttpSettings.of(config)));
+    if (!config.getString("floe.http.listen").equals(ServerSettings.OFF)) {
+      mistakes.addAll(new SecurityCheck(config).listener("floe.http", Protocol.HTTP).mistakes());
+    }
     mistakes.addAll(StartSettings.portConflicts(config));
     return mistakes;
   }

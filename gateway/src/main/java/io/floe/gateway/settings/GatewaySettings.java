@@ -46,7 +46,12 @@ public record GatewaySettings(
 
   /// Reads `floe.gateway` of a resolved configuration.
   public static GatewaySettings of(Config config) {
-    return new Reader(config).read(AdvertisedAddress.nodeHost(config));
+    return of(config, true);
+  }
+
+  /// As [#of(Config)]. Listeners that are off have no security.
+  public static GatewaySettings of(Config config, boolean isOn) {
+    return new Reader(config).read(AdvertisedAddress.nodeHost(config), isOn);
   }
 
   public ListenerSecurity securityOf(String listener) {
@@ -64,7 +69,7 @@ public record GatewaySettings(
       this.config = root.getConfig(SECTION);
     }
 
-    GatewaySettings read(String nodeHost) {
+    GatewaySettings read(String nodeHost, boolean isOn) {
       int processors = Runtime.getRuntime().availableProcessors();
       int requestBytesMax = bytes("request-bytes-max", 1 << 10, 1 << 30);
       int batchBytesMax = bytes("batch-bytes-max", 1 << 10, 1 << 30);
@@ -95,7 +100,7 @@ public record GatewaySettings(
       GatewaySettings settings =
           new GatewaySettings(
               listeners,
-              security(listeners),
+              isOn ? security(listeners) : Map.of(),
               nodeHost,
               orElse(number("read-threads", 0, 1_024), () -> Math.max(4, 2 * processors)),
               network,

@@ -141,11 +141,17 @@ public final class FirstUser implements AutoCloseable {
             });
   }
 
-  private static UserRecord read(SecuritySettings.FirstUser settings) {
+  /// Checks the name and the password file. Errors: `IllegalArgumentException`.
+  public static void check(SecuritySettings.FirstUser settings) {
     String problem = SecurityRules.userNameProblem(settings.name());
     if (problem != null) {
       throw new IllegalArgumentException(SECTION + ".name: " + problem);
     }
+    var _ = password(settings.passwordFile());
+  }
+
+  private static UserRecord read(SecuritySettings.FirstUser settings) {
+    check(settings);
     return new UserRecord(
         settings.name(),
         UserRecord.FIRST_USER_VERSION,

@@ -4,9 +4,9 @@ import io.floe.api.Caller;
 import io.floe.api.security.AuthenticationException;
 import io.floe.api.security.Authenticator;
 import io.floe.api.security.Login;
-import io.floe.model.security.Acl;
 import io.floe.model.security.ScramCredential;
 import io.floe.model.security.ScramMechanism;
+import io.floe.model.security.SecurityRules;
 import io.floe.model.security.SecurityState;
 import io.floe.model.security.UserRecord;
 import io.floe.security.settings.SecuritySettings;
@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The [Authenticator] of a node.
 public final class NodeAuthenticator implements Authenticator, AutoCloseable {
-  private static final int NAME_LENGTH_MAX = 1024;
-
   private final List<String> mechanisms;
   private final long sessionLifetimeMillis;
   private final Supplier<SecurityState> state;
@@ -100,7 +98,7 @@ public final class NodeAuthenticator implements Authenticator, AutoCloseable {
   }
 
   private static @Nullable UserRecord user(SecurityState state, String name) {
-    return nameProblem(name) == null ? state.users().get(name) : null;
+    return SecurityRules.userNameProblem(name) == null ? state.users().get(name) : null;
   }
 
   private ScramCredential credential(
@@ -140,27 +138,11 @@ public final class NodeAuthenticator implements Authenticator, AutoCloseable {
 
   /// The prefix keeps every login apart from the node's own principals.
   private static String principal(String name) throws AuthenticationException {
-    String problem = nameProblem(name);
+    String problem = SecurityRules.userNameProblem(name);
     if (problem != null) {
-      throw new AuthenticationException("the user name " + problem);
+      throw new AuthenticationException(problem);
     }
     return Caller.USER_PREFIX + name;
-  }
-
-  private static @Nullable String nameProblem(String name) {
-    if (name.isEmpty()) {
-      return "is empty";
-    }
-    if (name.length() > NAME_LENGTH_MAX) {
-      return "is longer than " + NAME_LENGTH_MAX + " characters";
-    }
-    if (name.chars().anyMatch(Character::isISOControl)) {
-      return "has a control character";
-    }
-    String principal = Caller.USER_PREFIX + name;
-    return principal.equals(Acl.ANY_USER) || principal.equals(Caller.ANONYMOUS.principal())
-        ? name + " is reserved"
-        : null;
   }
 
   private long sessionEnd() {

@@ -74,7 +74,8 @@ public record ListenerSecurity(
     return of(config, section, protocol, SecuritySettings.of(config));
   }
 
-  static ListenerSecurity of(
+  /// As [#of(Config, String, Protocol)], with the node's settings already read.
+  public static ListenerSecurity of(
       Config config, String section, Protocol protocol, SecuritySettings node) {
     SectionReader reader = reader(config, section);
     String tlsChoice = reader.choice("tls", List.of(AUTO, "on", "off"));

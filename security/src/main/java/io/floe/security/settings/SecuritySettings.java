@@ -3,6 +3,7 @@ package io.floe.security.settings;
 import com.typesafe.config.Config;
 import io.floe.api.security.Authenticator;
 import io.floe.api.tls.TlsFiles;
+import io.floe.model.InvalidSettingsException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -67,7 +68,7 @@ public record SecuritySettings(
   /// The section `first-user`.
   public record FirstUser(String name, Path passwordFile) {}
 
-  /// Reads no file. Errors: `InvalidSettingsException`.
+  /// Reads no file. Errors: [InvalidSettingsException].
   ///
   /// @param config resolved, with the section `floe`
   public static SecuritySettings of(Config config) {
@@ -77,11 +78,20 @@ public record SecuritySettings(
     return settings;
   }
 
-  static SectionReader reader(Config config) {
+  /// Reads on after a mistake, so that further ones can be found. The result must not be used for
+  /// anything else if `mistakes` has grown.
+  public static SecuritySettings read(Config config, List<String> mistakes) {
+    SectionReader reader = reader(config);
+    SecuritySettings settings = read(reader);
+    mistakes.addAll(InvalidSettingsException.collect(reader::requireNoMistakes));
+    return settings;
+  }
+
+  private static SectionReader reader(Config config) {
     return new SectionReader(SECTION, config.getConfig(SECTION));
   }
 
-  static SecuritySettings read(SectionReader reader) {
+  private static SecuritySettings read(SectionReader reader) {
     boolean isEnabled = reader.flag("enabled");
     Path password = reader.path("first-user.password-file");
     List<String> superUsers = reader.texts("authorization.super-users");
