@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -60,6 +59,9 @@ public final class FloeNode implements AutoCloseable {
 
   /// For answers that the end of the node gave: they still have to reach the clients.
   private static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
+
+  /// What leaving the Pekko cluster may add to `floe.node.drain-timeout`.
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration LISTENERS_OF_A_FAILED_NODE = Duration.ofSeconds(30);
 
@@ -279,7 +281,7 @@ public final class FloeNode implements AutoCloseable {
       throw new NodeStartException("the start was interrupted", e);
     } finally {
       if (service == null) {
-        stop(system);
+        TerminationDeadline.terminate(system, LEAVE_TIMEOUT);
         plane.close();
       }
     }
@@ -520,20 +522,11 @@ public final class FloeNode implements AutoCloseable {
         Thread.currentThread().interrupt();
       }
     }
-    stop(system);
+    // Leaving may also use what the drain has left of its time.
+    TerminationDeadline.terminate(
+        system, LEAVE_TIMEOUT.plusNanos(Math.max(0, deadlineNanos - System.nanoTime())));
     plane.close();
     store.close();
     lock.close();
-  }
-
-  private static void stop(ActorSystem<?> system) {
-    system.terminate();
-    try {
-      system.getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);
-    } catch (ExecutionException | CompletionException | TimeoutException e) {
-      log.warn("the actor system did not stop cleanly: {}", e.toString());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

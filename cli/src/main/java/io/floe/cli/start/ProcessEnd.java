@@ -18,6 +18,7 @@ final class ProcessEnd {
   private final Duration stopLimit;
   private final NodeLogging logging;
   private volatile int exitCode = ExitCodes.OK;
+  private volatile boolean isStopping;
 
   private ProcessEnd(HttpServer http, Duration stopLimit, NodeLogging logging) {
     this.http = http;
@@ -35,6 +36,10 @@ final class ProcessEnd {
     node.set(started);
   }
 
+  boolean isStopping() {
+    return isStopping;
+  }
+
   void exitCode(int code) {
     exitCode = code;
   }
@@ -50,6 +55,7 @@ final class ProcessEnd {
   }
 
   private void run() {
+    isStopping = true;
     Thread closing = Thread.ofPlatform().daemon().name("floe-close").start(this::close);
     try {
       if (!closing.join(stopLimit)) {

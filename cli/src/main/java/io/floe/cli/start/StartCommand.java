@@ -139,6 +139,10 @@ public final class StartCommand implements Callable<Integer> {
       try {
         return node.awaitEnd();
       } catch (NodeRejoinException removed) {
+        if (end.isStopping()) {
+          // Nodes that stop together may remove each other.
+          return ExitCodes.OK;
+        }
         LOG.warn("{}: it starts again", removed.getMessage());
         http.detach();
         node.close();
