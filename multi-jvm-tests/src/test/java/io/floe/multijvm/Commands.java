@@ -32,7 +32,9 @@ final class Commands {
     /// This result, if the program said that it succeeded.
     Result ok() {
       if (exitCode != 0) {
-        throw new AssertionError("exit code " + exitCode + "\nout: " + out + "\nerr: " + err);
+        // Maven's summary of failures shows only the first line of a message.
+        String all = "exit code " + exitCode + "\nout: " + out + "\nerr: " + err;
+        throw new AssertionError(all.replace("\n", " | "));
       }
       return this;
     }

@@ -178,7 +178,7 @@ public final class DemoCommand implements Callable<Integer> {
           remote.producer(ProduceOptions.defaults().withTimeout(Duration.ofSeconds(60)))) {
         Thread sending = Thread.ofPlatform().daemon().start(() -> stream.send(producer, TOPIC));
         watch(history, stream, Duration.ofSeconds(seconds).dividedBy(2));
-        List<PartitionDescription> before = remote.topics().describe(TOPIC).partitions();
+        List<PartitionDescription> before = awaitLeader(remote);
         killed = before.getFirst().leader();
         long ackedAtKill = history.acknowledgedCount();
         long sentAtKill = stream.sent();
@@ -301,6 +301,20 @@ public final class DemoCommand implements Callable<Integer> {
     while (cluster.isAnyAlive() && Files.exists(directory)) {
       Thread.sleep(Duration.ofSeconds(1));
     }
+  }
+
+  /// Describes the partitions when the first has a leader. A busy cluster may be replacing it.
+  private static List<PartitionDescription> awaitLeader(ClusterConnection remote)
+      throws InterruptedException {
+    long beganNanos = System.nanoTime();
+    while (System.nanoTime() - beganNanos < FAIL_OVER_LIMIT.toNanos()) {
+      List<PartitionDescription> described = remote.topics().describe(TOPIC).partitions();
+      if (described.getFirst().leader() >= 0) {
+        return described;
+      }
+      Thread.sleep(50);
+    }
+    throw new CommandFailure("partition 0 has no leader; --keep-files leaves the logs");
   }
 
   /// Waits until each partition acknowledges again.
