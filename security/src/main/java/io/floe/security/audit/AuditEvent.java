@@ -18,6 +18,38 @@ public record AuditEvent(
     @Nullable String resource,
     Outcome outcome,
     String detail) {
+  /// Holds any topic name.
+  static final int NAME_CHARS_MAX = 256;
+
+  static final int CHANGE_DETAIL_CHARS_MAX = 4_096;
+
+  /// This event with texts of bounded length. A text that was cut ends with `…`.
+  AuditEvent shortened() {
+    return new AuditEvent(
+        kind,
+        new Caller(cut(caller.principal()), caller.host(), caller.listener(), cut(caller.clientId())),
+        cut(operation),
+        resourceType,
+        resource == null ? null : cut(resource),
+        outcome,
+        cut(detail, kind == Kind.CHANGE ? CHANGE_DETAIL_CHARS_MAX : 2 * NAME_CHARS_MAX));
+  }
+
+  /// The length of the texts that clients choose.
+  int chars() {
+    return caller.principal().length()
+        + caller.clientId().length()
+        + (resource == null ? 0 : resource.length())
+        + detail.length();
+  }
+
+  private static String cut(String name) {
+    return cut(name, NAME_CHARS_MAX);
+  }
+
+  private static String cut(String text, int charsMax) {
+    return text.length() <= charsMax ? text : text.substring(0, charsMax) + "…";
+  }
 
   /// The field `event`.
   public enum Kind {

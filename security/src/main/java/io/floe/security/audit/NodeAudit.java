@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the security events of a node, and passes them to its audit log.
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: any thread.
 public final class NodeAudit implements Audit, MetricSource {
   private final Consumer<AuditEvent> log;
+  private final LoginFailureLog failures =
+      new LoginFailureLog(LoggerFactory.getLogger(NodeAudit.class), System::nanoTime);
   private final Map<String, Counts> listeners = new ConcurrentHashMap<>();
 
   private record Counts(LongAdder failures, LongAdder denials) {}
@@ -31,13 +34,17 @@ public final class NodeAudit implements Audit, MetricSource {
 
   @Override
   public void login(Caller caller, String mechanism) {
+    // Prometheus sees the first failure as an increase only if it has seen the zero.
+    var _ = counts(caller);
     log.accept(new AuditEvent(Kind.LOGIN, caller, mechanism, null, null, Outcome.SUCCEEDED, ""));
   }
 
   @Override
   public void loginFailed(Caller caller, String mechanism, String reason) {
     counts(caller).failures().increment();
-    log.accept(new AuditEvent(Kind.LOGIN, caller, mechanism, null, null, Outcome.FAILED, reason));
+    AuditEvent event = new AuditEvent(Kind.LOGIN, caller, mechanism, null, null, Outcome.FAILED, reason);
+    log.accept(event);
+    failures.log(event);
   }
 
   /// Records a check that the ACLs did not pass.

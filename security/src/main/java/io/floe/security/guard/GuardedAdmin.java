@@ -93,7 +93,7 @@ public final class GuardedAdmin implements Admin {
         topic,
         resource ->
             change(
-                guard.need(caller, DELETE, resource),
+                guard.access().grants(caller, DELETE, Resource.CLUSTER) ? Check.PASSED : guard.need(caller, DELETE, resource),
                 new Change(caller, "delete-topic", resource, validateOnly, ""),
                 () -> admin.deleteTopic(caller, topic, validateOnly)));
   }

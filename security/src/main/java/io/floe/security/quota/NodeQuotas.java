@@ -1,0 +1,171 @@
+package io.floe.security.quota;
+
+import static io.floe.model.security.QuotaEntity.DEFAULT;
+
+import io.floe.api.Caller;
+import io.floe.api.metrics.Metric;
+import io.floe.api.metrics.MetricSink;
+import io.floe.api.metrics.MetricSource;
+import io.floe.api.security.Quotas;
+import io.floe.model.security.QuotaEntity;
+import io.floe.model.security.QuotaKind;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.DoubleAdder;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/// Charges callers to token buckets, with Kafka's precedence of quota entities.
+///
+/// Callers share a bucket if they agree in the parts that their entity has. A default entity thus
+/// gives each user or client id a bucket of its own. Clients choose their ids, so the number of
+/// buckets is limited: full ones are forgotten, and beyond the limit new callers share one bucket
+/// for each entity.
+///
+/// Thread-safety: any thread.
+public final class NodeQuotas implements Quotas, MetricSource {
+  static final int BUCKETS_MAX = 32_768;
+
+  /// A longer name is kept as its beginning and its hash.
+  private static final int NAME_CHARS_MAX = 128;
+
+  private static final long SWEEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /// As Kafka's default window, so that one request can create a topic with many partitions.
+  private static final int MUTATION_BURST_SECONDS = 11;
+
+  private final Supplier<? extends Map<QuotaEntity, ? extends Map<QuotaKind, Double>>> quotas;
+  private final LongSupplier nanoClock;
+  private final Map<Key, TokenBucket> buckets = new ConcurrentHashMap<>();
+  private final AtomicLong nextSweepNanos;
+  private final DoubleAdder throttleSeconds = new DoubleAdder();
+
+  /// @param isOverflow whether `owner` is the entity of a quota, instead of a caller's names
+  private record Key(QuotaKind kind, QuotaEntity owner, boolean isOverflow)
+      implements Comparable<Key> {
+
+    /// Lets the map keep names whose hashes collide in a tree.
+    @Override
+    public int compareTo(Key other) {
+      return owner.compareTo(other.owner);
+    }
+  }
+
+  public NodeQuotas(
+      Supplier<? extends Map<QuotaEntity, ? extends Map<QuotaKind, Double>>> quotas,
+      LongSupplier nanoClock) {
+    this.quotas = quotas;
+    this.nanoClock = nanoClock;
+    nextSweepNanos = new AtomicLong(nanoClock.getAsLong());
+  }
+
+  @Override
+  public long charge(Caller caller, QuotaKind kind, long amount) {
+    Map<QuotaEntity, ? extends Map<QuotaKind, Double>> all = quotas.get();
+    if (all.isEmpty() || caller.isTrusted()) {
+      return 0;
+    }
+    String user = user(caller);
+    for (QuotaEntity entity : entities(kind, user, caller)) {
+      Map<QuotaKind, Double> values = all.get(entity);
+      Double rate = values == null ? null : values.get(kind);
+      if (rate != null) {
+        return charge(key(kind, entity, user, caller), rate, amount);
+      }
+    }
+    return 0;
+  }
+
+  private static String user(Caller caller) {
+    String principal = caller.principal();
+    return principal.startsWith(Caller.USER_PREFIX)
+        ? principal.substring(Caller.USER_PREFIX.length())
+        : principal;
+  }
+
+  /// The entities that can apply, the most specific first.
+  private static List<QuotaEntity> entities(QuotaKind kind, String user, Caller caller) {
+    if (kind == QuotaKind.CONNECTIONS) {
+      return List.of(
+          new QuotaEntity(null, null, caller.host()), new QuotaEntity(null, null, DEFAULT));
+    }
+    String clientId = caller.clientId();
+    return List.of(
+        new QuotaEntity(user, clientId, null),
+        new QuotaEntity(user, DEFAULT, null),
+        new QuotaEntity(user, null, null),
+        new QuotaEntity(DEFAULT, clientId, null),
+        new QuotaEntity(DEFAULT, DEFAULT, null),
+        new QuotaEntity(DEFAULT, null, null),
+        new QuotaEntity(null, clientId, null),
+        new QuotaEntity(null, DEFAULT, null));
+  }
+
+  private Key key(QuotaKind kind, QuotaEntity entity, String user, Caller caller) {
+    QuotaEntity owner =
+        new QuotaEntity(
+            entity.user() == null ? null : shortened(user),
+            entity.clientId() == null ? null : shortened(caller.clientId()),
+            entity.ip() == null ? null : caller.host());
+    Key key = new Key(kind, owner, false);
+    return buckets.containsKey(key) || hasRoom() ? key : new Key(kind, entity, true);
+  }
+
+  private static String shortened(String name) {
+    return name.length() <= NAME_CHARS_MAX
+        ? name
+        : name.substring(0, NAME_CHARS_MAX) + name.hashCode();
+  }
+
+  private boolean hasRoom() {
+    if (buckets.size() < BUCKETS_MAX) {
+      return true;
+    }
+    long now = nanoClock.getAsLong();
+    long due = nextSweepNanos.get();
+    if (now - due >= 0 && nextSweepNanos.compareAndSet(due, now + SWEEP_INTERVAL_NANOS)) {
+      // This removes only a value that is still the same, so it loses no concurrent charge.
+      buckets.values().removeIf(bucket -> bucket.isFullAt(now));
+    }
+    return buckets.size() < BUCKETS_MAX;
+  }
+
+  private long charge(Key key, double rate, long amount) {
+    double capacity = key.kind() == QuotaKind.PARTITION_MUTATIONS ? rate * MUTATION_BURST_SECONDS : rate;
+    while (true) {
+      TokenBucket stored = buckets.get(key);
+      if (stored == null && amount == 0) {
+        return 0;
+      }
+      long now = nanoClock.getAsLong();
+      TokenBucket before =
+          stored == null ? TokenBucket.full(rate, capacity, now) : stored.at(now, rate, capacity);
+      TokenBucket charged = before.minus(amount);
+      long pauseMillis = (long) Math.min(Integer.MAX_VALUE, Math.ceil(charged.debtSeconds() * 1000));
+      // Were refused connections charged, a client that retries quickly would never get in.
+      boolean isRefused =
+          key.kind() == QuotaKind.CONNECTIONS
+              && before.debtSeconds() > 0
+              && pauseMillis > CONNECTION_PAUSE_MILLIS_MAX;
+      TokenBucket after = isRefused ? before : charged;
+      if (stored == null
+          ? buckets.putIfAbsent(key, after) == null
+          : buckets.replace(key, stored, after)) {
+        throttleSeconds.add(after.debtSeconds() - before.debtSeconds());
+        return pauseMillis;
+      }
+    }
+  }
+
+  int bucketCount() {
+    return buckets.size();
+  }
+
+  @Override
+  public void collect(MetricSink sink) {
+    sink.value(Metric.QUOTA_THROTTLE_SECONDS_TOTAL, throttleSeconds.sum());
+  }
+}
