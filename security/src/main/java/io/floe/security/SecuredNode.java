@@ -7,14 +7,23 @@ import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
+import io.floe.api.security.Access;
 import io.floe.api.security.Security;
 import io.floe.security.access.NodeAccess;
+import io.floe.security.audit.AuditLog;
 import io.floe.security.audit.NodeAudit;
 import io.floe.security.authentication.FirstUser;
 import io.floe.security.authentication.NodeAuthenticator;
+import io.floe.security.guard.Guard;
+import io.floe.security.guard.GuardedAdmin;
+import io.floe.security.guard.GuardedGroups;
+import io.floe.security.guard.GuardedLog;
+import io.floe.security.quota.NodeQuotas;
+import io.floe.security.settings.AuditSettings;
 import io.floe.security.settings.SecuritySettings;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// A node's API as its listeners get it: every operation is authorized, and every change audited.
 ///
@@ -24,13 +33,45 @@ public final class SecuredNode implements LogService, AutoCloseable {
   private final Security security;
   private final NodeAuthenticator authenticator;
   private final FirstUser firstUser;
+  private final @Nullable AuditLog auditLog;
+
+  /// Null if there is nothing to check and nothing to audit.
+  private final @Nullable Guard guard;
+
+  private final Log log;
+  private final Admin admin;
 
   private SecuredNode(
-      LogService node, Security security, NodeAuthenticator authenticator, FirstUser firstUser) {
+      LogService node, Config config, Path dataDir, UnaryOperator<String> subjects) {
     this.node = node;
-    this.security = security;
-    this.authenticator = authenticator;
-    this.firstUser = firstUser;
+    SecuritySettings settings = SecuritySettings.of(config);
+    AuditSettings auditSettings = AuditSettings.of(config, settings);
+    firstUser = FirstUser.start(node, settings.firstUser());
+    authenticator = NodeAuthenticator.start(settings, firstUser::logins, subjects);
+    Log nodeLog = node.log();
+    auditLog =
+        auditSettings.isEnabled() ? AuditLog.start(nodeLog.nodeId(), auditSettings, dataDir) : null;
+    NodeAudit audit = new NodeAudit(auditLog == null ? _ -> {} : auditLog::record);
+    Access access =
+        new NodeAccess(
+            settings.mode(),
+            settings.superUsers(),
+            () -> nodeLog.metadata().security().acls(),
+            audit);
+    NodeQuotas quotas =
+        new NodeQuotas(() -> nodeLog.metadata().security().quotas(), System::nanoTime);
+    security = new Security(authenticator, access, quotas, audit);
+    guard =
+        access.isOn() || auditLog != null
+            ? new Guard(access, settings.superUsers(), audit, nodeLog)
+            : null;
+    log = access.isOn() ? new GuardedLog(nodeLog, access) : nodeLog;
+    admin = guard == null ? node.admin() : new GuardedAdmin(node.admin(), guard);
+    node.metrics().register(audit);
+    node.metrics().register(quotas);
+    if (auditLog != null) {
+      node.metrics().register(auditLog);
+    }
   }
 
   /// Errors: `IllegalArgumentException` for invalid settings or files.
@@ -39,38 +80,22 @@ public final class SecuredNode implements LogService, AutoCloseable {
   /// @param subjects maps the subject of a client certificate to a user name
   public static SecuredNode start(
       LogService node, Config config, Path dataDir, UnaryOperator<String> subjects) {
-    SecuritySettings settings = SecuritySettings.of(config);
-    FirstUser firstUser = FirstUser.start(node, settings.firstUser());
-    NodeAudit audit = new NodeAudit(_ -> {});
-    node.metrics().register(audit);
-    NodeAccess access =
-        new NodeAccess(
-            settings.mode(),
-            settings.superUsers(),
-            () -> node.log().metadata().security().acls(),
-            audit);
-    NodeAuthenticator authenticator =
-        NodeAuthenticator.start(settings, firstUser::logins, subjects);
-    return new SecuredNode(
-        node,
-        new Security(authenticator, access, Security.TRUSTED.quotas(), audit),
-        authenticator,
-        firstUser);
+    return new SecuredNode(node, config, dataDir, subjects);
   }
 
   @Override
   public Log log() {
-    return node.log();
+    return log;
   }
 
   @Override
   public Admin admin() {
-    return node.admin();
+    return admin;
   }
 
   @Override
   public Groups groups() {
-    return node.groups();
+    return guard == null ? node.groups() : new GuardedGroups(node.groups(), guard);
   }
 
   @Override
@@ -97,5 +122,8 @@ public final class SecuredNode implements LogService, AutoCloseable {
   public void close() {
     authenticator.close();
     firstUser.close();
+    if (auditLog != null) {
+      auditLog.close();
+    }
   }
 }

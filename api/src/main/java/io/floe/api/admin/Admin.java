@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// nothing. Reports show this node's view, which may be a few seconds old.
 ///
 /// Thread-safety: any thread; no method blocks. Errors: a refusal is a result. The stage of a
-/// change fails only when its outcome is unknown.
+/// change fails only when its outcome is unknown. Any stage fails with `AccessDeniedException` if
+/// the caller lacks a right, and then nothing was changed.
 public interface Admin {
   /// Stands for the high watermark in [#deleteRecords].
   long HIGH_WATERMARK = -1;
@@ -52,7 +53,7 @@ public interface Admin {
       Caller caller, String group, List<ConfigUpdate> updates, boolean validateOnly);
 
   /// Deletes the oldest records of partitions that this node writes. Only [Caller#NODE] may delete
-  /// from an internal topic. The stage never fails.
+  /// from an internal topic. The stage fails only if the caller may not delete from every topic.
   ///
   /// @param below the first offset to keep in each partition, or [#HIGH_WATERMARK]
   CompletionStage<Map<PartitionId, TrimResult>> deleteRecords(

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// A dry run makes the checks of the change and returns its result, but changes nothing. Only a
 /// real [#resetOffsets] creates `__consumer_offsets`.
 ///
-/// Thread-safety: any thread; nothing blocks. Errors: stages fail with [GroupAdminException].
+/// Thread-safety: any thread; nothing blocks. Errors: stages fail with [GroupAdminException], or
+/// with `AccessDeniedException`. Results leave out the groups and topics that the caller may not
+/// describe.
 public interface GroupAdmin {
   /// The last known coordinator of each partition of `__consumer_offsets`, which may be down. Empty
   /// while that topic does not exist.

@@ -20,8 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: any thread; nothing blocks. Stages complete on a thread of the log, which must
 /// not be blocked either.
 ///
-/// Errors: a stage completes exceptionally only with a [GroupException]; its
-/// [GroupException#error()] says what to do. Every call is answered within [#CALL_TIMEOUT_SECONDS].
+/// Errors: a stage completes exceptionally only with a [GroupException], whose
+/// [GroupException#error()] says what to do, or with `AccessDeniedException` if the caller lacks a
+/// right to the group or to one of the topics. Every call is answered within
+/// [#CALL_TIMEOUT_SECONDS].
 public interface Groups {
   /// After so long a call fails with [GroupError#COORDINATOR_UNAVAILABLE].
   int CALL_TIMEOUT_SECONDS = 15;

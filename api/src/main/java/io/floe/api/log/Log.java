@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// A [PartitionLog] is obtained for a caller and acts for that caller, so that the data path passes
 /// no further argument. Do not share one between callers.
 ///
+/// A caller without any right to a topic gets none of its partitions, as if this node had none. A
+/// listener therefore asks `Access` first, to answer with the right error.
+///
 /// Thread-safety: any thread; no method blocks.
 public interface Log extends MetadataView {
 
@@ -19,6 +22,7 @@ public interface Log extends MetadataView {
   /// This node's follower replica of a partition, for nearby readers; null if it has none.
   @Nullable PartitionReplica replica(Caller caller, PartitionId id);
 
-  /// Allocates a producer id that is unique in the cluster, forever.
+  /// Allocates a producer id that is unique in the cluster, forever. Fails with
+  /// `AccessDeniedException` for a caller that may write no topic.
   CompletionStage<Long> nextProducerId(Caller caller);
 }

@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /// One partition as this node serves it.
 ///
+/// Each append, read and search checks the present rights of the caller that obtained the
+/// partition. A denial ends it at once, on the calling thread: an append with
+/// [AppendResult.Reason#NOT_AUTHORIZED], a read with [LogRead.Failed], and a search with a
+/// [LogReadException] whose cause is an `AccessDeniedException`.
+///
 /// Thread-safety: every method may be called from any thread, and none waits for another node.
 ///
 /// [#read], [#firstAtOrAfter] and [#maxTimestamp] read the local disk on the calling thread, so

@@ -7,6 +7,10 @@ import io.floe.model.security.QuotaKind;
 ///
 /// Thread-safety: any thread; no method blocks.
 public interface Quotas {
+  /// The longest pause of a new connection, as in Kafka. A listener closes one that would have to
+  /// pause longer, and it is not charged.
+  long CONNECTION_PAUSE_MILLIS_MAX = 1_000;
+
   /// Charges a caller, and returns for how many milliseconds it must now pause; 0 within its quota.
   /// An amount of 0 only asks. [QuotaKind#CONNECTIONS] is charged to the caller's host.
   long charge(Caller caller, QuotaKind kind, long amount);

@@ -27,7 +27,8 @@ public record AuditEvent(
   AuditEvent shortened() {
     return new AuditEvent(
         kind,
-        new Caller(cut(caller.principal()), caller.host(), caller.listener(), cut(caller.clientId())),
+        new Caller(
+            cut(caller.principal()), caller.host(), caller.listener(), cut(caller.clientId())),
         cut(operation),
         resourceType,
         resource == null ? null : cut(resource),

@@ -1,18 +1,19 @@
 package io.floe.security.audit;
 
-import java.time.ZoneOffset;
-import java.util.HexFormat;
-import java.time.format.DateTimeFormatter;
 import io.floe.api.Caller;
 import io.floe.model.NodeId;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
 import java.util.Locale;
 
 /// The lines of the audit log. Their field names and values are an interface that later releases
 /// keep.
 final class AuditLines {
   private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
 
   private AuditLines() {}
 
@@ -67,8 +68,8 @@ final class AuditLines {
     return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /// The contents of a JSON string, also safe in a terminal: it has no control character, and nothing that
-  /// breaks a line or changes its direction.
+  /// The contents of a JSON string, also safe in a terminal: it has no control character, and
+  /// nothing that breaks a line or changes its direction.
   static String escaped(String text) {
     StringBuilder escaped = new StringBuilder();
     for (int i = 0; i < text.length(); i++) {

@@ -1,6 +1,5 @@
 package io.floe.security.audit;
 
-import java.util.concurrent.locks.LockSupport;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,7 +73,8 @@ public final class AuditLog implements MetricSource, AutoCloseable {
 
   @Override
   public void collect(MetricSink sink) {
-    sink.value(Metric.AUDIT_DROPPED_TOTAL, (double) (changes.queue.dropped() + access.queue.dropped()));
+    sink.value(
+        Metric.AUDIT_DROPPED_TOTAL, (double) (changes.queue.dropped() + access.queue.dropped()));
   }
 
   private void run() {
@@ -92,7 +93,8 @@ public final class AuditLog implements MetricSource, AutoCloseable {
     entries.forEach(entry -> lines.add(bytes(AuditLines.of(node, entry))));
     long drops = output.queue.dropped();
     if (drops > output.markedDrops) {
-      lines.add(bytes(AuditLines.dropped(node, System.currentTimeMillis(), drops - output.markedDrops)));
+      lines.add(
+          bytes(AuditLines.dropped(node, System.currentTimeMillis(), drops - output.markedDrops)));
     }
     int written = 0;
     try {
@@ -105,7 +107,8 @@ public final class AuditLog implements MetricSource, AutoCloseable {
         LOG.atInfo().addKeyValue("file", output.file.path()).log("The audit log is written again");
       }
     } catch (IOException e) {
-      output.queue.countDropped(entries.stream().skip(written).mapToLong(AuditQueue.Entry::count).sum());
+      output.queue.countDropped(
+          entries.stream().skip(written).mapToLong(AuditQueue.Entry::count).sum());
       if (!output.isFailing) {
         output.isFailing = true;
         LOG.atError()

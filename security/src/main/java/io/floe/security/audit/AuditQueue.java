@@ -57,7 +57,8 @@ final class AuditQueue {
       }
       changeChars += chars;
     } else {
-      Map<AuditEvent, Repeats> same = recent.computeIfAbsent(event.outcome(), _ -> new LinkedHashMap<>());
+      Map<AuditEvent, Repeats> same =
+          recent.computeIfAbsent(event.outcome(), _ -> new LinkedHashMap<>());
       Repeats repeats = same.get(event);
       if (repeats != null) {
         repeats.count++;

@@ -1,9 +1,9 @@
 package io.floe.security.audit;
 
-import org.slf4j.spi.LoggingEventBuilder;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /// Writes failed logins to the node's log, a limited number in each interval.
 ///

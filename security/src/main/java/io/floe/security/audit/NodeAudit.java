@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import org.slf4j.LoggerFactory;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// Counts the security events of a node, and passes them to its audit log.
 ///
@@ -42,7 +42,8 @@ public final class NodeAudit implements Audit, MetricSource {
   @Override
   public void loginFailed(Caller caller, String mechanism, String reason) {
     counts(caller).failures().increment();
-    AuditEvent event = new AuditEvent(Kind.LOGIN, caller, mechanism, null, null, Outcome.FAILED, reason);
+    AuditEvent event =
+        new AuditEvent(Kind.LOGIN, caller, mechanism, null, null, Outcome.FAILED, reason);
     log.accept(event);
     failures.log(event);
   }

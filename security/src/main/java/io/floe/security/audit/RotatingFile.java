@@ -63,7 +63,8 @@ final class RotatingFile {
     Path directory = Objects.requireNonNull(file.getParent());
     if (!Files.isDirectory(directory)) {
       Files.createDirectories(
-          directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+          directory,
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
     return FileChannel.open(
         file,

@@ -1,6 +1,5 @@
 package io.floe.security.guard;
 
-import io.floe.security.audit.AuditEvent.Outcome;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.group.GroupAdminException;
@@ -13,6 +12,7 @@ import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ResourceType;
+import io.floe.security.audit.AuditEvent.Outcome;
 import io.floe.security.audit.NodeAudit;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -53,12 +53,12 @@ public final class Guard {
   ///
   /// @param isDryRun a dry run is not recorded
   /// @param detail is left out if the change is refused, because it may hold whatever a client sent
-  ///     by mistake, such as a password in an unknown config
+  ///   by mistake, such as a password in an unknown config
   record Change(
       Caller caller, String operation, Resource resource, boolean isDryRun, String detail) {}
 
   public Guard(Access access, Set<String> superUsers, NodeAudit audit, MetadataView view) {
- this.superUsers = superUsers;
+    this.superUsers = superUsers;
     this.access = access;
     this.audit = audit;
     this.view = view;
@@ -82,7 +82,9 @@ public final class Guard {
 
   Check needOnTopics(Caller caller, AclOperation operation, Stream<String> topics) {
     boolean isAllowed =
-        topics.distinct().allMatch(name -> access.authorize(caller, operation, Resource.topic(name)));
+        topics
+            .distinct()
+            .allMatch(name -> access.authorize(caller, operation, Resource.topic(name)));
     return check(isAllowed, caller, operation, ResourceType.TOPIC);
   }
 
@@ -101,8 +103,8 @@ public final class Guard {
   }
 
   boolean isSuperUser(String principal) {
- return superUsers.contains(principal);
- }
+    return superUsers.contains(principal);
+  }
 
   boolean mayDescribe(Caller caller, String topic) {
     return access.allows(caller, AclOperation.DESCRIBE, Resource.topic(topic));

@@ -6,9 +6,6 @@ import static io.floe.model.security.AclOperation.CREATE;
 import static io.floe.model.security.AclOperation.DELETE;
 import static io.floe.model.security.AclOperation.DESCRIBE;
 
-import io.floe.security.audit.AuditEvent.Outcome;
-import io.floe.security.guard.Guard.Change;
-import io.floe.security.guard.Guard.Check;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
@@ -37,6 +34,9 @@ import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ResourceType;
+import io.floe.security.audit.AuditEvent.Outcome;
+import io.floe.security.guard.Guard.Change;
+import io.floe.security.guard.Guard.Check;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -77,7 +77,8 @@ public final class GuardedAdmin implements Admin {
       Caller caller, TopicSpec topic, boolean validateOnly) {
     String detail =
         "partitions=%d replicationFactor=%d configs=%s"
-            .formatted(topic.partitions(), topic.replicationFactor(), new TreeMap<>(topic.configs()));
+            .formatted(
+                topic.partitions(), topic.replicationFactor(), new TreeMap<>(topic.configs()));
     boolean isAllowed = guard.access().authorizeCreate(caller, topic.name());
     return change(
         Guard.check(isAllowed, caller, CREATE, ResourceType.TOPIC),
@@ -93,14 +94,20 @@ public final class GuardedAdmin implements Admin {
         topic,
         resource ->
             change(
-                guard.access().grants(caller, DELETE, Resource.CLUSTER) ? Check.PASSED : guard.need(caller, DELETE, resource),
+                guard.access().grants(caller, DELETE, Resource.CLUSTER)
+                    ? Check.PASSED
+                    : guard.need(caller, DELETE, resource),
                 new Change(caller, "delete-topic", resource, validateOnly, ""),
                 () -> admin.deleteTopic(caller, topic, validateOnly)));
   }
 
   @Override
   public CompletionStage<AdminResult> addPartitions(
-      Caller caller, TopicId topic, int total, List<List<NodeId>> assignment, boolean validateOnly) {
+      Caller caller,
+      TopicId topic,
+      int total,
+      List<List<NodeId>> assignment,
+      boolean validateOnly) {
     return withName(
         caller,
         topic,
@@ -265,7 +272,8 @@ public final class GuardedAdmin implements Admin {
     if (guard.isExempt(caller) || guard.access().grants(caller, DESCRIBE, Resource.CLUSTER)) {
       return admin.replicas(caller, segments);
     }
-    return CompletableFuture.supplyAsync(() -> visible(caller, segments), Thread::startVirtualThread)
+    return CompletableFuture.supplyAsync(
+            () -> visible(caller, segments), Thread::startVirtualThread)
         .thenCompose(visible -> admin.replicas(caller, visible));
   }
 
@@ -301,7 +309,9 @@ public final class GuardedAdmin implements Admin {
       @Nullable Integer replicationFactor,
       boolean validateOnly) {
     String detail =
-        "replicas=" + replicas + (replicationFactor == null ? "" : " replicationFactor=" + replicationFactor);
+        "replicas="
+            + replicas
+            + (replicationFactor == null ? "" : " replicationFactor=" + replicationFactor);
     return alterCluster(
         new Change(caller, "assign-replicas", guard.topic(topic), validateOnly, detail),
         () -> admin.assignReplicas(caller, topic, replicas, replicationFactor, validateOnly));
@@ -345,7 +355,12 @@ public final class GuardedAdmin implements Admin {
 
   @Override
   public CompletionStage<AdminResult> moveReplica(
-      Caller caller, PartitionId partition, SegmentId open, NodeId from, NodeId to, boolean validateOnly) {
+      Caller caller,
+      PartitionId partition,
+      SegmentId open,
+      NodeId from,
+      NodeId to,
+      boolean validateOnly) {
     return alterCluster(
         ofPartition(caller, "move-replica", partition, validateOnly, "from=" + from + " to=" + to),
         () -> admin.moveReplica(caller, partition, open, from, to, validateOnly));
@@ -361,7 +376,9 @@ public final class GuardedAdmin implements Admin {
         .then(
             () ->
                 guard.audited(
-                    change, () -> admin.verifyReplicas(caller, token, topic), _ -> AdminResult.DONE));
+                    change,
+                    () -> admin.verifyReplicas(caller, token, topic),
+                    _ -> AdminResult.DONE));
   }
 
   @Override
@@ -371,7 +388,11 @@ public final class GuardedAdmin implements Admin {
 
   @Override
   public CompletionStage<AdminResult> forceSeal(
-      Caller caller, PartitionId partition, @Nullable SegmentId expected, String reason, boolean validateOnly) {
+      Caller caller,
+      PartitionId partition,
+      @Nullable SegmentId expected,
+      String reason,
+      boolean validateOnly) {
     return change(
         guard.needSuperUser(caller, "force-seal"),
         ofPartition(caller, "force-seal", partition, validateOnly, "reason=" + reason),
@@ -393,7 +414,8 @@ public final class GuardedAdmin implements Admin {
         () -> admin.giveUp(caller, partition, lost, expected, reason, validateOnly));
   }
 
-  private <T> CompletionStage<T> report(Caller caller, Function<Caller, CompletionStage<T>> report) {
+  private <T> CompletionStage<T> report(
+      Caller caller, Function<Caller, CompletionStage<T>> report) {
     return guard.needOnCluster(caller, DESCRIBE).then(() -> report.apply(caller));
   }
 
@@ -424,7 +446,11 @@ public final class GuardedAdmin implements Admin {
   private Change ofPartition(
       Caller caller, String operation, PartitionId id, boolean validateOnly, String detail) {
     return new Change(
-        caller, operation, guard.topic(id.topic()), validateOnly, "partition=" + id.index() + " " + detail);
+        caller,
+        operation,
+        guard.topic(id.topic()),
+        validateOnly,
+        "partition=" + id.index() + " " + detail);
   }
 
   private static String describe(List<ConfigUpdate> updates) {

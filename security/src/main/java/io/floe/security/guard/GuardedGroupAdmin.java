@@ -4,12 +4,11 @@ import static io.floe.model.security.AclOperation.DELETE;
 import static io.floe.model.security.AclOperation.DESCRIBE;
 import static io.floe.model.security.AclOperation.READ;
 
-import io.floe.api.group.GroupDescription.Member;
-import io.floe.security.guard.Guard.Change;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.group.GroupAdmin;
 import io.floe.api.group.GroupDescription;
+import io.floe.api.group.GroupDescription.Member;
 import io.floe.api.group.GroupListing;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.GroupSummary;
@@ -19,6 +18,7 @@ import io.floe.api.group.OffsetReset;
 import io.floe.api.security.Access;
 import io.floe.model.NodeId;
 import io.floe.model.security.Resource;
+import io.floe.security.guard.Guard.Change;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -64,7 +64,10 @@ final class GuardedGroupAdmin implements GroupAdmin {
               return new GroupListing(
                   listing.offsetsPartitions(),
                   listing.groups().stream()
-                      .filter(group -> seesAll || access.allows(caller, DESCRIBE, Resource.group(group.id())))
+                      .filter(
+                          group ->
+                              seesAll
+                                  || access.allows(caller, DESCRIBE, Resource.group(group.id())))
                       .map(group -> visible(caller, group))
                       .toList());
             });
@@ -91,7 +94,8 @@ final class GuardedGroupAdmin implements GroupAdmin {
       Caller caller, String groupId, List<OffsetReset> resets, boolean isDryRun) {
     Resource group = Resource.group(groupId);
     Stream<String> named = resets.stream().map(OffsetReset::topic).filter(Objects::nonNull);
-    String detail = resets.stream().map(GuardedGroupAdmin::describe).collect(Collectors.joining(", "));
+    String detail =
+        resets.stream().map(GuardedGroupAdmin::describe).collect(Collectors.joining(", "));
     return guard
         .need(caller, READ, group)
         .and(() -> guard.needOnTopics(caller, READ, named))
@@ -124,13 +128,16 @@ final class GuardedGroupAdmin implements GroupAdmin {
       Caller caller, String groupId, String topic, @Nullable Integer partition, boolean isDryRun) {
     Resource group = Resource.group(groupId);
     return change(
-        guard.need(caller, DELETE, group).and(() -> guard.need(caller, READ, Resource.topic(topic))),
+        guard
+            .need(caller, DELETE, group)
+            .and(() -> guard.need(caller, READ, Resource.topic(topic))),
         new Change(caller, "delete-offsets", group, isDryRun, selection(topic, partition)),
         () -> admin.deleteOffsets(caller, groupId, topic, partition, isDryRun));
   }
 
   @Override
-  public CompletionStage<List<OffsetChange>> delete(Caller caller, String groupId, boolean isDryRun) {
+  public CompletionStage<List<OffsetChange>> delete(
+      Caller caller, String groupId, boolean isDryRun) {
     Resource group = Resource.group(groupId);
     return change(
         guard.need(caller, DELETE, group),
@@ -158,7 +165,8 @@ final class GuardedGroupAdmin implements GroupAdmin {
   private Member visible(Caller caller, Member member) {
     SortedSet<GroupPartition> assignment = new TreeSet<>(member.assignment());
     assignment.removeIf(partition -> !guard.mayDescribe(caller, partition.topic()));
-    return new Member(member.id(), member.instanceId(), member.clientId(), member.host(), assignment);
+    return new Member(
+        member.id(), member.instanceId(), member.clientId(), member.host(), assignment);
   }
 
   private static String describe(OffsetReset reset) {
@@ -174,6 +182,8 @@ final class GuardedGroupAdmin implements GroupAdmin {
   }
 
   private static String selection(@Nullable String topic, @Nullable Integer partition) {
-    return "topic=" + Objects.requireNonNullElse(topic, "(all)") + (partition == null ? "" : " partition=" + partition);
+    return "topic="
+        + Objects.requireNonNullElse(topic, "(all)")
+        + (partition == null ? "" : " partition=" + partition);
   }
 }

@@ -65,7 +65,10 @@ public final class GuardedLog implements Log {
   @Override
   public CompletionStage<Long> nextProducerId(Caller caller) {
     return Guard.check(
-            access.authorizeProducerId(caller), caller, AclOperation.IDEMPOTENT_WRITE, ResourceType.CLUSTER)
+            access.authorizeProducerId(caller),
+            caller,
+            AclOperation.IDEMPOTENT_WRITE,
+            ResourceType.CLUSTER)
         .then(() -> log.nextProducerId(caller));
   }
 

@@ -37,7 +37,11 @@ record GuardedPartition(PartitionLog log, Access access, Caller caller, Resource
 
   @Override
   public void append(
-      ByteBuffer batch, BatchInfo info, long connection, Runnable onTaken, Consumer<AppendResult> onResult) {
+      ByteBuffer batch,
+      BatchInfo info,
+      long connection,
+      Runnable onTaken,
+      Consumer<AppendResult> onResult) {
     if (may(AclOperation.WRITE)) {
       log.append(batch, info, connection, onTaken, onResult);
     } else {
@@ -77,7 +81,8 @@ record GuardedPartition(PartitionLog log, Access access, Caller caller, Resource
   }
 
   private AppendResult deniedAppend() {
-    return new AppendResult.Refused(AppendResult.Reason.NOT_AUTHORIZED, message(AclOperation.WRITE));
+    return new AppendResult.Refused(
+        AppendResult.Reason.NOT_AUTHORIZED, message(AclOperation.WRITE));
   }
 
   private CompletableFuture<Optional<RecordPosition>> deniedSearch() {

@@ -5,9 +5,6 @@ import static io.floe.model.security.AclOperation.ALTER_CONFIGS;
 import static io.floe.model.security.AclOperation.DESCRIBE;
 import static io.floe.model.security.AclOperation.DESCRIBE_CONFIGS;
 
-import io.floe.security.audit.AuditEvent.Outcome;
-import io.floe.security.guard.Guard.Change;
-import io.floe.security.guard.Guard.Check;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.SecurityAdmin;
@@ -18,6 +15,9 @@ import io.floe.model.security.QuotaKind;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ResourceType;
 import io.floe.model.security.ScramMechanism;
+import io.floe.security.audit.AuditEvent.Outcome;
+import io.floe.security.guard.Guard.Change;
+import io.floe.security.guard.Guard.Check;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -78,7 +78,12 @@ final class GuardedSecurityAdmin implements SecurityAdmin {
         .then(
             () ->
                 guard.audited(
-                    new Change(caller, "create-acls", Resource.CLUSTER, validateOnly, "count=" + acls.size()),
+                    new Change(
+                        caller,
+                        "create-acls",
+                        Resource.CLUSTER,
+                        validateOnly,
+                        "count=" + acls.size()),
                     () -> admin.createAcls(caller, acls, validateOnly)))
         .thenApply(
             result -> {
@@ -97,7 +102,8 @@ final class GuardedSecurityAdmin implements SecurityAdmin {
         .then(
             () ->
                 guard.audited(
-                    new Change(caller, "delete-acls", Resource.CLUSTER, validateOnly, filter.toString()),
+                    new Change(
+                        caller, "delete-acls", Resource.CLUSTER, validateOnly, filter.toString()),
                     () -> admin.deleteAcls(caller, filter, validateOnly),
                     AclDeletion::result))
         .thenApply(
@@ -114,9 +120,15 @@ final class GuardedSecurityAdmin implements SecurityAdmin {
     for (Acl acl : acls) {
       String detail =
           "permission=%s operation=%s pattern=%s host=%s principal=%s"
-              .formatted(acl.permission(), acl.operation(), acl.patternType(), acl.host(), acl.principal());
+              .formatted(
+                  acl.permission(),
+                  acl.operation(),
+                  acl.patternType(),
+                  acl.host(),
+                  acl.principal());
       Resource resource = new Resource(acl.resourceType(), acl.name());
-      guard.record(new Change(caller, operation, resource, false, detail), Outcome.SUCCEEDED, detail);
+      guard.record(
+          new Change(caller, operation, resource, false, detail), Outcome.SUCCEEDED, detail);
     }
   }
 
@@ -136,7 +148,11 @@ final class GuardedSecurityAdmin implements SecurityAdmin {
     set.forEach((kind, value) -> values.put(kind.key(), value.toString()));
     removed.forEach(kind -> values.put(kind.key(), "(removed)"));
     String detail =
-        part("user", entity.user()) + part("clientId", entity.clientId()) + part("ip", entity.ip()) + "quotas=" + values;
+        part("user", entity.user())
+            + part("clientId", entity.clientId())
+            + part("ip", entity.ip())
+            + "quotas="
+            + values;
     return guard
         .needOnCluster(caller, ALTER_CONFIGS)
         .then(
@@ -147,6 +163,8 @@ final class GuardedSecurityAdmin implements SecurityAdmin {
   }
 
   private static String part(String key, @Nullable String name) {
-    return name == null ? "" : key + "=" + (name.equals(QuotaEntity.DEFAULT) ? "(default)" : name) + " ";
+    return name == null
+        ? ""
+        : key + "=" + (name.equals(QuotaEntity.DEFAULT) ? "(default)" : name) + " ";
   }
 }

@@ -134,7 +134,8 @@ public final class NodeQuotas implements Quotas, MetricSource {
   }
 
   private long charge(Key key, double rate, long amount) {
-    double capacity = key.kind() == QuotaKind.PARTITION_MUTATIONS ? rate * MUTATION_BURST_SECONDS : rate;
+    double capacity =
+        key.kind() == QuotaKind.PARTITION_MUTATIONS ? rate * MUTATION_BURST_SECONDS : rate;
     while (true) {
       TokenBucket stored = buckets.get(key);
       if (stored == null && amount == 0) {
@@ -144,7 +145,8 @@ public final class NodeQuotas implements Quotas, MetricSource {
       TokenBucket before =
           stored == null ? TokenBucket.full(rate, capacity, now) : stored.at(now, rate, capacity);
       TokenBucket charged = before.minus(amount);
-      long pauseMillis = (long) Math.min(Integer.MAX_VALUE, Math.ceil(charged.debtSeconds() * 1000));
+      long pauseMillis =
+          (long) Math.min(Integer.MAX_VALUE, Math.ceil(charged.debtSeconds() * 1000));
       // Were refused connections charged, a client that retries quickly would never get in.
       boolean isRefused =
           key.kind() == QuotaKind.CONNECTIONS

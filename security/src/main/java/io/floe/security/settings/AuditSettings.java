@@ -1,7 +1,7 @@
 package io.floe.security.settings;
 
-import io.floe.model.InvalidSettingsException;
 import com.typesafe.config.Config;
+import io.floe.model.InvalidSettingsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,11 +58,13 @@ public record AuditSettings(
       mistakes.add("file-bytes-max is " + fileBytesMax + ", but must be at least 64 KiB");
     }
     if (rotatedFilesMax < 1 || rotatedFilesMax > ROTATED_FILES_MAX) {
-      mistakes.add("rotated-files-max is " + rotatedFilesMax + ", but must be 1 to " + ROTATED_FILES_MAX);
+      mistakes.add(
+          "rotated-files-max is " + rotatedFilesMax + ", but must be 1 to " + ROTATED_FILES_MAX);
     }
     if (repeatInterval.compareTo(Duration.ofSeconds(1)) < 0
         || repeatInterval.compareTo(Duration.ofHours(1)) > 0) {
-      mistakes.add("repeat-interval is " + repeatInterval.toMillis() + " ms, but must be 1 s to 1 h");
+      mistakes.add(
+          "repeat-interval is " + repeatInterval.toMillis() + " ms, but must be 1 s to 1 h");
     }
     return mistakes;
   }
