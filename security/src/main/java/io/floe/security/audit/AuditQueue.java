@@ -50,7 +50,7 @@ final class AuditQueue {
 
   synchronized void offer(AuditEvent event, long nowMillis, long nowNanos) {
     if (event.kind() == Kind.CHANGE) {
-      long chars = ENTRY_OVERHEAD_CHARS + event.chars();
+      int chars = ENTRY_OVERHEAD_CHARS + event.chars();
       if (changeChars + chars > CHANGE_CHARS_MAX) {
         dropped++;
         return;

@@ -72,7 +72,7 @@ public record AuditSettings(
   /// Creates nothing, so that a full disk is no mistake.
   private static boolean canCreateFilesIn(Path directory) {
     Path parent = directory.getParent();
-    return Files.exists(directory) || parent == null
+    return (Files.exists(directory) || parent == null)
         ? Files.isDirectory(directory) && Files.isWritable(directory)
         : canCreateFilesIn(parent);
   }
