@@ -33,7 +33,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The implementation of [SecurityAdmin]: it reads this node's metadata and proposes commands.
 final class NodeSecurityAdmin implements SecurityAdmin {
@@ -77,7 +76,7 @@ final class NodeSecurityAdmin implements SecurityAdmin {
 
   @Override
   public CompletionStage<List<Acl>> acls(Caller caller, AclFilter filter) {
-    return completedStage(state().acls().stream().filter(canonical(filter)::matches).toList());
+    return completedStage(filter.withCanonicalHost().select(state().acls()));
   }
 
   @Override
@@ -91,7 +90,7 @@ final class NodeSecurityAdmin implements SecurityAdmin {
   @Override
   public CompletionStage<AclDeletion> deleteAcls(
       Caller caller, AclFilter given, boolean validateOnly) {
-    AclFilter filter = canonical(given);
+    AclFilter filter = given.withCanonicalHost();
     if (!Stream.of(filter.name(), filter.principal(), filter.host())
         .allMatch(text -> text == null || SecurityRules.isStorable(text))) {
       var refusal =
@@ -114,23 +113,7 @@ final class NodeSecurityAdmin implements SecurityAdmin {
     }
     // A node that catches up by a snapshot learns the result of its command without the events.
     Set<Acl> now = state().acls();
-    return before.acls().stream().filter(acl -> filter.matches(acl) && !now.contains(acl)).toList();
-  }
-
-  private static AclFilter canonical(AclFilter filter) {
-    return new AclFilter(
-        filter.resourceType(),
-        filter.patternType(),
-        filter.name(),
-        filter.isCovering(),
-        filter.principal(),
-        canonical(filter.host()),
-        filter.operation(),
-        filter.permission());
-  }
-
-  private static @Nullable String canonical(@Nullable String address) {
-    return address == null ? null : IpAddresses.canonical(address);
+    return filter.select(before.acls()).stream().filter(acl -> !now.contains(acl)).toList();
   }
 
   @Override
@@ -145,7 +128,8 @@ final class NodeSecurityAdmin implements SecurityAdmin {
       Map<QuotaKind, Double> set,
       Set<QuotaKind> removed,
       boolean validateOnly) {
-    var canonical = new QuotaEntity(entity.user(), entity.clientId(), canonical(entity.ip()));
+    String ip = entity.ip() == null ? null : IpAddresses.canonical(entity.ip());
+    var canonical = new QuotaEntity(entity.user(), entity.clientId(), ip);
     return run(
             new MetadataCommand.AlterQuotas(canonical, new TreeMap<>(set), removed), validateOnly)
         .thenApply(NodeSecurityAdmin::result);

@@ -8,6 +8,7 @@ import io.floe.api.security.Access;
 import io.floe.api.security.AccessDeniedException;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.access.Rights;
+import io.floe.gateway.kafka.admin.AclRequests;
 import io.floe.gateway.kafka.admin.BrokerConfigs;
 import io.floe.gateway.kafka.admin.ClusterRequests;
 import io.floe.gateway.kafka.admin.ConfigRequests;
@@ -16,8 +17,9 @@ import io.floe.gateway.kafka.admin.DeleteRecordsRequests;
 import io.floe.gateway.kafka.admin.LogDirsRequests;
 import io.floe.gateway.kafka.admin.MetadataRequests;
 import io.floe.gateway.kafka.admin.PartitionAdminRequests;
+import io.floe.gateway.kafka.admin.QuotaRequests;
 import io.floe.gateway.kafka.admin.ReplaceConfigsRequests;
-import io.floe.gateway.kafka.admin.SecurityRequests;
+import io.floe.gateway.kafka.admin.ScramRequests;
 import io.floe.gateway.kafka.admin.TopicPartitionsRequests;
 import io.floe.gateway.kafka.admin.TopicRequests;
 import io.floe.gateway.kafka.fetch.FetchRequests;
@@ -59,6 +61,7 @@ import org.apache.kafka.common.requests.AddRaftVoterRequest;
 import org.apache.kafka.common.requests.AlterClientQuotasRequest;
 import org.apache.kafka.common.requests.AlterConfigsRequest;
 import org.apache.kafka.common.requests.AlterPartitionReassignmentsRequest;
+import org.apache.kafka.common.requests.AlterUserScramCredentialsRequest;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
@@ -134,6 +137,9 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
   private final PartitionAdminRequests partitionAdmin;
   private final ConfigResourceRequests configResources;
 
+  private final AclRequests acls;
+  private final ScramRequests users;
+  private final QuotaRequests quotas;
   private final ConsumerGroups coordinator;
   private final CoordinatorRequests coordinators;
   private final GroupRequests groups;
@@ -191,6 +197,9 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     configs =
         new ConfigRequests(log, admin, new BrokerConfigs(log, settings), coordinator.configs());
     replacedConfigs = new ReplaceConfigsRequests(configs, coordinator.configs());
+    acls = new AclRequests(log, admin);
+    users = new ScramRequests(log, admin);
+    quotas = new QuotaRequests(admin);
     deleteRecords = new DeleteRecordsRequests(log, admin);
   }
 
@@ -308,12 +317,13 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
       case ElectLeadersRequest r -> partitionAdmin.electLeaders(call.as(r));
       case ListPartitionReassignmentsRequest r -> partitionAdmin.listReassignments(call.as(r));
       case ListConfigResourcesRequest r -> configResources.list(call.as(r));
-      case DescribeAclsRequest r -> SecurityRequests.describeAcls(call.as(r));
-      case CreateAclsRequest r -> SecurityRequests.createAcls(call.as(r));
-      case DeleteAclsRequest r -> SecurityRequests.deleteAcls(call.as(r));
-      case DescribeClientQuotasRequest r -> SecurityRequests.describeQuotas(call.as(r));
-      case AlterClientQuotasRequest r -> SecurityRequests.alterQuotas(call.as(r));
-      case DescribeUserScramCredentialsRequest r -> SecurityRequests.describeScram(call.as(r));
+      case DescribeAclsRequest r -> acls.describe(call.as(r));
+      case CreateAclsRequest r -> acls.create(call.as(r));
+      case DeleteAclsRequest r -> acls.delete(call.as(r));
+      case DescribeClientQuotasRequest r -> quotas.describe(call.as(r));
+      case AlterClientQuotasRequest r -> quotas.alter(call.as(r));
+      case DescribeUserScramCredentialsRequest r -> users.describe(call.as(r));
+      case AlterUserScramCredentialsRequest r -> users.alter(call.as(r));
       case FindCoordinatorRequest r -> coordinators.find(call.as(r));
       case OffsetCommitRequest r -> groupOffsets.commit(call.as(r));
       case OffsetFetchRequest r -> groupOffsets.fetch(call.as(r));

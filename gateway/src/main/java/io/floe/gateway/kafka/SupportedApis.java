@@ -62,6 +62,7 @@ final class SupportedApis {
               served(ApiKeys.DESCRIBE_CLIENT_QUOTAS, 0, 1),
               served(ApiKeys.ALTER_CLIENT_QUOTAS, 0, 1),
               served(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, 0, 0),
+              served(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, 0, 0),
               served(ApiKeys.DESCRIBE_QUORUM, 0, 2),
               served(ApiKeys.DESCRIBE_CLUSTER, 0, 2),
               served(ApiKeys.UNREGISTER_BROKER, 0, 0),

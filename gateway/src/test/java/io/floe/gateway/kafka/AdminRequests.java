@@ -3,6 +3,7 @@ package io.floe.gateway.kafka;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
@@ -121,7 +122,7 @@ final class AdminRequests {
                         List.of(
                             new AlterClientQuotasRequestData.OpData()
                                 .setKey("producer_byte_rate")
-                                .setValue(1.0)))));
+                                .setValue(1e12)))));
   }
 
   static DescribeUserScramCredentialsRequestData describeScram(String... users) {
@@ -134,5 +135,17 @@ final class AdminRequests {
               .toList());
     }
     return data;
+  }
+
+  static AlterUserScramCredentialsRequestData setScram(String user) {
+    return new AlterUserScramCredentialsRequestData()
+        .setUpsertions(
+            List.of(
+                new AlterUserScramCredentialsRequestData.ScramCredentialUpsertion()
+                    .setName(user)
+                    .setMechanism((byte) 1)
+                    .setIterations(4096)
+                    .setSalt(new byte[16])
+                    .setSaltedPassword(new byte[32])));
   }
 }

@@ -2,7 +2,6 @@ package io.floe.gateway.kafka;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.kafka.protocol.Topology;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -26,29 +24,15 @@ import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.ElectionType;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
 import org.apache.kafka.common.errors.EligibleLeadersNotAvailableException;
-import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
-import org.apache.kafka.common.errors.ResourceNotFoundException;
-import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.quota.ClientQuotaFilter;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,14 +55,6 @@ final class ClusterAdminTest {
   void stop() {
     admin.close();
     fixture.close();
-  }
-
-  private static void assertFails(Class<? extends Exception> kind, KafkaFuture<?> future) {
-    assertThatThrownBy(future::get)
-        .isInstanceOf(ExecutionException.class)
-        .hasCauseInstanceOf(kind)
-        .cause()
-        .satisfies(cause -> assertThat(cause.getMessage()).isNotBlank());
   }
 
   @Test
@@ -162,37 +138,6 @@ final class ClusterAdminTest {
     }
     assertThat(admin.listPartitionReassignments(Set.of(rolled)).reassignments().get())
         .containsOnlyKeys(rolled);
-  }
-
-  @Test
-  void answersAsAKafkaWithoutSecurity() throws Exception {
-    assertFails(SecurityDisabledException.class, admin.describeAcls(AclBindingFilter.ANY).values());
-    assertFails(
-        SecurityDisabledException.class,
-        admin
-            .createAcls(
-                List.of(
-                    new AclBinding(
-                        new ResourcePattern(ResourceType.TOPIC, "t", PatternType.LITERAL),
-                        new AccessControlEntry(
-                            "User:a", "*", AclOperation.READ, AclPermissionType.ALLOW))))
-            .all());
-    assertFails(
-        SecurityDisabledException.class, admin.deleteAcls(List.of(AclBindingFilter.ANY)).all());
-    assertThat(admin.describeUserScramCredentials().all().get()).isEmpty();
-    assertFails(
-        ResourceNotFoundException.class,
-        admin.describeUserScramCredentials(List.of("alice")).description("alice"));
-    assertThat(admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get()).isEmpty();
-    assertFails(
-        InvalidRequestException.class,
-        admin
-            .alterClientQuotas(
-                List.of(
-                    new ClientQuotaAlteration(
-                        new ClientQuotaEntity(Map.of("user", "alice")),
-                        List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1.0)))))
-            .all());
   }
 
   @Test

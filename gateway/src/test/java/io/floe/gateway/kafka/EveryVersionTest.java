@@ -94,22 +94,13 @@ final class EveryVersionTest {
     try (RawClient client = new RawClient(fixture.port())) {
       client.send(api, version, request(api, version));
       AbstractResponse response = client.receive();
-      assertThat(response.errorCounts().keySet()).isSubsetOf(expected(api));
+      assertThat(response.errorCounts().keySet()).isSubsetOf(GroupBodies.expected(api));
       if (response.data() instanceof FetchResponseData fetched) {
         var partition = fetched.responses().get(0).partitions().get(0);
         assertThat(((MemoryRecords) partition.records()).records()).hasSize(3);
         assertThat(partition.highWatermark()).isGreaterThanOrEqualTo(3);
       }
     }
-  }
-
-  /// Some say by an error that there is nothing of the kind.
-  private static Set<Errors> expected(ApiKeys api) {
-    return switch (api) {
-      case DESCRIBE_ACLS, CREATE_ACLS, DELETE_ACLS -> Set.of(Errors.SECURITY_DISABLED);
-      case ALTER_CLIENT_QUOTAS -> Set.of(Errors.INVALID_REQUEST);
-      default -> GroupBodies.expected(api);
-    };
   }
 
   @ParameterizedTest
@@ -166,6 +157,7 @@ final class EveryVersionTest {
       case DESCRIBE_CLIENT_QUOTAS -> AdminRequests.describeQuotas();
       case ALTER_CLIENT_QUOTAS -> AdminRequests.alterQuotas();
       case DESCRIBE_USER_SCRAM_CREDENTIALS -> AdminRequests.describeScram();
+      case ALTER_USER_SCRAM_CREDENTIALS -> AdminRequests.setScram("a");
       case DELETE_GROUPS -> {
         commit(fresh);
         yield GroupBodies.deleteGroup(fresh);
@@ -209,11 +201,19 @@ final class EveryVersionTest {
       case ELECT_LEADERS -> AdminRequests.electLeaders(version, 0, "none");
       case LIST_CONFIG_RESOURCES ->
           version == 0 ? null : AdminRequests.listConfigResources(version, 77);
-      case DESCRIBE_ACLS -> AdminRequests.describeAcls();
-      case CREATE_ACLS -> AdminRequests.createAcls();
-      case DELETE_ACLS -> AdminRequests.deleteAcls();
-      case ALTER_CLIENT_QUOTAS -> AdminRequests.alterQuotas();
+      case DESCRIBE_ACLS, DELETE_ACLS -> null;
+      case CREATE_ACLS -> {
+        var request = AdminRequests.createAcls();
+        request.creations().getFirst().setPrincipal("nobody");
+        yield request;
+      }
+      case ALTER_CLIENT_QUOTAS -> {
+        var request = AdminRequests.alterQuotas();
+        request.entries().getFirst().ops().getFirst().setKey("none");
+        yield request;
+      }
       case DESCRIBE_USER_SCRAM_CREDENTIALS -> AdminRequests.describeScram("nobody");
+      case ALTER_USER_SCRAM_CREDENTIALS -> AdminRequests.setScram("");
       default -> GroupBodies.missing(api, version);
     };
   }

@@ -302,6 +302,7 @@ final class HostileRequestsTest {
       case DESCRIBE_CLIENT_QUOTAS -> AdminRequests.describeQuotas();
       case ALTER_CLIENT_QUOTAS -> AdminRequests.alterQuotas();
       case DESCRIBE_USER_SCRAM_CREDENTIALS -> AdminRequests.describeScram("a");
+      case ALTER_USER_SCRAM_CREDENTIALS -> AdminRequests.setScram("a");
       default -> null;
     };
   }

@@ -46,6 +46,13 @@ public record Acl(
     return new Acl(resourceType, patternType, name, principal, canonical, operation, permission);
   }
 
+  /// Whether both ACLs have the same resource type, pattern type and name.
+  public boolean hasPatternOf(Acl other) {
+    return resourceType == other.resourceType
+        && patternType == other.patternType
+        && name.equals(other.name);
+  }
+
   /// Whether the pattern covers a resource of this ACL's type with this name.
   public boolean covers(String resourceName) {
     return patternType == PatternType.PREFIXED

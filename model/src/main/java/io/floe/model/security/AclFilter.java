@@ -1,5 +1,7 @@
 package io.floe.model.security;
 
+import java.util.List;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /// Selects ACLs, as Kafka's `AclBindingFilter`. A null component matches anything.
@@ -29,6 +31,26 @@ public record AclFilter(
         acl.host(),
         acl.operation(),
         acl.permission());
+  }
+
+  /// This filter with its host in the form in which ACLs store it.
+  public AclFilter withCanonicalHost() {
+    String canonical = host == null ? null : IpAddresses.canonical(host);
+    return new AclFilter(
+        resourceType, patternType, name, isCovering, principal, canonical, operation, permission);
+  }
+
+  /// The matching ACLs, in order. A filter that names one resource pattern visits only its ACLs.
+  public List<Acl> select(SortedSet<Acl> acls) {
+    if (resourceType == null || patternType == null || name == null || isCovering) {
+      return acls.stream().filter(this::matches).toList();
+    }
+    Acl lowest =
+        new Acl(resourceType, patternType, name, "", "", AclOperation.ALL, Permission.DENY);
+    return acls.tailSet(lowest).stream()
+        .takeWhile(lowest::hasPatternOf)
+        .filter(this::matches)
+        .toList();
   }
 
   public boolean matches(Acl acl) {

@@ -1,6 +1,7 @@
 package io.floe.model.security;
 
 import java.util.Arrays;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// What a quota limits, per second and per node. The codes are stored.
@@ -37,5 +38,16 @@ public enum QuotaKind {
   /// The kind with this key, or null.
   public static @Nullable QuotaKind named(String key) {
     return Arrays.stream(values()).filter(each -> each.key.equals(key)).findAny().orElse(null);
+  }
+
+  /// Why a key that [#named] does not know is refused.
+  public static String unknownKeyProblem(String key) {
+    String problem =
+        key.equals("request_percentage")
+            ? "request_percentage is not supported: Floe does not measure thread time per client"
+            : "unknown quota " + SecurityRules.quoted(key);
+    return problem
+        + "; the quotas are "
+        + Arrays.stream(values()).map(QuotaKind::key).collect(Collectors.joining(", "));
   }
 }

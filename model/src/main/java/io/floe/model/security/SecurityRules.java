@@ -92,11 +92,11 @@ public final class SecurityRules {
         : quoted(ip) + " is not an IP address";
   }
 
-  /// Whether the entity can have this kind of quota.
-  public static @Nullable String problem(QuotaEntity entity, QuotaKind kind) {
+  /// Whether the entity can have this quota.
+  public static @Nullable String problem(QuotaEntity entity, QuotaKind kind, double value) {
     boolean isOfAddress = kind == QuotaKind.CONNECTIONS;
     return isOfAddress == (entity.ip() != null)
-        ? null
+        ? problem(kind, value)
         : kind.key()
             + " applies only to "
             + (isOfAddress ? "IP addresses" : "users and client ids");

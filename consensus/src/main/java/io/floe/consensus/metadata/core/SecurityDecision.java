@@ -178,23 +178,19 @@ public final class SecurityDecision {
   }
 
   private static Decision deleteAcls(SecurityState state, DeleteAcls command) {
-    List<Acl> matching = state.acls().stream().filter(command.filter()::matches).toList();
+    List<Acl> matching = command.filter().select(state.acls());
     return matching.isEmpty() ? UNCHANGED : accepted(new MetadataEvent.AclsDeleted(matching));
   }
 
   private static @Nullable String quotasProblem(AlterQuotas command) {
     String problem = SecurityRules.problem(command.entity());
-    for (QuotaKind kind : QuotaKind.values()) {
-      Double value = command.set().get(kind);
-      boolean isRemoved = command.removed().contains(kind);
-      if (problem == null && (value != null || isRemoved)) {
-        problem = SecurityRules.problem(command.entity(), kind);
-      }
-      if (problem == null && value != null) {
+    for (Map.Entry<QuotaKind, Double> quota : command.set().entrySet()) {
+      QuotaKind kind = quota.getKey();
+      if (problem == null) {
         problem =
-            isRemoved
+            command.removed().contains(kind)
                 ? kind.key() + " is both set and removed"
-                : SecurityRules.problem(kind, value);
+                : SecurityRules.problem(command.entity(), kind, quota.getValue());
       }
     }
     return problem;
