@@ -13,19 +13,17 @@ record BootstrapServers(List<HostPort> addresses) {
   private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+");
   private static final Pattern ADDRESS =
       Pattern.compile("(?:([\\w-]+)://)?(?:\\[([^\\]]+)]|([\\w.:%-]+)):(\\d{1,5})/?");
-  private static final Pattern UNSUPPORTED_SCHEME =
-      Pattern.compile("(?i).*(ssl|tls|sasl).*|https?");
 
   /// Reads `HOST:PORT` entries separated by commas or spaces. As in Kafka's clients, an entry may
   /// start with a listener name such as `PLAINTEXT://`.
   ///
   /// @throws RemoteException of kind INVALID, naming the entry
-  static BootstrapServers parse(String text) {
+  static BootstrapServers parse(String text, Profile profile) {
     List<HostPort> addresses =
         SEPARATOR
             .splitAsStream(text)
             .filter(entry -> !entry.isEmpty())
-            .map(BootstrapServers::address)
+            .map(entry -> address(entry, profile))
             .toList();
     if (addresses.isEmpty()) {
       throw malformed(text);
@@ -33,14 +31,19 @@ record BootstrapServers(List<HostPort> addresses) {
     return new BootstrapServers(addresses);
   }
 
-  private static HostPort address(String entry) {
+  private static HostPort address(String entry, Profile profile) {
     Matcher address = ADDRESS.matcher(entry);
     if (!address.matches()) {
       throw malformed(entry);
     }
     String scheme = address.group(1);
-    if (scheme != null && UNSUPPORTED_SCHEME.matcher(scheme).matches()) {
-      throw invalid(entry, "asks for " + scheme + ", but Floe speaks only Kafka's PLAINTEXT");
+    if (scheme != null && scheme.matches("(?i)https?")) {
+      throw invalid(entry, "asks for " + scheme + ", but this is for a Kafka listener");
+    }
+    if (scheme != null
+        && ((scheme.matches("(?i).*(ssl|tls).*") && !profile.usesTls())
+            || (scheme.matches("(?i).*sasl.*") && !profile.usesSasl()))) {
+      throw invalid(entry, "asks for " + scheme + "; give a --profile with that security.protocol");
     }
     String host = address.group(2) == null ? address.group(3) : address.group(2);
     int port = Integer.parseInt(address.group(4));

@@ -18,14 +18,17 @@ import org.apache.kafka.clients.admin.DescribeClusterOptions;
 ///
 /// Thread-safety: any thread. Errors: every method throws [RemoteException] and nothing else.
 public final class ClusterConnection implements AutoCloseable {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  static final String CLIENT_ID = "floe-tool";
+
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
 
-  private final String bootstrap;
+  private final Map<String, Object> common;
+  private final Profile profile;
   private final Admin admin;
 
-  private ClusterConnection(String bootstrap, Admin admin) {
-    this.bootstrap = bootstrap;
+  private ClusterConnection(Map<String, Object> common, Profile profile, Admin admin) {
+    this.common = common;
+    this.profile = profile;
     this.admin = admin;
   }
 
@@ -33,26 +36,32 @@ public final class ClusterConnection implements AutoCloseable {
   ///
   /// @param addresses as [BootstrapServers#parse] reads them
   public static ClusterConnection connect(String addresses) {
-    return connect(addresses, CALL_TIMEOUT);
+    return connect(addresses, Profile.NONE);
   }
 
-  /// Like [#connect(String)], for calls that may take longer than usual.
-  public static ClusterConnection connect(String addresses, Duration callTimeout) {
-    BootstrapServers servers = BootstrapServers.parse(addresses);
-    requireSomeoneListens(servers);
+  /// Like [#connect(String)], with the TLS settings and the login of a profile.
+  public static ClusterConnection connect(String addresses, Profile profile) {
+    return connect(addresses, profile, CALL_TIMEOUT);
+  }
+
+  /// Like [#connect(String, Profile)], for calls that may take longer than usual.
+  public static ClusterConnection connect(String addresses, Profile profile, Duration callTimeout) {
+    BootstrapServers servers = BootstrapServers.parse(addresses, profile);
+    ListenerProbe.require(servers, profile);
     // Kafka's producer and consumer load the same libraries.
     var _ = NativeCodecs.prepare();
     String bootstrap = servers.toString();
-    Map<String, Object> settings = new HashMap<>();
-    settings.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
-    settings.put(AdminClientConfig.CLIENT_ID_CONFIG, "floe-tool");
+    Map<String, Object> common = new HashMap<>(profile.settings());
+    common.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
+    common.putIfAbsent(AdminClientConfig.CLIENT_ID_CONFIG, CLIENT_ID);
+    common.put(AdminClientConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
+    common.put(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, false);
+    Map<String, Object> settings = new HashMap<>(common);
     settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) callTimeout.toMillis());
     settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) callTimeout.toMillis());
-    settings.put(AdminClientConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
-    settings.put(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, false);
     Admin admin =
         RemoteFailures.translating("connect to " + bootstrap, () -> Admin.create(settings));
-    ClusterConnection connection = new ClusterConnection(bootstrap, admin);
+    ClusterConnection connection = new ClusterConnection(common, profile, admin);
     try {
       DescribeClusterOptions options =
           new DescribeClusterOptions().timeoutMs((int) CALL_TIMEOUT.toMillis());
@@ -84,39 +93,37 @@ public final class ClusterConnection implements AutoCloseable {
   }
 
   public GroupAdmin groups() {
-    return new GroupAdmin(bootstrap, admin);
+    return new GroupAdmin(common, admin);
+  }
+
+  public UserAdmin users() {
+    return new UserAdmin(admin);
+  }
+
+  public AclAdmin acls() {
+    return new AclAdmin(admin);
+  }
+
+  public QuotaAdmin quotas() {
+    return new QuotaAdmin(admin);
+  }
+
+  /// Whether ACLs probably filter the lists that this connection gets.
+  public boolean isSecured() {
+    return profile.security() != null;
   }
 
   public RemoteProducer producer(ProduceOptions options) {
-    return RemoteProducer.open(bootstrap, options);
+    return RemoteProducer.open(common, options);
   }
 
   /// The records that the options ask for, as they come. Order is kept within a partition.
   public RemoteRecords consume(ConsumeOptions options) {
-    return RemoteRecords.open(bootstrap, options);
+    return RemoteRecords.open(common, options);
   }
 
   @Override
   public void close() {
     admin.close(Duration.ofSeconds(1));
-  }
-
-  /// Kafka's clients retry a refused connection until their timeout; a person wants to know now.
-  private static void requireSomeoneListens(BootstrapServers bootstrap) {
-    String reason = "";
-    for (HostPort address : bootstrap.addresses()) {
-      InetSocketAddress target = new InetSocketAddress(address.host(), address.port());
-      if (target.isUnresolved()) {
-        reason = "unknown host " + target.getHostString();
-        continue;
-      }
-      try (Socket socket = new Socket()) {
-        socket.connect(target, (int) CONNECT_TIMEOUT.toMillis());
-        return;
-      } catch (IOException e) {
-        reason = e.getMessage() + " (is it started?)";
-      }
-    }
-    throw new RemoteException("no node answers at " + bootstrap + ": " + reason, Kind.UNREACHABLE);
   }
 }

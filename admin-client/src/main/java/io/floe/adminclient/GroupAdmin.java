@@ -1,5 +1,6 @@
 package io.floe.adminclient;
 
+import org.apache.kafka.common.errors.AuthorizationException;
 import io.floe.adminclient.ConsumeOptions.Start;
 import io.floe.adminclient.RemoteException.Kind;
 import java.time.Duration;
@@ -42,11 +43,11 @@ public final class GroupAdmin {
   private static final Comparator<TopicPartition> ORDER =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
-  private final String bootstrap;
+  private final Map<String, Object> common;
   private final Admin admin;
 
-  GroupAdmin(String bootstrap, Admin admin) {
-    this.bootstrap = bootstrap;
+  GroupAdmin(Map<String, Object> common, Admin admin) {
+    this.common = common;
     this.admin = admin;
   }
 
@@ -260,14 +261,10 @@ public final class GroupAdmin {
     if (offsets.isEmpty()) {
       return times;
     }
-    Map<String, Object> settings = new HashMap<>();
-    settings.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
-    settings.put(ConsumerConfig.CLIENT_ID_CONFIG, "floe-tool");
+    Map<String, Object> settings = new HashMap<>(common);
     settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
     settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
     settings.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 1);
-    settings.put(ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
-    settings.put(ConsumerConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
     try (KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       Set<TopicPartition> left = new HashSet<>(offsets.keySet());
@@ -283,8 +280,10 @@ public final class GroupAdmin {
           }
         }
       }
-      return times;
+    } catch (AuthorizationException _) {
+      // Describing a group does not need the right to read its topics.
     }
+    return times;
   }
 
   /// Moves the committed offsets of a group without members.
@@ -385,6 +384,10 @@ public final class GroupAdmin {
     Set<TopicPartition> partitions = new HashSet<>(committed(action, group).keySet());
     partitions.removeIf(partition -> topic != null && !partition.topic().equals(topic));
     if (partitions.isEmpty()) {
+      if (topic != null) {
+        // The offsets of a topic that the user may not see are left out; this fails for one.
+        var _ = existingPartitions(action, Set.of(topic));
+      }
       throw new RemoteException(
           action + ": it has committed nothing for " + topic, Kind.UNKNOWN_TOPIC);
     }

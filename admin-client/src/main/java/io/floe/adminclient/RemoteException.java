@@ -13,6 +13,10 @@ public final class RemoteException extends RuntimeException {
     UNREACHABLE,
     /// A node answered before and the call got no answer in time: its outcome is unknown.
     TIMEOUT,
+    /// TLS or the login failed.
+    UNAUTHENTICATED,
+    /// The user lacks a right.
+    DENIED,
     UNKNOWN_TOPIC,
     /// The topic exists, the partition does not.
     UNKNOWN_PARTITION,

@@ -1,5 +1,14 @@
 package io.floe.adminclient;
 
+import org.apache.kafka.common.errors.IllegalSaslStateException;
+import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import javax.security.auth.login.LoginException;
+import java.util.TreeSet;
 import io.floe.adminclient.RemoteException.Kind;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
@@ -28,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What a failure of Kafka's client means to the person who called the tool.
 final class RemoteFailures {
+  private static final String GRANT = " (an administrator grants it with 'floe acl allow')";
+
   private RemoteFailures() {}
 
   static <T> T await(String action, @Nullable KafkaFuture<T> future) {
@@ -57,11 +68,58 @@ final class RemoteFailures {
   }
 
   static RemoteException of(String action, Throwable cause) {
+    for (Throwable each = cause; each != null; each = each.getCause()) {
+      if (each instanceof AuthorizationException denial) {
+        return new RemoteException(action + ": " + denial(denial), Kind.DENIED, cause);
+      } else if (each instanceof AuthenticationException refusal) {
+        return new RemoteException(action + ": " + refusal(refusal), Kind.UNAUTHENTICATED, cause);
+      } else if (each instanceof LoginException) {
+        return new RemoteException(
+            action + ": the profile's login failed: " + ProfileSecurity.reasons(each),
+            Kind.UNAUTHENTICATED);
+      }
+    }
     Throwable root =
         cause.getClass() == KafkaException.class && cause.getCause() != null
             ? cause.getCause()
             : cause;
     return new RemoteException(action + ": " + message(root), kind(root), cause);
+  }
+
+  static RemoteException mayNotWrite(String topic) {
+    return new RemoteException(
+        "produce to %s: permission denied: the user needs WRITE on the topic%s"
+            .formatted(topic, GRANT),
+        Kind.DENIED);
+  }
+
+  private static String denial(AuthorizationException denial) {
+    String resource =
+        switch (denial) {
+          case TopicAuthorizationException e ->
+              e.unauthorizedTopics().isEmpty()
+                  ? "the topic"
+                  : "topic " + String.join(", ", new TreeSet<>(e.unauthorizedTopics()));
+          case GroupAuthorizationException e ->
+              e.groupId() == null ? "the group" : "group " + e.groupId();
+          default -> "the cluster";
+        };
+    return "permission denied: the user lacks a right on " + resource + GRANT;
+  }
+
+  private static String refusal(AuthenticationException refusal) {
+    return switch (refusal) {
+      case SslAuthenticationException e -> TlsProblems.describe(e);
+      case UnsupportedSaslMechanismException e ->
+          e.getMessage() + " (set sasl.mechanism in the profile)";
+      case IllegalSaslStateException _ ->
+          "the listener takes no SASL login (set security.protocol in the profile to SSL or"
+              + " PLAINTEXT)";
+      default ->
+          "the login was refused: "
+              + refusal.getMessage()
+              + " (check the user and password, or the token, in the profile)";
+    };
   }
 
   static RemoteException noPartition(String topic, int partition, int last) {

@@ -30,10 +30,8 @@ public final class RemoteProducer implements AutoCloseable {
     this.producer = producer;
   }
 
-  static RemoteProducer open(String bootstrap, ProduceOptions options) {
-    Map<String, Object> settings = new HashMap<>();
-    settings.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
-    settings.put(ProducerConfig.CLIENT_ID_CONFIG, "floe-tool");
+  static RemoteProducer open(Map<String, Object> common, ProduceOptions options) {
+    Map<String, Object> settings = new HashMap<>(common);
     settings.put(
         ProducerConfig.ACKS_CONFIG,
         switch (options.acks()) {
@@ -60,11 +58,9 @@ public final class RemoteProducer implements AutoCloseable {
     settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, timeoutMillis);
     settings.put(ProducerConfig.BATCH_SIZE_CONFIG, 128 * 1024);
     settings.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, REQUEST_BYTES_MAX);
-    settings.put(ProducerConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
-    settings.put(ProducerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
     return new RemoteProducer(
         RemoteFailures.translating(
-            "open a producer to " + bootstrap,
+            "open a producer",
             () ->
                 new KafkaProducer<>(
                     settings, new ByteArraySerializer(), new ByteArraySerializer())));
@@ -101,16 +97,22 @@ public final class RemoteProducer implements AutoCloseable {
                 if (failure == null) {
                   result.complete(new Position(place.partition(), place.offset()));
                 } else {
-                  result.completeExceptionally(RemoteFailures.of(action, failure));
+                  result.completeExceptionally(failure(action, topic, failure));
                 }
               });
     } catch (KafkaException e) {
-      result.completeExceptionally(RemoteFailures.of(action, e));
+      result.completeExceptionally(failure(action, topic, e));
     } catch (IllegalArgumentException | IllegalStateException e) {
       result.completeExceptionally(
           new RemoteException(action + ": " + e.getMessage(), Kind.INVALID, e));
     }
     return result;
+  }
+
+  /// A producer that may not write is first refused a producer id, which is a right on the cluster.
+  private static RemoteException failure(String action, String topic, Throwable cause) {
+    RemoteException failure = RemoteFailures.of(action, cause);
+    return failure.kind() == Kind.DENIED ? RemoteFailures.mayNotWrite(topic) : failure;
   }
 
   /// Returns when the fate of every record sent so far is known.

@@ -1,5 +1,7 @@
 package io.floe.adminclient;
 
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import io.floe.adminclient.ConsumeOptions.Start;
 import io.floe.adminclient.RemoteException.Kind;
 import java.time.Duration;
@@ -81,14 +83,12 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
     this.remaining = options.count() == -1 ? Long.MAX_VALUE : options.count();
   }
 
-  static RemoteRecords open(String bootstrap, ConsumeOptions options) {
-    return open(bootstrap, options, options.group() == null ? OPEN_TIMEOUT : GROUP_TIMEOUT);
+  static RemoteRecords open(Map<String, Object> common, ConsumeOptions options) {
+    return open(common, options, options.group() == null ? OPEN_TIMEOUT : GROUP_TIMEOUT);
   }
 
-  static RemoteRecords open(String bootstrap, ConsumeOptions options, Duration timeout) {
-    Map<String, Object> settings = new HashMap<>();
-    settings.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
-    settings.put(ConsumerConfig.CLIENT_ID_CONFIG, "floe-tool");
+  static RemoteRecords open(Map<String, Object> common, ConsumeOptions options, Duration timeout) {
+    Map<String, Object> settings = new HashMap<>(common);
     settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
     String group = options.group();
     if (group == null) {
@@ -102,8 +102,6 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
     }
     settings.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
     settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 15_000);
-    settings.put(ConsumerConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
-    settings.put(ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
     String action = "consume " + options.topic();
     KafkaConsumer<byte[], byte[]> consumer =
         RemoteFailures.translating(
@@ -394,6 +392,8 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
       consumer.close();
     } catch (WakeupException e) {
       // The wakeup above met no poll; the consumer closes all the same.
+    } catch (AuthorizationException | AuthenticationException e) {
+      throw RemoteFailures.of(action, e);
     } finally {
       consuming.unlock();
     }

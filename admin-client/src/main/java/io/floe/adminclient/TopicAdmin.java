@@ -1,5 +1,7 @@
 package io.floe.adminclient;
 
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.common.acl.AclOperation;
 import io.floe.adminclient.RemoteException.Kind;
 import io.floe.api.admin.PreferredReplicas;
 import io.floe.api.admin.TopicSegments;
@@ -58,7 +60,8 @@ public final class TopicAdmin {
   ///
   /// @param partitions -1 for the node's default
   /// @param replicas -1 for the node's default
-  public CreatedTopic create(
+  /// @return null if the user may create the topic but not see its configs
+  public @Nullable CreatedTopic create(
       String name, int partitions, int replicas, Map<String, String> configs) {
     if (replicas < -1 || replicas > Short.MAX_VALUE) {
       throw new RemoteException(
@@ -75,21 +78,30 @@ public final class TopicAdmin {
   /// Creates a topic with preferred replicas; returns when it can be used.
   ///
   /// @param assignment the node ids of each partition, the leader first
-  public CreatedTopic create(
+  /// @return null if the user may create the topic but not see its configs
+  public @Nullable CreatedTopic create(
       String name, List<List<Integer>> assignment, Map<String, String> configs) {
     Map<Integer, List<Integer>> byIndex = new TreeMap<>();
     assignment.forEach(nodes -> byIndex.put(byIndex.size(), nodes));
     return create(new NewTopic(name, byIndex).configs(configs));
   }
 
-  private CreatedTopic create(NewTopic topic) {
+  private @Nullable CreatedTopic create(NewTopic topic) {
     String name = topic.name();
     String action = "create topic " + name;
     CreateTopicsResult result = admin.createTopics(List.of(topic));
-    return new CreatedTopic(
-        toUuid(RemoteFailures.await(action, result.topicId(name))),
-        RemoteFailures.await(action, result.numPartitions(name)),
-        RemoteFailures.await(action, result.replicationFactor(name)));
+    RemoteFailures.await(action, result.values().get(name));
+    try {
+      return new CreatedTopic(
+          toUuid(RemoteFailures.await(action, result.topicId(name))),
+          RemoteFailures.await(action, result.numPartitions(name)),
+          RemoteFailures.await(action, result.replicationFactor(name)));
+    } catch (RemoteException e) {
+      if (e.kind() != Kind.DENIED) {
+        throw e;
+      }
+      return null;
+    }
   }
 
   /// What [#create] reports, for a topic that already exists.
@@ -207,7 +219,7 @@ public final class TopicAdmin {
       try {
         known.put(partition, RemoteFailures.await(action, result.partitionResult(partition)));
       } catch (RemoteException e) {
-        if (e.kind() == Kind.INTERRUPTED) {
+        if (e.kind() == Kind.INTERRUPTED || e.kind() == Kind.DENIED) {
           throw e;
         }
       }
@@ -227,6 +239,23 @@ public final class TopicAdmin {
     int count = lookUp("look for topic " + topic, topic).partitions().size();
     if (partition < -1 || partition >= count) {
       throw RemoteFailures.noPartition(topic, partition, count - 1);
+    }
+  }
+
+  /// Fails if the user may not write to the topic. A producer without acknowledgements would not
+  /// notice.
+  public void requireWritable(String topic) {
+    var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+    Set<AclOperation> allowed =
+        RemoteFailures.await(
+                "look for topic " + topic,
+                admin.describeTopics(List.of(topic), options).topicNameValues().get(topic))
+            .authorizedOperations();
+    // A node that reports rights at all reports the one that this request needed.
+    if (allowed != null
+        && allowed.contains(AclOperation.DESCRIBE)
+        && !allowed.contains(AclOperation.WRITE)) {
+      throw RemoteFailures.mayNotWrite(topic);
     }
   }
 

@@ -23,7 +23,7 @@ final class BootstrapServersTest {
         "[fe80::1%eth7]:9092 | [fe80::1%eth7]:9092",
       })
   void normalizesWhatPeopleType(String typed, String servers) {
-    assertThat(BootstrapServers.parse(typed)).hasToString(servers);
+    assertThat(BootstrapServers.parse(typed, Profile.NONE)).hasToString(servers);
   }
 
   @ParameterizedTest
@@ -44,7 +44,7 @@ final class BootstrapServersTest {
         "http://a:1",
       })
   void refusesTheRestAndQuotesIt(String typed) {
-    assertThatThrownBy(() -> BootstrapServers.parse(typed))
+    assertThatThrownBy(() -> BootstrapServers.parse(typed, Profile.NONE))
         .hasMessageContaining('"' + typed + '"')
         .isInstanceOfSatisfying(
             RemoteException.class,

@@ -35,7 +35,7 @@ final class BackupTransferTest {
   private static int transfer(int groups) throws Exception {
     try (GatewayFixture fixture = GatewayFixture.start();
         ClusterConnection remote =
-            ClusterConnection.connect(fixture.bootstrap(), Duration.ofMinutes(2))) {
+            ClusterConnection.connect(fixture.bootstrap(), Profile.NONE, Duration.ofMinutes(2))) {
       fixture.log.create("orders", 3, Map.of());
       Random random = new Random(1);
       for (int group = 0; group < groups; group++) {

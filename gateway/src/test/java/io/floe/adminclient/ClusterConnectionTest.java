@@ -254,7 +254,7 @@ final class ClusterConnectionTest {
     fixture.log.memory("t", 0).readAs(new LogRead.AtEnd(0));
     try (RemoteRecords records =
         RemoteRecords.open(
-            fixture.bootstrap(),
+            Map.of("bootstrap.servers", fixture.bootstrap()),
             ConsumeOptions.earliest("t").withUntilEnd(true),
             Duration.ofMillis(100))) {
       assertKind(Kind.TIMEOUT, records::hasNext);

@@ -75,7 +75,7 @@ public final class ClusterCommand implements Runnable {
 
     @Override
     public void run() {
-      try (ClusterConnection log = ClusterConnection.connect(node.address());
+      try (ClusterConnection log = node.connect();
           StandardOutput out = StandardOutput.open()) {
         ClusterDescription cluster = log.cluster().describe();
         if (isJson) {
@@ -159,7 +159,7 @@ public final class ClusterCommand implements Runnable {
       if (node < 0) {
         throw CommandFailure.usage("node " + node + ": a node id is 0 or more");
       }
-      try (ClusterConnection log = ClusterConnection.connect(bootstrap.address());
+      try (ClusterConnection log = bootstrap.connect();
           StandardOutput out = StandardOutput.open()) {
         out.line(change(log));
       }

@@ -60,21 +60,21 @@ public final class DoctorCommand implements Runnable {
       paramLabel = "HOST:PORT",
       converter = HttpOption.Address.class,
       description = "Ask this HTTP listener instead of a Kafka listener.")
-  @Nullable HostPort http;
+  HttpOption.@Nullable Target http;
 
   @Spec @Nullable CommandSpec spec;
 
   @Override
   public void run() {
     if (http == null) {
-      try (ClusterConnection log = ClusterConnection.connect(node.address())) {
+      try (ClusterConnection log = node.connect()) {
         report(log.cluster().health(), log.cluster()::liveNodeCount);
       }
     } else if (spec != null
         && spec.commandLine().getParseResult().hasMatchedOption("--bootstrap")) {
       throw CommandFailure.usage("--http cannot be combined with --bootstrap");
     } else {
-      ApiClient api = new ApiClient(http);
+      ApiClient api = http.client(node.profile());
       report(health(api), () -> api.get("/v1/cluster").path("liveNodes").asInt());
     }
   }

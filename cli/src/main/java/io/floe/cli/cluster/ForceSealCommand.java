@@ -101,7 +101,7 @@ public final class ForceSealCommand implements Runnable {
       throw CommandFailure.usage("--lost-node takes node ids, which are 0 or more");
     }
     Set<NodeId> lost = new LinkedHashSet<>(lostNodes.stream().map(NodeId::new).toList());
-    try (ClusterConnection log = ClusterConnection.connect(bootstrap.address());
+    try (ClusterConnection log = bootstrap.connect();
         StandardOutput out = StandardOutput.open()) {
       List<Loss> losses = new ArrayList<>();
       if (topic != null && partition != null) {

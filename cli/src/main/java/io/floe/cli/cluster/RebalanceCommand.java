@@ -81,7 +81,7 @@ public final class RebalanceCommand implements Runnable {
     }
     timeoutSeconds = Timeouts.parseSeconds(timeout, Terminal.standardError());
     int failed;
-    try (ClusterConnection log = ClusterConnection.connect(bootstrap.address());
+    try (ClusterConnection log = bootstrap.connect();
         StandardOutput out = StandardOutput.open()) {
       List<PlannedMove> planned = log.segments().planRebalance();
       List<PlannedMove> moves = planned.subList(0, Math.min(movesMax, planned.size()));

@@ -69,7 +69,7 @@ final class UpgradeCommand implements Runnable {
 
     @Override
     public void run() {
-      try (ClusterConnection log = ClusterConnection.connect(bootstrap.address());
+      try (ClusterConnection log = bootstrap.connect();
           StandardOutput out = StandardOutput.open()) {
         UpgradeStatus status = log.cluster().upgradeStatus();
         if (isJson) {
@@ -155,7 +155,7 @@ final class UpgradeCommand implements Runnable {
 
     @Override
     public void run() {
-      try (ClusterConnection log = ClusterConnection.connect(bootstrap.address());
+      try (ClusterConnection log = bootstrap.connect();
           StandardOutput out = StandardOutput.open()) {
         UpgradeStatus status = log.cluster().upgradeStatus();
         if (!status.isFinalized()) {

@@ -65,9 +65,12 @@ public final class GroupCommand implements Runnable {
 
     @Override
     public void run() {
-      try (ClusterConnection log = ClusterConnection.connect(node.address());
+      try (ClusterConnection log = node.connect();
           StandardOutput out = StandardOutput.open()) {
         List<GroupSummary> groups = log.groups().list();
+        if (groups.isEmpty() && log.isSecured()) {
+          Terminal.standardError().note("there is no group that this user may describe");
+        }
         if (isJson) {
           groups.forEach(group -> json(out, group));
           return;
@@ -122,7 +125,7 @@ public final class GroupCommand implements Runnable {
 
     @Override
     public void run() {
-      try (ClusterConnection log = ClusterConnection.connect(node.address());
+      try (ClusterConnection log = node.connect();
           StandardOutput out = StandardOutput.open()) {
         GroupDescription found = log.groups().describe(group);
         if (isJson) {
@@ -285,7 +288,7 @@ public final class GroupCommand implements Runnable {
     @Override
     public void run() {
       to.echo("--to", Terminal.standardError());
-      try (ClusterConnection log = ClusterConnection.connect(node.address());
+      try (ClusterConnection log = node.connect();
           StandardOutput out = StandardOutput.open()) {
         List<GroupReset> resets =
             log.groups().reset(group, topic, partitions, to.start(), isDryRun);
@@ -351,7 +354,7 @@ public final class GroupCommand implements Runnable {
 
     @Override
     public void run() {
-      try (ClusterConnection log = ClusterConnection.connect(node.address());
+      try (ClusterConnection log = node.connect();
           StandardOutput out = StandardOutput.open()) {
         if (topic == null) {
           log.groups().delete(group);

@@ -1,5 +1,12 @@
 package io.floe.cli.http;
 
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import io.floe.adminclient.TlsProblems;
+import io.floe.adminclient.ProfileSecurity;
+import io.floe.adminclient.Profile;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -36,9 +43,25 @@ public final class ApiClient {
   private static final int PAGE_ITEMS = 1_000;
 
   private final HostPort address;
+  private final String origin;
+  private final Profile profile;
+  private final @Nullable SSLSocketFactory sockets;
+  private final @Nullable String authorization;
 
+  /// A client without TLS and without a login.
   public ApiClient(HostPort address) {
+    this(address, false, Profile.NONE);
+  }
+
+  /// The profile's password or token is sent only over TLS.
+  public ApiClient(HostPort address, boolean isTls, Profile profile) {
     this.address = address;
+    this.origin = (isTls ? "https://" : "http://") + address;
+    this.profile = profile;
+    ProfileSecurity security = isTls ? profile.security() : null;
+    SSLContext tls = security == null ? null : security.tls();
+    this.sockets = tls == null ? null : tls.getSocketFactory();
+    this.authorization = security == null ? null : security.authorization();
   }
 
   public HostPort address() {
@@ -83,7 +106,8 @@ public final class ApiClient {
   private byte[] exchange(String method, String target, @Nullable Object body) {
     try {
       HttpURLConnection connection =
-          (HttpURLConnection) URI.create("http://" + address + target).toURL().openConnection();
+          (HttpURLConnection) URI.create(origin + target).toURL().openConnection();
+      secure(connection);
       connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
       connection.setReadTimeout((int) READ_TIMEOUT.toMillis());
       connection.setInstanceFollowRedirects(false);
@@ -96,6 +120,13 @@ public final class ApiClient {
         }
       }
       return response(connection);
+    } catch (SSLException e) {
+      throw new CommandFailure(
+          TlsProblems.isPlaintextPeer(e)
+              ? "%s does not answer TLS; for a plaintext listener give --http http://%s"
+                  .formatted(origin, address)
+              : origin + ": " + TlsProblems.describe(e),
+          e);
     } catch (IOException | IllegalArgumentException e) {
       String reason =
           switch (e) {
@@ -104,9 +135,22 @@ public final class ApiClient {
             default -> Objects.toString(e.getMessage(), e.toString());
           };
       throw new CommandFailure(
-          "no answer from http://%s (%s); --http takes the \"http\" address in a node's READY line"
-              .formatted(address, reason),
+          "no answer from %s (%s); --http takes the \"http\" address in a node's READY line"
+              .formatted(origin, reason),
           e);
+    }
+  }
+
+  private void secure(HttpURLConnection connection) {
+    ProfileSecurity security = profile.security();
+    if (connection instanceof HttpsURLConnection https && sockets != null && security != null) {
+      https.setSSLSocketFactory(sockets);
+      if (!security.verifiesHost()) {
+        https.setHostnameVerifier((_, _) -> !security.verifiesHost());
+      }
+    }
+    if (authorization != null) {
+      connection.setRequestProperty("Authorization", authorization);
     }
   }
 
@@ -115,12 +159,24 @@ public final class ApiClient {
     if (status / 100 == 2) {
       return read(connection.getInputStream());
     }
+    if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
+      throw new CommandFailure(origin + loginProblem());
+    }
     InputStream error = connection.getErrorStream();
     if (error == null
         || !Objects.toString(connection.getContentType()).startsWith(Problem.MEDIA_TYPE)) {
       throw notFloe(status < 0 ? "it does not speak HTTP" : "HTTP status " + status);
     }
     throw new CommandFailure(object(read(error)).path("detail").asText("HTTP status " + status));
+  }
+
+  private String loginProblem() {
+    if (profile.file() == null) {
+      return " requires a login; give a client profile with --profile FILE or FLOE_PROFILE";
+    }
+    return authorization == null && profile.usesSasl()
+        ? " requires a login, but a password or token is sent only over TLS"
+        : " refused the login; check the credentials in profile " + profile.file();
   }
 
   private byte[] read(InputStream body) throws IOException {
@@ -146,6 +202,6 @@ public final class ApiClient {
 
   /// The error for a server that answers, but not as a node does.
   public CommandFailure notFloe(String evidence) {
-    return new CommandFailure("http://" + address + " is not Floe's admin API: " + evidence);
+    return new CommandFailure(origin + " is not Floe's admin API: " + evidence);
   }
 }

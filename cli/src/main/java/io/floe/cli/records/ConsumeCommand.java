@@ -110,7 +110,7 @@ public final class ConsumeCommand implements Runnable {
     where.echo("--from", Terminal.standardError());
     try (NormalEnd end = NormalEnd.install();
         StandardOutput out = StandardOutput.open();
-        ClusterConnection log = ClusterConnection.connect(node.address());
+        ClusterConnection log = node.connect();
         RemoteRecords records = log.consume(options)) {
       end.stopBy(records::stop);
       RecordPrinter printer = new RecordPrinter(out, fields, isJson);

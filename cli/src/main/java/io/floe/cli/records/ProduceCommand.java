@@ -130,9 +130,12 @@ public final class ProduceCommand implements Runnable {
     Outcome outcome = new Outcome();
     long beganNanos = System.nanoTime();
     try (NormalEnd end = NormalEnd.install();
-        ClusterConnection log = ClusterConnection.connect(node.address())) {
+        ClusterConnection log = node.connect()) {
       // A wrong name or number fails here and at once, not after each record's timeout.
       log.topics().requirePartition(topic, partition);
+      if (whom == ProduceOptions.Acks.NONE) {
+        log.topics().requireWritable(topic);
+      }
       // Unlike System.in, a channel that is closed ends the wait for input.
       FileChannel input = new FileInputStream(FileDescriptor.in).getChannel();
       try (RemoteProducer producer = log.producer(options)) {

@@ -49,7 +49,7 @@ final class BackupCommand implements Runnable {
   @Override
   public void run() {
     MetadataBackup backup;
-    try (ClusterConnection connection = ClusterConnection.connect(bootstrap.address(), TIMEOUT)) {
+    try (ClusterConnection connection = bootstrap.connect(TIMEOUT)) {
       backup = connection.cluster().backupMetadata();
     }
     byte[] contents = backup.encode();

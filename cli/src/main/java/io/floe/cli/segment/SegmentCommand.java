@@ -65,7 +65,7 @@ public final class SegmentCommand implements Runnable {
 
     @Override
     public void run() {
-      try (ClusterConnection log = ClusterConnection.connect(node.address());
+      try (ClusterConnection log = node.connect();
           StandardOutput out = StandardOutput.open()) {
         for (String name : topic == null ? log.topics().list() : List.of(topic)) {
           TopicSegments segments = log.segments().list(name);

@@ -101,7 +101,7 @@ public final class SegmentVerifyCommand implements Runnable {
       throw CommandFailure.usage("name a TOPIC or say --all");
     }
     Findings findings;
-    try (ClusterConnection log = ClusterConnection.connect(bootstrap.address());
+    try (ClusterConnection log = bootstrap.connect();
         StandardOutput out = StandardOutput.open()) {
       if (topic != null) {
         // Nodes have no copies of a mistyped name, and find nothing wrong with them.

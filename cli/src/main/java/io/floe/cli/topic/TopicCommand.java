@@ -125,7 +125,7 @@ public final class TopicCommand implements Runnable {
         throw CommandFailure.usage("--replicas " + replicas + ": must be at least 1");
       }
       Map<String, String> settings = TopicSettings.convert(configs, Terminal.standardError());
-      try (ClusterConnection log = ClusterConnection.connect(node.address());
+      try (ClusterConnection log = node.connect();
           StandardOutput out = StandardOutput.open()) {
         CreatedTopic created;
         try {
@@ -145,7 +145,9 @@ public final class TopicCommand implements Runnable {
           reportExisting(out, log.topics().existing(name));
           return;
         }
-        if (isJson) {
+        if (created == null) {
+          reportUndescribed(out);
+        } else if (isJson) {
           writeJson(out, created, true);
         } else {
           out.line(
@@ -158,6 +160,19 @@ public final class TopicCommand implements Runnable {
                   + " each"
                   + reduction(created));
         }
+      }
+    }
+
+    private void reportUndescribed(StandardOutput out) {
+      if (isJson) {
+        Json.line(
+            out,
+            json -> {
+              json.writeStringField("topic", name);
+              json.writeBooleanField("created", true);
+            });
+      } else {
+        out.line("created " + name);
       }
     }
 
@@ -219,9 +234,13 @@ public final class TopicCommand implements Runnable {
 
     @Override
     public void run() {
-      try (ClusterConnection log = ClusterConnection.connect(node.address());
+      try (ClusterConnection log = node.connect();
           StandardOutput out = StandardOutput.open()) {
-        for (String name : log.topics().list()) {
+        List<String> names = log.topics().list();
+        if (names.isEmpty() && log.isSecured()) {
+          Terminal.standardError().note("there is no topic that this user may describe");
+        }
+        for (String name : names) {
           if (isJson) {
             Json.line(out, json -> json.writeStringField("topic", name));
           } else {
@@ -250,7 +269,7 @@ public final class TopicCommand implements Runnable {
 
     @Override
     public void run() {
-      try (ClusterConnection log = ClusterConnection.connect(node.address());
+      try (ClusterConnection log = node.connect();
           StandardOutput out = StandardOutput.open()) {
         boolean isFirst = true;
         for (String name : names.isEmpty() ? log.topics().list() : names) {
@@ -485,7 +504,7 @@ public final class TopicCommand implements Runnable {
           throw CommandFailure.usage(key + " is both set and deleted");
         }
       }
-      try (ClusterConnection log = ClusterConnection.connect(node.address());
+      try (ClusterConnection log = node.connect();
           StandardOutput out = StandardOutput.open()) {
         if (partitions != null) {
           log.topics().addPartitions(name, partitions);
@@ -505,7 +524,7 @@ public final class TopicCommand implements Runnable {
     }
 
     private void reassign(AssignmentOption assigned) {
-      try (ClusterConnection log = ClusterConnection.connect(node.address());
+      try (ClusterConnection log = node.connect();
           StandardOutput out = StandardOutput.open()) {
         assigned.alter(log.topics(), name);
         out.line(
@@ -536,7 +555,7 @@ public final class TopicCommand implements Runnable {
 
     @Override
     public void run() {
-      try (ClusterConnection log = ClusterConnection.connect(node.address());
+      try (ClusterConnection log = node.connect();
           StandardOutput out = StandardOutput.open()) {
         for (String name : names) {
           try {

@@ -1,0 +1,43 @@
+package io.floe.cli.options;
+
+import io.floe.adminclient.Profile;
+import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.Terminal;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// How a client command connects and logs in.
+public final class ProfileOption {
+  private static final String VARIABLE = "FLOE_PROFILE";
+
+  @Option(
+      names = "--profile",
+      paramLabel = "FILE",
+      description =
+          "A Kafka properties file with the TLS settings and the login (default: $FLOE_PROFILE,"
+              + " or none).")
+  @Nullable String file;
+
+  private @Nullable Profile loaded;
+
+  /// Reads the file once, since it may be a pipe. An empty name means no profile.
+  public Profile get() {
+    if (loaded == null) {
+      String name = file == null ? System.getenv().getOrDefault(VARIABLE, "") : file;
+      try {
+        loaded = name.isEmpty() ? Profile.NONE : Profile.load(Path.of(name));
+      } catch (InvalidPathException e) {
+        throw CommandFailure.usage("profile " + e.getMessage());
+      }
+      if (!loaded.unused().isEmpty()) {
+        Terminal.standardError()
+            .warn(
+                "profile %s: only connection settings apply; ignored: %s"
+                    .formatted(name, String.join(", ", loaded.unused())));
+      }
+    }
+    return loaded;
+  }
+}
