@@ -1,5 +1,6 @@
 package io.floe.cli.config;
 
+import io.floe.security.setup.SingleNodeDirectory;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// Merges the sources of a node's configuration and validates the result.
 ///
 /// ```
-///   options ▶ --set ▶ FLOE_SET_… ▶ -Dfloe.… ▶ file ▶ FLOE_DATA_DIR ▶ defaults
+///   options ▶ --set ▶ FLOE_SET_… ▶ -Dfloe.… ▶ file ▶ FLOE_DATA_DIR ▶ DATA/security ▶ defaults
 /// ```
 ///
 /// Every given value is first checked alone for its key and type, even if it is overridden. The
@@ -58,16 +59,20 @@ final class ConfigurationLoader {
 
   private ConfigurationLoader() {}
 
+  /// @param beforeSecurity gets the settings without those of `floe start --secure`, whose files it
+  ///   may write
   /// @throws InvalidConfigurationException with all mistakes
   static NodeConfiguration load(
       NodeOptions options,
       Map<String, String> environment,
       Properties properties,
-      Consumer<String> warnings) {
+      Consumer<String> warnings,
+      Consumer<ServerSettings> beforeSecurity) {
     ConfigurationLoader loader = new ConfigurationLoader();
     Path file = options.file == null ? fileIn(environment) : options.file;
     try {
       loader.read(options, environment, properties, file);
+      loader.readSecurity(environment, beforeSecurity);
       loader.checkModules();
     } catch (InvalidConfigurationException unreadable) {
       unreadable.mistakes().forEach(loader.findings::mistake);
@@ -127,6 +132,24 @@ final class ConfigurationLoader {
     }
   }
 
+  /// A data directory that was secured stays so, even if a later start lacks `--secure`.
+  private void readSecurity(Map<String, String> environment, Consumer<ServerSettings> before) {
+    List<ServerSettings> settings = new ArrayList<>();
+    // A mistake here is reported with those of the modules.
+    var _ = InvalidSettingsException.collect(() -> settings.add(StartSettings.read(whole(null))));
+    if (settings.isEmpty()) {
+      return;
+    }
+    if (findings.mistakes().isEmpty()) {
+      before.accept(settings.getFirst());
+    }
+    SingleNodeDirectory secured = SingleNodeDirectory.in(settings.getFirst().dataDir());
+    if (secured.exists()) {
+      ConfigFile.read(secured.settingsFile(), given(null), known, environment, findings)
+          .forEach(this::add);
+    }
+  }
+
   /// Only a default, because the container image and the systemd unit always set the variable.
   private void addDefaultDataDir(Path directory) {
     ConfigValue value = ConfigValueFactory.fromAnyRef(directory.toString());
@@ -176,6 +199,13 @@ final class ConfigurationLoader {
       throw new IllegalArgumentException(
           "it is not allowed in a file, where it would found a second cluster after the disk is"
               + " replaced; give --found-cluster for one start");
+    }
+    if (key.equals(StartSettings.RESET_PASSWORD)
+        && setting.source() == Source.FILE
+        && value.unwrapped().equals(true)) {
+      throw new IllegalArgumentException(
+          "it is not allowed in a file, where it would undo a change of the password at every"
+              + " start; give --reset-admin-password for one start");
     }
     ValueTypes.missingUnit(value, byDefault).ifPresent(text -> findings.warning(setting, text));
     ValueTypes.fraction(value, byDefault).ifPresent(text -> findings.warning(setting, text));

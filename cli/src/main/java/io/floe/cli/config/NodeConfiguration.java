@@ -39,6 +39,11 @@ public final class NodeConfiguration {
     return LogKeys.read(server.config(), given.keySet());
   }
 
+  /// Whether this start resets the first user's password.
+  public boolean resetsPassword() {
+    return server.config().getBoolean(StartSettings.RESET_PASSWORD);
+  }
+
   public Secrets secrets() {
     return secrets;
   }

@@ -1,5 +1,7 @@
 package io.floe.cli.config;
 
+import java.util.function.Consumer;
+import io.floe.server.ServerSettings;
 import com.typesafe.config.ConfigValueFactory;
 import io.floe.actors.node.HostPort;
 import io.floe.cli.config.Setting.Source;
@@ -106,6 +108,13 @@ public final class NodeOptions {
   boolean foundCluster;
 
   @Option(
+      names = "--reset-admin-password",
+      description =
+          "Set the first user's password to the one in floe.security.first-user.password-file,"
+              + " if it is lost.")
+  boolean resetsPassword;
+
+  @Option(
       names = "--log-format",
       paramLabel = "text|json",
       description = "The format of standard error (default: floe.log.format, which is text).")
@@ -122,15 +131,18 @@ public final class NodeOptions {
   /// @throws CommandFailure with the last mistake, after printing all others
   public NodeConfiguration load() {
     List<String> warnings = new ArrayList<>();
-    NodeConfiguration configuration = load(warnings);
+    NodeConfiguration configuration = load(warnings, _ -> {});
     warnings.forEach(Terminal.standardError()::warn);
     return configuration;
   }
 
   /// Like [#load()], but if there is no mistake it leaves the warnings to the caller.
-  public NodeConfiguration load(List<String> warnings) {
+  ///
+  /// @param beforeSecurity gets the settings without those of `floe start --secure`, whose files it
+  ///   may write
+  public NodeConfiguration load(List<String> warnings, Consumer<ServerSettings> beforeSecurity) {
     try {
-      return ConfigurationLoader.load(this, System.getenv(), System.getProperties(), warnings::add);
+      return ConfigurationLoader.load(this, System.getenv(), System.getProperties(), warnings::add, beforeSecurity);
     } catch (InvalidConfigurationException e) {
       Terminal terminal = Terminal.standardError();
       warnings.forEach(terminal::warn);
@@ -170,6 +182,7 @@ public final class NodeOptions {
     add(all, "--log-format", LogKeys.FORMAT, logFormat);
     add(all, "--rack", "floe.node.rack", rack);
     add(all, "--found-cluster", StartSettings.FOUND, foundCluster ? "true" : null);
+    add(all, "--reset-admin-password", StartSettings.RESET_PASSWORD, resetsPassword ? "true" : null);
     return all;
   }
 

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 ///
 /// A value is withheld unless there is a reason to think it harmless: its name must not suggest a
 /// secret, and it must belong to one of Floe's own keys or be a number, size, duration or boolean.
-/// Floe's own secret, the replication key, is in a file that is never read here.
+/// Floe's own secrets are in files, which are never read here.
 ///
 /// Thread-safety: immutable.
 public final class Secrets {
@@ -20,6 +20,10 @@ public final class Secrets {
       Pattern.compile(
           "(?i)passw|passphrase|secret|token|credential|jaas|cookie"
               + "|(key|pwd|[._-](pass|pin|auth))\"?$");
+
+  /// Such a setting only says where a secret is.
+  private static final Pattern FLOE_FILE = Pattern.compile("floe\\..*-file");
+
   private static final Pattern URL_WITH_PASSWORD = Pattern.compile("://[^/@\\s]*:([^/@\\s]+)@");
   private static final Pattern HARMLESS_VALUE =
       Pattern.compile(
@@ -68,7 +72,12 @@ public final class Secrets {
   }
 
   static boolean isSecretName(String key) {
-    return SECRET_NAME.matcher(key).find();
+    return SECRET_NAME.matcher(key).find() && !FLOE_FILE.matcher(key).matches();
+  }
+
+  /// Whether a value is a URL with a password.
+  static boolean hasPassword(String value) {
+    return URL_WITH_PASSWORD.matcher(value).find();
   }
 
   boolean mayShow(String key, String value) {

@@ -21,6 +21,7 @@ final class StartSettings {
   static final String CLUSTER = "floe.cluster.listen";
   static final String SEEDS = "floe.cluster.seeds";
   static final String FOUND = "floe.cluster.found";
+  static final String RESET_PASSWORD = "floe.security.first-user.reset";
   static final String DATA = "floe.replication.listen";
   static final String KAFKA_HOST = "floe.gateway.listen-host";
   static final String KAFKA_PORT = "floe.gateway.listen-port";

@@ -31,7 +31,7 @@ final class ConfigCheck {
   }
 
   private NodeConfiguration load(ConfigCommand.Check command) {
-    return ConfigurationLoader.load(command.node, environment, properties, warnings::add);
+    return ConfigurationLoader.load(command.node, environment, properties, warnings::add, _ -> {});
   }
 
   ServerSettings server(String... arguments) {

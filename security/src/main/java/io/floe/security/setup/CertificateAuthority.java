@@ -1,5 +1,6 @@
 package io.floe.security.setup;
 
+import java.security.PublicKey;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -35,7 +36,6 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
-import org.bouncycastle.util.IPAddress;
 
 /// Issues certificates with P-256 keys. It needs `bcpkix` on the class path, which a node does not.
 ///
@@ -46,12 +46,25 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
   /// A certificate is valid from this long ago, for clocks that are behind.
   private static final Duration BACKDATING = Duration.ofHours(1);
 
+  /// X.509's limit for a common name. Clients check the alternative names instead.
+  private static final int NAME_CHARS_MAX = 64;
+
   /// A certificate with its key.
   public record Issued(X509Certificate certificate, PrivateKey key) {
     /// Writes both as PEM files that only their owner can read.
     public void write(Path certificateFile, Path keyFile) {
       PrivateFiles.write(certificateFile, pem(certificate));
-      PrivateFiles.write(keyFile, pem("PRIVATE KEY", key.getEncoded()));
+      PrivateFiles.write(keyFile, keyPem());
+    }
+
+    String keyPem() {
+      return CertificateAuthority.pem("PRIVATE KEY", key.getEncoded());
+    }
+
+    /// Without the key, which some providers print.
+    @Override
+    public String toString() {
+      return certificate.getSubjectX500Principal().getName();
     }
   }
 
@@ -60,7 +73,7 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
     KeyPair keys = newKeys();
     try {
       X509v3CertificateBuilder builder =
-          builder(subject(name), name, keys, expiry)
+          builder(subject(name), name, keys.getPublic(), expiry)
               .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
               .addExtension(
                   Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
@@ -76,12 +89,18 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
   /// @param isClient whether it can authenticate a client
   public Issued issue(String name, List<String> hosts, boolean isClient, Instant expiry) {
     KeyPair keys = newKeys();
+    return new Issued(certify(keys.getPublic(), name, hosts, isClient, expiry), keys.getPrivate());
+  }
+
+  /// As [#issue], for a key that exists.
+  X509Certificate certify(
+      PublicKey subjectKey, String name, List<String> hosts, boolean isClient, Instant expiry) {
     try {
       X509v3CertificateBuilder builder =
           builder(
                   X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()),
                   name,
-                  keys,
+                  subjectKey,
                   expiry)
               .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
               .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
@@ -104,7 +123,7 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
                     .map(
                         host ->
                             new GeneralName(
-                                IPAddress.isValid(host)
+                                Hosts.isAddress(host)
                                     ? GeneralName.iPAddress
                                     : GeneralName.dNSName,
                                 host))
@@ -114,10 +133,24 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
           Extension.extendedKeyUsage,
           false,
           new ExtendedKeyUsage(purposes.toArray(KeyPurposeId[]::new)));
-      return new Issued(sign(builder, key), keys.getPrivate());
+      return sign(builder, key);
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException("cannot issue a certificate for " + name, e);
     }
+  }
+
+  boolean hasIssued(X509Certificate other) {
+    return other.getIssuerX500Principal().equals(certificate.getSubjectX500Principal());
+  }
+
+  /// The authority's certificate.
+  public String pem() {
+    return pem(certificate);
+  }
+
+  @Override
+  public String toString() {
+    return certificate.getSubjectX500Principal().getName();
   }
 
   /// Writes the authority's certificate and key as [Issued#write] does.
@@ -126,7 +159,7 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
   }
 
   private static X509v3CertificateBuilder builder(
-      X500Name issuer, String name, KeyPair keys, Instant expiry)
+      X500Name issuer, String name, PublicKey subjectKey, Instant expiry)
       throws IOException, GeneralSecurityException {
     Instant start = Collections.min(List.of(Instant.now(), expiry)).minus(BACKDATING);
     return new JcaX509v3CertificateBuilder(
@@ -135,15 +168,15 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
             Date.from(start),
             Date.from(expiry),
             subject(name),
-            keys.getPublic())
+            subjectKey)
         .addExtension(
             Extension.subjectKeyIdentifier,
             false,
-            new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keys.getPublic()));
+            new JcaX509ExtensionUtils().createSubjectKeyIdentifier(subjectKey));
   }
 
   private static X500Name subject(String name) {
-    return new X500NameBuilder().addRDN(BCStyle.CN, new DERUTF8String(name)).build();
+    return new X500NameBuilder().addRDN(BCStyle.CN, new DERUTF8String(name.substring(0, Math.min(name.length(), NAME_CHARS_MAX)))).build();
   }
 
   private static KeyPair newKeys() {

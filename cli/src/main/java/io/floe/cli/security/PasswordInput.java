@@ -1,0 +1,72 @@
+package io.floe.cli.security;
+
+import io.floe.cli.output.CommandFailure;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import picocli.CommandLine.Option;
+
+/// Where a new password comes from. It is never an argument, which other users could see.
+final class PasswordInput {
+  private static final int BYTES_MAX = 1024;
+
+  @Option(
+      names = "--password-stdin",
+      description = "Read the password from standard input, instead of asking for it.")
+  boolean isFromInput;
+
+  String read() {
+    return isFromInput ? read(System.in) : ask();
+  }
+
+  /// The input's only line, without its line break.
+  static String read(InputStream input) {
+    try {
+      byte[] bytes = input.readNBytes(BYTES_MAX + "\r\n".length() + 1);
+      if (bytes.length > BYTES_MAX + "\r\n".length()) {
+        throw tooLong();
+      }
+      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      return checked(text.replaceFirst("\r?\n\\z", ""));
+    } catch (CharacterCodingException _) {
+      throw CommandFailure.usage("the password is not UTF-8 text");
+    } catch (IOException e) {
+      throw new CommandFailure("cannot read standard input: " + e.getMessage(), e);
+    }
+  }
+
+  private static String ask() {
+    Console console = System.console();
+    if (console == null || !console.isTerminal()) {
+      throw CommandFailure.usage(
+          "there is no terminal to ask for the password; pipe it in with --password-stdin");
+    }
+    char[] password = console.readPassword("Password: ");
+    String text = checked(password == null ? "" : new String(password));
+    if (!Arrays.equals(password, console.readPassword("Again: "))) {
+      throw new CommandFailure("the passwords differ");
+    }
+    return text;
+  }
+
+  private static String checked(String password) {
+    if (password.isEmpty()) {
+      throw CommandFailure.usage("the password is empty");
+    }
+    if (password.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
+      throw tooLong();
+    }
+    if (password.chars().anyMatch(Character::isISOControl)) {
+      throw CommandFailure.usage("the password must be one line, without control characters");
+    }
+    return password;
+  }
+
+  private static CommandFailure tooLong() {
+    return CommandFailure.usage("the password is longer than " + BYTES_MAX + " bytes");
+  }
+}

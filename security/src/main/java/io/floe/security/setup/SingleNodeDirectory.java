@@ -1,0 +1,133 @@
+package io.floe.security.setup;
+
+import io.floe.api.tls.Pem;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.stream.Stream;
+
+/// The directory `security` that `floe start --secure` writes into a data directory: a node's
+/// files, the first user's profiles, and `authority` as in a [ClusterDirectory].
+///
+/// Errors: `UncheckedIOException` and [io.floe.api.tls.TlsFileException].
+public record SingleNodeDirectory(Path root) {
+  private static final Duration RENEWAL_MARGIN = Duration.ofDays(365);
+
+  public static SingleNodeDirectory in(Path dataDir) {
+    return new SingleNodeDirectory(dataDir.resolve("security"));
+  }
+
+  public Path settingsFile() {
+    return root.resolve(ClusterSecrets.SETTINGS_FILE);
+  }
+
+  public Path adminProfile() {
+    return root.resolve(ClientProfiles.ADMIN_JAVA_FILE);
+  }
+
+  /// Whether the set-up is complete, since the settings are the last file to appear.
+  public boolean exists() {
+    return Files.exists(settingsFile());
+  }
+
+  /// Creates the secrets and the settings. The profiles follow when the port is known.
+  ///
+  /// @param hosts under which clients reach the node, besides loopback
+  public void create(List<String> hosts) {
+    ClusterSecrets secrets = ClusterSecrets.create();
+    PrivateFiles.createDirectory(
+        root,
+        temporary -> {
+          secrets.write(authority(temporary));
+          secrets.writeNode(temporary, withLoopback(hosts));
+        });
+  }
+
+  /// Renews the certificates if they lack a host or expire within a year, unless the operator has
+  /// moved the authority away or replaced them.
+  ///
+  /// @return whether it did
+  public boolean renewIfNeeded(List<String> hosts) {
+    if (!Files.isDirectory(authority(root))) {
+      return false;
+    }
+    List<X509Certificate> certificates =
+        Stream.of(ClusterSecrets.LISTENER_FILE, ClusterSecrets.NODE_FILE)
+            .map(name -> Pem.certificates(root.resolve(name)).getFirst())
+            .toList();
+    Instant now = Instant.now();
+    if (certificates.stream()
+        .allMatch(
+            each ->
+                each.getNotAfter().toInstant().isAfter(now.plus(RENEWAL_MARGIN))
+                    && Hosts.of(each).containsAll(withLoopback(hosts)))) {
+      return false;
+    }
+    ClusterSecrets secrets = ClusterSecrets.read(authority(root));
+    if (!secrets.clientAuthority().hasIssued(certificates.getFirst())
+        || !secrets.clusterAuthority().hasIssued(certificates.getLast())) {
+      return false;
+    }
+    secrets.renewNode(root, hosts, now.plus(Duration.ofDays(ClusterSecrets.LIFETIME_DAYS)));
+    return true;
+  }
+
+  /// Makes the profiles name this address and this directory. Their other lines stay, because the
+  /// user may have put a new password there. A missing one is written, with the first password.
+  ///
+  /// @param isReset whether to write both as if they were missing
+  public void updateProfiles(String bootstrap, boolean isReset) {
+    Path kcat = root.resolve(ClientProfiles.ADMIN_KCAT_FILE);
+    Path passwordFile = root.resolve(ClusterSecrets.PASSWORD_FILE);
+    if (Files.exists(passwordFile)) {
+      String password = PrivateFiles.read(passwordFile).replaceFirst("\r?\n\\z", "");
+      if (isReset || !Files.exists(adminProfile())) {
+        PrivateFiles.write(
+            adminProfile(),
+            ClientProfiles.java(bootstrap, PrivateFiles.read(caFile()), ClusterSecrets.ADMIN, password));
+      }
+      if (isReset || !Files.exists(kcat)) {
+        PrivateFiles.write(
+            kcat, ClientProfiles.kcat(bootstrap, caFile(), ClusterSecrets.ADMIN, password));
+      }
+    }
+    update(adminProfile(), Map.of("bootstrap.servers", bootstrap));
+    update(kcat, Map.of("bootstrap.servers", bootstrap, "ssl.ca.location", caFile().toString()));
+  }
+
+  private Path caFile() {
+    return root.resolve(ClusterSecrets.CA_FILE).toAbsolutePath().normalize();
+  }
+
+  private static void update(Path file, Map<String, String> settings) {
+    if (!Files.exists(file)) {
+      return;
+    }
+    String before = PrivateFiles.read(file);
+    String text = before;
+    for (Map.Entry<String, String> setting : settings.entrySet()) {
+      text =
+          text.replaceAll(
+              "(?m)^\\Q" + setting.getKey() + "\\E *=.*",
+              Matcher.quoteReplacement(setting.getKey() + "=" + setting.getValue()));
+    }
+    if (!text.equals(before)) {
+      PrivateFiles.write(file, text);
+    }
+  }
+
+  private static Path authority(Path directory) {
+    return directory.resolve(ClusterDirectory.AUTHORITY);
+  }
+
+  private static List<String> withLoopback(List<String> hosts) {
+    return Stream.concat(Hosts.LOOPBACK.stream(), hosts.stream().map(Hosts::normal))
+        .distinct()
+        .toList();
+  }
+}
