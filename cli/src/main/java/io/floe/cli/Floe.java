@@ -1,5 +1,9 @@
 package io.floe.cli;
 
+import io.floe.cli.security.QuotaCommand;
+import io.floe.cli.security.AclCommand;
+import io.floe.cli.security.UserCommand;
+import io.floe.cli.security.SecurityCommand;
 import io.floe.actors.node.HostPort;
 import io.floe.adminclient.RemoteException;
 import io.floe.cli.cluster.ClusterCommand;
@@ -57,6 +61,10 @@ import picocli.CommandLine.Spec;
       DebugCommand.class,
       SegmentCommand.class,
       GroupCommand.class,
+      SecurityCommand.class,
+      UserCommand.class,
+      AclCommand.class,
+      QuotaCommand.class,
       ProduceCommand.class,
       ConsumeCommand.class,
       InspectCommand.class,

@@ -310,6 +310,10 @@ final class ConfigurationLoader {
       mistakes.addAll(new SecurityCheck(config).listener("floe.http", Protocol.HTTP).mistakes());
     }
     mistakes.addAll(StartSettings.portConflicts(config));
+    if (config.getBoolean(StartSettings.RESET_PASSWORD)
+        && config.getString("floe.security.first-user.password-file").isEmpty()) {
+      mistakes.add("a reset needs the new password in floe.security.first-user.password-file");
+    }
     return mistakes;
   }
 

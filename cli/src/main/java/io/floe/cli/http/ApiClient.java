@@ -163,6 +163,13 @@ public final class ApiClient {
       throw new CommandFailure(origin + loginProblem());
     }
     InputStream error = connection.getErrorStream();
+    if (error != null
+        && status == HttpURLConnection.HTTP_BAD_REQUEST
+        && Objects.toString(connection.getContentType()).startsWith("text/plain")
+        && new String(read(error), StandardCharsets.UTF_8).contains("uses TLS")) {
+      throw new CommandFailure(
+          address + " uses TLS; give a client profile with --profile FILE or FLOE_PROFILE, and no http://");
+    }
     if (error == null
         || !Objects.toString(connection.getContentType()).startsWith(Problem.MEDIA_TYPE)) {
       throw notFloe(status < 0 ? "it does not speak HTTP" : "HTTP status " + status);

@@ -1,5 +1,6 @@
 package io.floe.cli.security;
 
+import io.floe.model.security.IpAddresses;
 import io.floe.api.Caller;
 import io.floe.cli.output.CommandFailure;
 import io.floe.model.security.Acl;
@@ -124,7 +125,7 @@ final class AclOptions {
           requireMeaningful(resource, operation);
         }
         for (String principal : principals()) {
-          for (String host : hosts.isEmpty() ? List.of(Acl.WILDCARD) : hosts) {
+          for (String host : hosts.isEmpty() ? List.of(Acl.WILDCARD) : addresses()) {
             acls.add(
                 new Acl(
                     resource.type(),
@@ -148,7 +149,7 @@ final class AclOptions {
     List<Resource> resources = resources();
     return all.stream()
         .filter(acl -> matches(principals, acl.principal(), Acl.ANY_USER))
-        .filter(acl -> matches(hosts, acl.host(), Acl.WILDCARD))
+        .filter(acl -> matches(addresses(), acl.host(), Acl.WILDCARD))
         .filter(acl -> matches(wanted, acl.operation(), AclOperation.ALL))
         .filter(acl -> resources.isEmpty() || resources.stream().anyMatch(r -> applies(acl, r)))
         .toList();
@@ -185,6 +186,10 @@ final class AclOptions {
           "'%s' is no pattern: give '*' alone for every name, or --prefix and how names begin"
               .formatted(name));
     }
+  }
+
+  private List<String> addresses() {
+    return hosts.stream().map(IpAddresses::canonical).toList();
   }
 
   private List<String> principals() {

@@ -1,5 +1,6 @@
 package io.floe.cli.security;
 
+import io.floe.model.security.IpAddresses;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.cli.options.BootstrapOption;
@@ -68,7 +69,10 @@ public final class QuotaCommand {
     boolean isJson;
 
     QuotaEntity named() {
-      return new QuotaEntity(name("--user", user), name("--client-id", clientId), name("--ip", ip));
+      return new QuotaEntity(
+          name("--user", user == null ? null : user.replaceFirst("^User:", "")),
+          name("--client-id", clientId),
+          name("--ip", ip == null ? null : IpAddresses.canonical(ip)));
     }
 
     QuotaEntity entity() {

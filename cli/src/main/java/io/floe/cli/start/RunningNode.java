@@ -1,5 +1,8 @@
 package io.floe.cli.start;
 
+import io.floe.security.settings.SecuritySettings;
+import io.floe.security.authentication.FirstUser;
+import com.typesafe.config.Config;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.FloeNode;
 import io.floe.actors.node.HostPort;
@@ -127,6 +130,15 @@ public final class RunningNode implements AutoCloseable {
   /// The settings that start this node again on the same addresses.
   ServerSettings restartSettings() {
     return server.restartSettings();
+  }
+
+  /// Sets the first user's password to the one in its file.
+  void resetFirstUser(Config config) {
+    try {
+      FirstUser.reset(server.api(), Objects.requireNonNull(SecuritySettings.of(config).firstUser()));
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      throw new CommandFailure(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /// Waits until another node may go without harm: until all count this one as a member, the node

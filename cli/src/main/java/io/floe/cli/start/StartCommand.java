@@ -1,5 +1,6 @@
 package io.floe.cli.start;
 
+import picocli.CommandLine.Option;
 import io.floe.actors.node.NodeRejoinException;
 import io.floe.actors.node.NodeStartException;
 import io.floe.api.spi.ListenException;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Mixin;
       "",
       "Examples:",
       "  floe start",
+      "  floe start --secure",
       "  floe start --config /etc/floe/floe.conf",
       "  floe start --data-dir /var/lib/floe --kafka 0.0.0.0:9092",
       "  floe start --http 127.0.0.1:8080",
@@ -62,6 +64,13 @@ public final class StartCommand implements Callable<Integer> {
 
   @Mixin NodeOptions options = new NodeOptions();
 
+  @Option(
+      names = "--secure",
+      description =
+          "Secure a single node: create certificates, the user admin and its profiles in the data"
+              + " directory, once. Later starts stay secured.")
+  boolean isSecure;
+
   private static final Duration START_PAUSE = Duration.ofSeconds(5);
 
   /// READY waits so long for the other nodes; clients are served before it. A lost node keeps new
@@ -75,7 +84,10 @@ public final class StartCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     NameLookups.shortenCache();
     List<String> warnings = new ArrayList<>();
-    NodeConfiguration configuration = options.load(warnings);
+    NodeConfiguration configuration = options.load(warnings, settings -> SecureStart.prepare(settings, isSecure));
+    if (isSecure) {
+      SecureStart.requireInForce(configuration.server());
+    }
     boolean isJson = configuration.log().isJson();
     NodeLogging logging =
         NodeLogging.install(
@@ -105,6 +117,10 @@ public final class StartCommand implements Callable<Integer> {
       logging.setNodeId(node.ready().nodeId());
       end.owns(node);
       http.attach(node.api(), node.node()::isMember);
+      if (configuration.resetsPassword()) {
+        node.resetFirstUser(settings.config());
+      }
+      SecureStart.updateProfiles(settings, node.ready(), configuration.resetsPassword());
       node.awaitMembership(MEMBERSHIP_TIMEOUT);
       try (StandardOutput out = StandardOutput.open()) {
         out.line(node.ready().withHttp(Objects.toString(http.address(), null)).format());

@@ -1,5 +1,6 @@
 package io.floe.security.authentication;
 
+import java.util.concurrent.CompletionException;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
@@ -87,6 +88,25 @@ public final class FirstUser implements AutoCloseable {
       first.proposeOnceStorable(user);
     }
     return first;
+  }
+
+  /// Sets the first user's password to the one in its file, and creates the user if it is gone.
+  ///
+  /// Errors: as [#start].
+  public static void reset(LogService node, SecuritySettings.FirstUser settings) {
+    UserRecord user = read(settings);
+    var change = new UserChange(user.name(), Precondition.NONE, user.credentials(), Set.of());
+    AdminResult result;
+    try {
+      result =
+          node.admin().security().alterUser(Caller.MEMBER, change, false).toCompletableFuture().join();
+    } catch (CompletionException e) {
+      throw new IllegalStateException("the password was not reset: the metadata quorum did not answer", e);
+    }
+    if (result instanceof AdminResult.Refused refused) {
+      throw new IllegalStateException("the password was not reset: " + refused.message());
+    }
+    LOG.atWarn().addKeyValue("user", user.name()).log("reset the password of the first user");
   }
 
   /// The state whose users can log in on this node.

@@ -1,5 +1,6 @@
 package io.floe.security.setup;
 
+import io.floe.api.tls.Pem;
 import com.typesafe.config.ConfigUtil;
 import io.floe.actors.node.HostPort;
 import java.nio.file.Files;
@@ -210,7 +211,11 @@ public record ClusterDirectory(Path root) {
         throw new IllegalArgumentException("there is no node directory " + node(host));
       }
     }
-    hosts.forEach(host -> secrets.renewNode(node(host), terms.altNames(), terms.expiry()));
+    for (String host : hosts) {
+      Path file = node(host).resolve(ClusterSecrets.LISTENER_FILE);
+      List<String> names = Hosts.of(Pem.certificates(file).getFirst());
+      secrets.renewNode(node(host), terms.with(names.toArray(String[]::new)), terms.expiry());
+    }
     return hosts.stream()
         .flatMap(
             host ->

@@ -154,22 +154,21 @@ public record ClusterSecrets(
   }
 
   /// Replaces a node's two certificates. Its keys stay, so the files match at every moment.
-  ///
-  /// @param more names and addresses to add to those that the certificates have
-  void renewNode(Path directory, List<String> more, Instant expiry) {
-    renew(clientAuthority, directory.resolve(LISTENER_FILE), more, false, expiry);
-    renew(clusterAuthority, directory.resolve(NODE_FILE), more, true, expiry);
+  void renewNode(Path directory, List<String> hosts, Instant expiry) {
+    renew(clientAuthority, directory.resolve(LISTENER_FILE), hosts, false, expiry);
+    renew(clusterAuthority, directory.resolve(NODE_FILE), hosts, true, expiry);
   }
 
   private static void renew(
       CertificateAuthority authority,
       Path file,
-      List<String> more,
+      List<String> hosts,
       boolean isClient,
       Instant expiry) {
     X509Certificate old = Pem.certificates(file).getFirst();
-    List<String> hosts =
-        Stream.concat(Hosts.of(old).stream(), more.stream().map(Hosts::normal)).distinct().toList();
+    if (!authority.hasIssued(old)) {
+      throw new IllegalArgumentException(file + " was issued by another CA than " + authority);
+    }
     X509Certificate renewed =
         authority.certify(old.getPublicKey(), hosts.getFirst(), hosts, isClient, expiry);
     PrivateFiles.write(file, CertificateAuthority.pem(renewed));

@@ -1,5 +1,6 @@
 package io.floe.security.setup;
 
+import java.util.List;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
 ///
 /// Errors: `UncheckedIOException`.
 public final class PrivateFiles {
-  private static final String TEMPORARY_PREFIX = ".floe-";
+  private static final String TEMPORARY_PREFIX = ".floe-secrets-";
 
   private PrivateFiles() {}
 
@@ -67,6 +68,21 @@ public final class PrivateFiles {
       sync(parent);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Deletes what a [#createDirectory] that crashed has left. No other may be running.
+  static void deleteLeftovers(Path directory) {
+    for (Path place : List.of(parent(directory), directory)) {
+      if (Files.isDirectory(place)) {
+        try (var leftovers = Files.newDirectoryStream(place, TEMPORARY_PREFIX + "*")) {
+          for (Path leftover : leftovers) {
+            deleteTree(leftover);
+          }
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
     }
   }
 

@@ -35,11 +35,13 @@ public record SingleNodeDirectory(Path root) {
     return Files.exists(settingsFile());
   }
 
-  /// Creates the secrets and the settings. The profiles follow when the port is known.
+  /// Creates the secrets and the settings. The profiles follow when the port is known. The caller
+  /// has locked the data directory.
   ///
   /// @param hosts under which clients reach the node, besides loopback
   public void create(List<String> hosts) {
     ClusterSecrets secrets = ClusterSecrets.create();
+    PrivateFiles.deleteLeftovers(root);
     PrivateFiles.createDirectory(
         root,
         temporary -> {
@@ -50,11 +52,9 @@ public record SingleNodeDirectory(Path root) {
 
   /// Renews the certificates if they lack a host or expire within a year, unless the operator has
   /// moved the authority away or replaced them.
-  ///
-  /// @return whether it did
-  public boolean renewIfNeeded(List<String> hosts) {
+  public void renewIfNeeded(List<String> hosts) {
     if (!Files.isDirectory(authority(root))) {
-      return false;
+      return;
     }
     List<X509Certificate> certificates =
         Stream.of(ClusterSecrets.LISTENER_FILE, ClusterSecrets.NODE_FILE)
@@ -66,15 +66,14 @@ public record SingleNodeDirectory(Path root) {
             each ->
                 each.getNotAfter().toInstant().isAfter(now.plus(RENEWAL_MARGIN))
                     && Hosts.of(each).containsAll(withLoopback(hosts)))) {
-      return false;
+      return;
     }
     ClusterSecrets secrets = ClusterSecrets.read(authority(root));
     if (!secrets.clientAuthority().hasIssued(certificates.getFirst())
         || !secrets.clusterAuthority().hasIssued(certificates.getLast())) {
-      return false;
+      return;
     }
-    secrets.renewNode(root, hosts, now.plus(Duration.ofDays(ClusterSecrets.LIFETIME_DAYS)));
-    return true;
+    secrets.renewNode(root, withLoopback(hosts), now.plus(Duration.ofDays(ClusterSecrets.LIFETIME_DAYS)));
   }
 
   /// Makes the profiles name this address and this directory. Their other lines stay, because the
