@@ -26,7 +26,8 @@ public final class AclAdmin {
 
   /// Every ACL, in order.
   public List<Acl> list() {
-    return acls(RemoteFailures.await("list ACLs", admin.describeAcls(AclBindingFilter.ANY).values()));
+    return acls(
+        RemoteFailures.await("list ACLs", admin.describeAcls(AclBindingFilter.ANY).values()));
   }
 
   /// An ACL that exists is no error.

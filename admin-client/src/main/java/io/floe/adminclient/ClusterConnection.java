@@ -1,11 +1,7 @@
 package io.floe.adminclient;
 
-import io.floe.actors.node.HostPort;
 import io.floe.adminclient.RemoteException.Kind;
 import io.floe.model.batch.NativeCodecs;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -49,7 +49,8 @@ final class ListenerProbe {
         socket.connect(target, (int) CONNECT_TIMEOUT.toMillis());
         socket.setSoTimeout((int) ANSWER_TIMEOUT.toMillis());
         socket.setTcpNoDelay(true);
-        String problem = profile.usesTls() ? overTls(socket, target, profile) : ask(socket, profile);
+        String problem =
+            profile.usesTls() ? overTls(socket, target, profile) : ask(socket, profile);
         if (problem == null) {
           return;
         }
@@ -64,7 +65,8 @@ final class ListenerProbe {
             "no node answers at " + bootstrap + ": " + unreachable, Kind.UNREACHABLE);
   }
 
-  private static @Nullable String overTls(Socket socket, InetSocketAddress target, Profile profile) {
+  private static @Nullable String overTls(
+      Socket socket, InetSocketAddress target, Profile profile) {
     ProfileSecurity security = Objects.requireNonNull(profile.security());
     if (security.hasOwnTlsFactory()) {
       return null;
@@ -87,7 +89,8 @@ final class ListenerProbe {
     try {
       int length = exchange(socket, new ApiVersionsRequest.Builder().build((short) 0));
       if (length >>> 16 == TLS_ALERT) {
-        return "it uses TLS; " + remedy(profile, profile.usesSasl() ? "SASL_SSL" : "SASL_SSL or SSL");
+        return "it uses TLS; "
+            + remedy(profile, profile.usesSasl() ? "SASL_SSL" : "SASL_SSL or SSL");
       }
       isKafka = length > 0 && length <= RESPONSE_BYTES_MAX;
       if (isKafka && !profile.usesSasl()) {

@@ -40,7 +40,8 @@ public final class Profile {
           "(security|ssl|sasl)\\..*|config\\.providers.*|bootstrap\\.servers"
               + "|client\\.(id|dns\\.lookup)");
   private static final Pattern LIBRDKAFKA_KEY =
-      Pattern.compile("sasl\\.(username|password|mechanisms)|ssl\\.(ca|certificate|key)\\.location");
+      Pattern.compile(
+          "sasl\\.(username|password|mechanisms)|ssl\\.(ca|certificate|key)\\.location");
 
   private final @Nullable Path file;
   private final Map<String, String> settings;

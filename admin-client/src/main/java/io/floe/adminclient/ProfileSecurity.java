@@ -76,9 +76,13 @@ public final class ProfileSecurity {
 
   private void allow(String kind, String... keys) {
     String named =
-        Stream.of(keys).map(settings::get).filter(Objects::nonNull).collect(Collectors.joining(","));
+        Stream.of(keys)
+            .map(settings::get)
+            .filter(Objects::nonNull)
+            .collect(Collectors.joining(","));
     if (!named.isEmpty()) {
-      System.getProperties().putIfAbsent("org.apache.kafka.sasl.oauthbearer.allowed." + kind, named);
+      System.getProperties()
+          .putIfAbsent("org.apache.kafka.sasl.oauthbearer.allowed." + kind, named);
     }
   }
 
@@ -91,7 +95,8 @@ public final class ProfileSecurity {
 
   private JaasContext jaas() {
     if (!settings.containsKey(SaslConfigs.SASL_MECHANISM)) {
-      throw Profile.invalid(file, "sasl.mechanism is missing; set it to SCRAM-SHA-512, for example");
+      throw Profile.invalid(
+          file, "sasl.mechanism is missing; set it to SCRAM-SHA-512, for example");
     }
     JaasContext context;
     try {
@@ -168,7 +173,8 @@ public final class ProfileSecurity {
   }
 
   private String hostVerification() {
-    return Objects.toString(values.get(SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG), "");
+    return Objects.toString(
+        values.get(SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG), "");
   }
 
   /// Whether Kafka's clients set up TLS with other code than [#tls].
@@ -208,7 +214,12 @@ public final class ProfileSecurity {
           LoginManager.acquireLoginManager(
               context, OAUTHBEARER, OAuthBearerRefreshingLogin.class, values);
       try {
-        return login.subject().getPrivateCredentials(OAuthBearerToken.class).iterator().next().value();
+        return login
+            .subject()
+            .getPrivateCredentials(OAuthBearerToken.class)
+            .iterator()
+            .next()
+            .value();
       } finally {
         login.release();
       }

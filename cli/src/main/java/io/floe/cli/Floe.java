@@ -1,9 +1,5 @@
 package io.floe.cli;
 
-import io.floe.cli.security.QuotaCommand;
-import io.floe.cli.security.AclCommand;
-import io.floe.cli.security.UserCommand;
-import io.floe.cli.security.SecurityCommand;
 import io.floe.actors.node.HostPort;
 import io.floe.adminclient.RemoteException;
 import io.floe.cli.cluster.ClusterCommand;
@@ -24,6 +20,10 @@ import io.floe.cli.process.NodeProcessException;
 import io.floe.cli.records.ConsumeCommand;
 import io.floe.cli.records.ProduceCommand;
 import io.floe.cli.recovery.MetadataCommands;
+import io.floe.cli.security.AclCommand;
+import io.floe.cli.security.QuotaCommand;
+import io.floe.cli.security.SecurityCommand;
+import io.floe.cli.security.UserCommand;
 import io.floe.cli.segment.SegmentCommand;
 import io.floe.cli.start.StartCommand;
 import io.floe.cli.topic.TopicCommand;

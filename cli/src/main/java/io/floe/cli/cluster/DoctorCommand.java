@@ -1,7 +1,6 @@
 package io.floe.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.floe.actors.node.HostPort;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterHealth.Finding;

@@ -114,7 +114,8 @@ public final class ConfigCommand {
 
     /// Floe's own secrets are in files, whose names are shown. Libraries take passwords as values.
     private static boolean isSecret(Setting setting) {
-      return Secrets.isSecretName(setting.key()) || Secrets.hasPassword(ValueTypes.text(setting.value()));
+      return Secrets.isSecretName(setting.key())
+          || Secrets.hasPassword(ValueTypes.text(setting.value()));
     }
   }
 }

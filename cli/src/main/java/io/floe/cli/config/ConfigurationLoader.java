@@ -1,6 +1,5 @@
 package io.floe.cli.config;
 
-import io.floe.security.setup.SingleNodeDirectory;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
@@ -13,6 +12,7 @@ import io.floe.model.InvalidSettingsException;
 import io.floe.model.Spelling;
 import io.floe.security.SecurityCheck;
 import io.floe.security.settings.ListenerSecurity.Protocol;
+import io.floe.security.setup.SingleNodeDirectory;
 import io.floe.server.Server;
 import io.floe.server.ServerSettings;
 import java.nio.file.InvalidPathException;

@@ -1,18 +1,18 @@
 package io.floe.cli.config;
 
-import java.util.function.Consumer;
-import io.floe.server.ServerSettings;
 import com.typesafe.config.ConfigValueFactory;
 import io.floe.actors.node.HostPort;
 import io.floe.cli.config.Setting.Source;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Terminal;
 import io.floe.http.HttpSettings;
+import io.floe.server.ServerSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -142,7 +142,8 @@ public final class NodeOptions {
   ///   may write
   public NodeConfiguration load(List<String> warnings, Consumer<ServerSettings> beforeSecurity) {
     try {
-      return ConfigurationLoader.load(this, System.getenv(), System.getProperties(), warnings::add, beforeSecurity);
+      return ConfigurationLoader.load(
+          this, System.getenv(), System.getProperties(), warnings::add, beforeSecurity);
     } catch (InvalidConfigurationException e) {
       Terminal terminal = Terminal.standardError();
       warnings.forEach(terminal::warn);
@@ -182,7 +183,11 @@ public final class NodeOptions {
     add(all, "--log-format", LogKeys.FORMAT, logFormat);
     add(all, "--rack", "floe.node.rack", rack);
     add(all, "--found-cluster", StartSettings.FOUND, foundCluster ? "true" : null);
-    add(all, "--reset-admin-password", StartSettings.RESET_PASSWORD, resetsPassword ? "true" : null);
+    add(
+        all,
+        "--reset-admin-password",
+        StartSettings.RESET_PASSWORD,
+        resetsPassword ? "true" : null);
     return all;
   }
 

@@ -1,16 +1,12 @@
 package io.floe.cli.http;
 
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
-import io.floe.adminclient.TlsProblems;
-import io.floe.adminclient.ProfileSecurity;
-import io.floe.adminclient.Profile;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.floe.actors.node.HostPort;
+import io.floe.adminclient.Profile;
+import io.floe.adminclient.ProfileSecurity;
+import io.floe.adminclient.TlsProblems;
 import io.floe.cli.output.CommandFailure;
 import io.floe.http.rest.Json;
 import io.floe.http.rest.Problem;
@@ -26,6 +22,10 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// A client of one node's admin API. It uses [HttpURLConnection], which loads quickly and needs no
@@ -168,7 +168,8 @@ public final class ApiClient {
         && Objects.toString(connection.getContentType()).startsWith("text/plain")
         && new String(read(error), StandardCharsets.UTF_8).contains("uses TLS")) {
       throw new CommandFailure(
-          address + " uses TLS; give a client profile with --profile FILE or FLOE_PROFILE, and no http://");
+          address
+              + " uses TLS; give a client profile with --profile FILE or FLOE_PROFILE, and no http://");
     }
     if (error == null
         || !Objects.toString(connection.getContentType()).startsWith(Problem.MEDIA_TYPE)) {

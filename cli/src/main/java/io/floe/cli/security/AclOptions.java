@@ -1,10 +1,10 @@
 package io.floe.cli.security;
 
-import io.floe.model.security.IpAddresses;
 import io.floe.api.Caller;
 import io.floe.cli.output.CommandFailure;
 import io.floe.model.security.Acl;
 import io.floe.model.security.AclOperation;
+import io.floe.model.security.IpAddresses;
 import io.floe.model.security.PatternType;
 import io.floe.model.security.Permission;
 import io.floe.model.security.Resource;

@@ -1,6 +1,5 @@
 package io.floe.cli.security;
 
-import io.floe.model.security.IpAddresses;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.cli.options.BootstrapOption;
@@ -10,6 +9,7 @@ import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.TextTable;
+import io.floe.model.security.IpAddresses;
 import io.floe.model.security.QuotaEntity;
 import io.floe.model.security.QuotaKind;
 import java.io.IOException;
@@ -35,7 +35,12 @@ import picocli.CommandLine.Option;
       QuotaCommand.Remove.class,
       QuotaCommand.ListQuotas.class,
     },
-    footer = {"", "Examples:", "  floe quota set --user alice --produce 10MiB", "  floe quota list"})
+    footer = {
+      "",
+      "Examples:",
+      "  floe quota set --user alice --produce 10MiB",
+      "  floe quota list"
+    })
 public final class QuotaCommand {
   /// Stands for Kafka's default entity.
   private static final String DEFAULT = "*";

@@ -154,7 +154,9 @@ public final class SecurityCommand {
       if (name == null) {
         List<String> hosts = stripped(nodes);
         SetupFailures.run(() -> directory.create(hosts, terms.get()));
-        print("Wrote %s. Next:\n1. Copy each node's directory to its machine, and start it there:", out);
+        print(
+            "Wrote %s. Next:\n1. Copy each node's directory to its machine, and start it there:",
+            out);
         for (String host : hosts) {
           Path config = directory.node(host).resolve(ClusterDirectory.CONFIG_FILE);
           print("     floe start --config %s", quoted(config));

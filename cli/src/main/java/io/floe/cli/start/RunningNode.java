@@ -1,7 +1,5 @@
 package io.floe.cli.start;
 
-import io.floe.security.settings.SecuritySettings;
-import io.floe.security.authentication.FirstUser;
 import com.typesafe.config.Config;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.FloeNode;
@@ -13,6 +11,8 @@ import io.floe.api.spi.ListenException;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.ExitCodes;
 import io.floe.cli.process.ReadyLine;
+import io.floe.security.authentication.FirstUser;
+import io.floe.security.settings.SecuritySettings;
 import io.floe.server.Server;
 import io.floe.server.ServerSettings;
 import java.io.IOException;
@@ -135,7 +135,8 @@ public final class RunningNode implements AutoCloseable {
   /// Sets the first user's password to the one in its file.
   void resetFirstUser(Config config) {
     try {
-      FirstUser.reset(server.api(), Objects.requireNonNull(SecuritySettings.of(config).firstUser()));
+      FirstUser.reset(
+          server.api(), Objects.requireNonNull(SecuritySettings.of(config).firstUser()));
     } catch (IllegalArgumentException | IllegalStateException e) {
       throw new CommandFailure(String.valueOf(e.getMessage()), e);
     }

@@ -138,8 +138,11 @@ final class SecureStart {
     if (!directory.exists() || !settings.config().getBoolean("floe.security.enabled")) {
       return;
     }
-    String first = Objects.requireNonNull(ready.advertised()).advertisedListeners().split(",", 2)[0];
+    String first =
+        Objects.requireNonNull(ready.advertised()).advertisedListeners().split(",", 2)[0];
     SetupFailures.run(() -> directory.updateProfiles(first.replaceFirst(".*://", ""), isReset));
-    LOG.info("the node is secured; its administrator connects with --profile {}", directory.adminProfile());
+    LOG.info(
+        "the node is secured; its administrator connects with --profile {}",
+        directory.adminProfile());
   }
 }

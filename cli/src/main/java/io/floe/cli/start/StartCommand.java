@@ -1,6 +1,5 @@
 package io.floe.cli.start;
 
-import picocli.CommandLine.Option;
 import io.floe.actors.node.NodeRejoinException;
 import io.floe.actors.node.NodeStartException;
 import io.floe.api.spi.ListenException;
@@ -26,6 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /// `floe start`: a node in this process, until a signal ends it.
 @Command(
@@ -84,7 +84,8 @@ public final class StartCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     NameLookups.shortenCache();
     List<String> warnings = new ArrayList<>();
-    NodeConfiguration configuration = options.load(warnings, settings -> SecureStart.prepare(settings, isSecure));
+    NodeConfiguration configuration =
+        options.load(warnings, settings -> SecureStart.prepare(settings, isSecure));
     if (isSecure) {
       SecureStart.requireInForce(configuration.server());
     }

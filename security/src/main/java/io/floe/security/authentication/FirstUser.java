@@ -1,6 +1,5 @@
 package io.floe.security.authentication;
 
-import java.util.concurrent.CompletionException;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
@@ -22,6 +21,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -99,9 +99,14 @@ public final class FirstUser implements AutoCloseable {
     AdminResult result;
     try {
       result =
-          node.admin().security().alterUser(Caller.MEMBER, change, false).toCompletableFuture().join();
+          node.admin()
+              .security()
+              .alterUser(Caller.MEMBER, change, false)
+              .toCompletableFuture()
+              .join();
     } catch (CompletionException e) {
-      throw new IllegalStateException("the password was not reset: the metadata quorum did not answer", e);
+      throw new IllegalStateException(
+          "the password was not reset: the metadata quorum did not answer", e);
     }
     if (result instanceof AdminResult.Refused refused) {
       throw new IllegalStateException("the password was not reset: " + refused.message());

@@ -1,6 +1,5 @@
 package io.floe.security.setup;
 
-import java.security.PublicKey;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -8,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -123,9 +123,7 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
                     .map(
                         host ->
                             new GeneralName(
-                                Hosts.isAddress(host)
-                                    ? GeneralName.iPAddress
-                                    : GeneralName.dNSName,
+                                Hosts.isAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName,
                                 host))
                     .toArray(GeneralName[]::new)));
       }
@@ -176,7 +174,11 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
   }
 
   private static X500Name subject(String name) {
-    return new X500NameBuilder().addRDN(BCStyle.CN, new DERUTF8String(name.substring(0, Math.min(name.length(), NAME_CHARS_MAX)))).build();
+    return new X500NameBuilder()
+        .addRDN(
+            BCStyle.CN,
+            new DERUTF8String(name.substring(0, Math.min(name.length(), NAME_CHARS_MAX))))
+        .build();
   }
 
   private static KeyPair newKeys() {

@@ -1,8 +1,8 @@
 package io.floe.security.setup;
 
-import io.floe.api.tls.Pem;
 import com.typesafe.config.ConfigUtil;
 import io.floe.actors.node.HostPort;
+import io.floe.api.tls.Pem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -119,7 +119,8 @@ public record ClusterDirectory(Path root) {
   /// @return the directory to make the Secret from
   public Path createForKubernetes(String service, Terms terms) {
     List<String> parts = List.of(service.split("\\.", 4));
-    if (!service.matches("[a-z0-9-]+\\.[a-z0-9-]+\\.svc\\.[a-z0-9.-]+") || !Hosts.isValid(service)) {
+    if (!service.matches("[a-z0-9-]+\\.[a-z0-9-]+\\.svc\\.[a-z0-9.-]+")
+        || !Hosts.isValid(service)) {
       throw new IllegalArgumentException(
           "'%s' is not the full name of a Service, such as floe.NAMESPACE.svc.cluster.local"
               .formatted(service));
@@ -143,7 +144,8 @@ public record ClusterDirectory(Path root) {
           secrets.writeNode(staged.node(name), hosts, terms.expiry());
           // For commands in a pod, which must work while the Service has no ready pod.
           PrivateFiles.write(
-              staged.node(name).resolve(ClientProfiles.ADMIN_JAVA_FILE), adminProfile(secrets, "127.0.0.1:" + KAFKA_PORT));
+              staged.node(name).resolve(ClientProfiles.ADMIN_JAVA_FILE),
+              adminProfile(secrets, "127.0.0.1:" + KAFKA_PORT));
         });
     return node(name);
   }
@@ -156,7 +158,10 @@ public record ClusterDirectory(Path root) {
     PrivateFiles.write(
         staged.clients().resolve(ClientProfiles.ADMIN_KCAT_FILE),
         ClientProfiles.kcat(
-            bootstrap, clients().resolve(ClusterSecrets.CA_FILE), ClusterSecrets.ADMIN, secrets.password()));
+            bootstrap,
+            clients().resolve(ClusterSecrets.CA_FILE),
+            ClusterSecrets.ADMIN,
+            secrets.password()));
   }
 
   private static String adminProfile(ClusterSecrets secrets, String bootstrap) {
@@ -241,8 +246,7 @@ public record ClusterDirectory(Path root) {
           client.write(temporary.resolve("client.pem"), temporary.resolve("client.key"));
           PrivateFiles.write(temporary.resolve(ClusterSecrets.CA_FILE), authority.pem());
           PrivateFiles.write(
-              temporary.resolve("client.properties"),
-              ClientProfiles.java(authority, client));
+              temporary.resolve("client.properties"), ClientProfiles.java(authority, client));
         });
     return clients().resolve(name);
   }

@@ -98,7 +98,8 @@ public record ClusterSecrets(
 
   private static CertificateAuthority authority(Path directory, String name) {
     X509Certificate certificate = Pem.certificates(directory.resolve(name)).getFirst();
-    return new CertificateAuthority(certificate, Pem.key(directory.resolve(key(name)), certificate));
+    return new CertificateAuthority(
+        certificate, Pem.key(directory.resolve(key(name)), certificate));
   }
 
   /// Writes all secrets, with the keys of the authorities.

@@ -73,7 +73,8 @@ public record SingleNodeDirectory(Path root) {
         || !secrets.clusterAuthority().hasIssued(certificates.getLast())) {
       return;
     }
-    secrets.renewNode(root, withLoopback(hosts), now.plus(Duration.ofDays(ClusterSecrets.LIFETIME_DAYS)));
+    secrets.renewNode(
+        root, withLoopback(hosts), now.plus(Duration.ofDays(ClusterSecrets.LIFETIME_DAYS)));
   }
 
   /// Makes the profiles name this address and this directory. Their other lines stay, because the
@@ -88,7 +89,8 @@ public record SingleNodeDirectory(Path root) {
       if (isReset || !Files.exists(adminProfile())) {
         PrivateFiles.write(
             adminProfile(),
-            ClientProfiles.java(bootstrap, PrivateFiles.read(caFile()), ClusterSecrets.ADMIN, password));
+            ClientProfiles.java(
+                bootstrap, PrivateFiles.read(caFile()), ClusterSecrets.ADMIN, password));
       }
       if (isReset || !Files.exists(kcat)) {
         PrivateFiles.write(
