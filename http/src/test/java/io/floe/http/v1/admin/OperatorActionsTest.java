@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.adminclient.ClusterConnection;
+import io.floe.adminclient.Profile;
 import io.floe.adminclient.RemoteException;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.MetadataBackup;
@@ -399,7 +400,7 @@ class OperatorActionsTest {
 
   private static ClusterConnection connect(TestCluster to) {
     return ClusterConnection.connect(
-        String.valueOf(to.server(1).listeners().kafka()), Duration.ofMinutes(1));
+        String.valueOf(to.server(1).listeners().kafka()), Profile.NONE, Duration.ofMinutes(1));
   }
 
   private static MetadataState metadata() {
