@@ -22,6 +22,8 @@ public final class UserAdmin {
 
   private final Admin admin;
 
+  /// A user without secrets.
+  ///
   /// @param mechanisms for which the user has a password, such as `SCRAM-SHA-512`
   public record User(String name, List<String> mechanisms) {}
 

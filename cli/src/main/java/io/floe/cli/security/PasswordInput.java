@@ -39,6 +39,7 @@ final class PasswordInput {
     }
   }
 
+  @SuppressWarnings("SystemConsoleNull") // Since JDK 25 it is null again without a terminal.
   private static String ask() {
     Console console = System.console();
     if (console == null || !console.isTerminal()) {

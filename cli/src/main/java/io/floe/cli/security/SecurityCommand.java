@@ -90,9 +90,9 @@ public final class SecurityCommand {
     return names.stream().map(String::strip).toList();
   }
 
-  private static void print(String text, Object... values) {
+  private static void print(String text) {
     try (StandardOutput out = StandardOutput.open()) {
-      text.formatted(values).lines().forEach(out::line);
+      text.lines().forEach(out::line);
     }
   }
 
@@ -155,11 +155,11 @@ public final class SecurityCommand {
         List<String> hosts = stripped(nodes);
         SetupFailures.run(() -> directory.create(hosts, terms.get()));
         print(
-            "Wrote %s. Next:\n1. Copy each node's directory to its machine, and start it there:",
-            out);
+            "Wrote %s. Next:\n1. Copy each node's directory to its machine, and start it there:"
+                .formatted(out));
         for (String host : hosts) {
           Path config = directory.node(host).resolve(ClusterDirectory.CONFIG_FILE);
-          print("     floe start --config %s", quoted(config));
+          print("     floe start --config %s".formatted(quoted(config)));
         }
       } else {
         Path secret = SetupFailures.get(() -> directory.createForKubernetes(name, terms.get()));
@@ -167,15 +167,15 @@ public final class SecurityCommand {
             """
             Wrote %s. Next:
             1. Create the Secret, and install the chart with --set security.secret=floe-security:
-                 kubectl --namespace %s create secret generic floe-security --from-file=%s""",
-            out, name.split("\\.", 3)[1], quoted(secret));
+                 kubectl --namespace %s create secret generic floe-security --from-file=%s"""
+                .formatted(out, name.split("\\.", 3)[1], quoted(secret)));
       }
       print(
           """
           2. Connect as the administrator:
                floe cluster status --profile %s
-          3. Keep %s in a safe place, away from the nodes. It issues certificates.""",
-          quoted(directory.adminProfile()), directory.authority());
+          3. Keep %s in a safe place, away from the nodes. It issues certificates."""
+              .formatted(quoted(directory.adminProfile()), directory.authority()));
     }
   }
 
@@ -206,8 +206,8 @@ public final class SecurityCommand {
       SetupFailures.run(() -> directory.get().addNode(id, host, terms.get()));
       Path node = directory.get().node(host);
       print(
-          "Wrote %s. Copy it to its machine, and start it there:\n  floe start --config %s",
-          node, quoted(node.resolve(ClusterDirectory.CONFIG_FILE)));
+          "Wrote %s. Copy it to its machine, and start it there:\n  floe start --config %s"
+              .formatted(node, quoted(node.resolve(ClusterDirectory.CONFIG_FILE))));
     }
   }
 
@@ -237,7 +237,9 @@ public final class SecurityCommand {
     @Override
     public void run() {
       Path written = SetupFailures.get(() -> directory.get().addClient(name, lifetime.expiry()));
-      print("Wrote %s. Grant it rights with: floe acl allow --user CN=%s ...", written, name);
+      print(
+          "Wrote %s. Grant it rights with: floe acl allow --user CN=%s ..."
+              .formatted(written, name));
     }
   }
 
@@ -266,7 +268,7 @@ public final class SecurityCommand {
     @Override
     public void run() {
       SetupFailures.get(() -> directory.get().renew(hosts, terms.get()))
-          .forEach(file -> print("%s", file));
+          .forEach(file -> print(file.toString()));
     }
   }
 }

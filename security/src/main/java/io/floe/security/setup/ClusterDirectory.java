@@ -29,30 +29,6 @@ public record ClusterDirectory(Path root) {
   private static final int KAFKA_PORT = 9092;
   private static final int CLUSTER_PORT = 25520;
 
-  private static final String NODE_CONFIG =
-      """
-      # Node %1$d of a secured cluster: floe start --config floe.conf
-      include required("security.conf")
-
-      floe {
-        node.id = %1$d
-
-        # Beside this file, unless the variable is set, as it is by the systemd unit and the image.
-        node.data-dir = "data"
-        node.data-dir = ${?FLOE_DATA_DIR}
-
-        cluster.seeds = [%2$s]
-        cluster.advertised-host = "%3$s"
-
-        cluster.listen = "%4$s:25520"
-        replication.listen = "%4$s:25521"
-        gateway.listen-host = "%5$s"
-        gateway.listen-port = 9092
-        native.listen = "%4$s:9093"
-        http.listen = "%4$s:9640"
-      }
-      """;
-
   /// What every certificate of one command has in common.
   ///
   /// @param altNames names and addresses besides a node's own
@@ -199,12 +175,34 @@ public record ClusterDirectory(Path root) {
     String bound = Hosts.isAddress(host) || host.equals("localhost") ? host : "0.0.0.0";
     PrivateFiles.write(
         directory.resolve(CONFIG_FILE),
-        NODE_CONFIG.formatted(
-            id,
-            seeds.stream().map(ConfigUtil::quoteString).collect(Collectors.joining(", ")),
-            host,
-            new HostPort(bound, 0).uriHost(),
-            bound));
+        """
+      # Node %1$d of a secured cluster: floe start --config floe.conf
+      include required("security.conf")
+
+      floe {
+        node.id = %1$d
+
+        # Beside this file, unless the variable is set, as it is by the systemd unit and the image.
+        node.data-dir = "data"
+        node.data-dir = ${?FLOE_DATA_DIR}
+
+        cluster.seeds = [%2$s]
+        cluster.advertised-host = "%3$s"
+
+        cluster.listen = "%4$s:25520"
+        replication.listen = "%4$s:25521"
+        gateway.listen-host = "%5$s"
+        gateway.listen-port = 9092
+        native.listen = "%4$s:9093"
+        http.listen = "%4$s:9640"
+      }
+      """
+            .formatted(
+                id,
+                seeds.stream().map(ConfigUtil::quoteString).collect(Collectors.joining(", ")),
+                host,
+                new HostPort(bound, 0).uriHost(),
+                bound));
   }
 
   /// Replaces the certificates of nodes, and returns the files.

@@ -47,29 +47,6 @@ public record ClusterSecrets(
   private static final String DATA_KEY_FILE = "data.key";
   private static final Duration AUTHORITY_LIFETIME = Duration.ofDays(3650);
 
-  private static final String SETTINGS =
-      """
-      # Secures a node. A relative path starts at this file's directory.
-      floe.security {
-        enabled = true
-
-        # For clients, and the CA of those that log in with a certificate.
-        tls.certificate-file = %s
-        tls.key-file = %s
-        tls.client-ca-file = %s
-
-        # Between nodes. Whoever has this key is a superuser.
-        cluster.certificate-file = %s
-        cluster.key-file = %s
-        cluster.ca-file = %s
-
-        first-user.password-file = %s
-        authorization.super-users = [%s]
-      }
-      floe.replication.authentication = aes-gcm
-      floe.replication.key-file = %s
-      """;
-
   public static ClusterSecrets create() {
     Instant expiry = Instant.now().plus(AUTHORITY_LIFETIME);
     // Two authorities of one name would turn "unknown CA" into "bad signature".
@@ -139,19 +116,40 @@ public record ClusterSecrets(
   }
 
   private static String settings(UnaryOperator<String> path) {
-    return SETTINGS.formatted(
-        Stream.of(
-                path.apply(LISTENER_FILE),
-                path.apply(key(LISTENER_FILE)),
-                path.apply(CA_FILE),
-                path.apply(NODE_FILE),
-                path.apply(key(NODE_FILE)),
-                path.apply(CLUSTER_CA_FILE),
-                path.apply(PASSWORD_FILE),
-                Caller.USER_PREFIX + ADMIN,
-                path.apply(DATA_KEY_FILE))
-            .map(ConfigUtil::quoteString)
-            .toArray());
+    return """
+      # Secures a node. A relative path starts at this file's directory.
+      floe.security {
+        enabled = true
+
+        # For clients, and the CA of those that log in with a certificate.
+        tls.certificate-file = %s
+        tls.key-file = %s
+        tls.client-ca-file = %s
+
+        # Between nodes. Whoever has this key is a superuser.
+        cluster.certificate-file = %s
+        cluster.key-file = %s
+        cluster.ca-file = %s
+
+        first-user.password-file = %s
+        authorization.super-users = [%s]
+      }
+      floe.replication.authentication = aes-gcm
+      floe.replication.key-file = %s
+      """
+        .formatted(
+            Stream.of(
+                    path.apply(LISTENER_FILE),
+                    path.apply(key(LISTENER_FILE)),
+                    path.apply(CA_FILE),
+                    path.apply(NODE_FILE),
+                    path.apply(key(NODE_FILE)),
+                    path.apply(CLUSTER_CA_FILE),
+                    path.apply(PASSWORD_FILE),
+                    Caller.USER_PREFIX + ADMIN,
+                    path.apply(DATA_KEY_FILE))
+                .map(ConfigUtil::quoteString)
+                .toArray());
   }
 
   /// Replaces a node's two certificates. Its keys stay, so the files match at every moment.
