@@ -3,8 +3,14 @@ package io.floe.http;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.api.spi.ListenException;
+import io.floe.api.tls.TlsFileException;
+import io.floe.api.tls.TlsFiles;
 import io.floe.http.diagnostics.Diagnostics;
 import io.floe.http.listener.Listener;
+import io.floe.http.login.Logins;
+import io.floe.security.settings.ListenerSecurity;
+import io.floe.security.settings.SecuritySettings;
+import io.floe.security.tls.ReloadingTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -36,20 +42,25 @@ public final class HttpServer implements AutoCloseable {
   private final NodeEndpoints endpoints;
   private final @Nullable HostPort address;
   private final @Nullable CompletableFuture<Listener> listener;
+  private final @Nullable ReloadingTls tls;
 
   private HttpServer(
       NodeEndpoints endpoints,
       @Nullable HostPort address,
-      @Nullable CompletableFuture<Listener> listener) {
+      @Nullable CompletableFuture<Listener> listener,
+      @Nullable ReloadingTls tls) {
     this.endpoints = endpoints;
     this.address = address;
     this.listener = listener;
+    this.tls = tls;
   }
 
   /// Binds the address. The listener starts in the background, so that it does not delay the node.
+  ///
+  /// Errors: also [TlsFileException].
   public static HttpServer start(HttpSettings settings, Diagnostics diagnostics)
       throws ListenException {
-    NodeEndpoints endpoints = new NodeEndpoints(diagnostics, settings.defaultReplicationFactor());
+    NodeEndpoints endpoints = new NodeEndpoints(diagnostics, settings);
     for (Iterator<HostPort> each = settings.addresses().iterator(); each.hasNext(); ) {
       HostPort wanted = each.next();
       try {
@@ -61,7 +72,7 @@ public final class HttpServer implements AutoCloseable {
         }
       }
     }
-    return new HttpServer(endpoints, null, null);
+    return new HttpServer(endpoints, null, null, null);
   }
 
   private static ServerSocketChannel bind(HostPort address) throws IOException {
@@ -77,27 +88,63 @@ public final class HttpServer implements AutoCloseable {
   }
 
   private static HttpServer listen(
-      ServerSocketChannel channel, String host, HttpSettings settings, NodeEndpoints endpoints) {
+      ServerSocketChannel channel, String host, HttpSettings settings, NodeEndpoints endpoints)
+      throws IOException {
     ServerSocket socket = channel.socket();
     HostPort address = new HostPort(host, socket.getLocalPort());
+    ReloadingTls tls = startTls(settings.security(), channel);
     if (!socket.getInetAddress().isLoopbackAddress()) {
-      LOG.warn(
-          "The HTTP listener on {} has no authentication: whoever can connect to it can read and"
-              + " delete all data",
-          address);
+      warnIfOpen(settings, address);
     }
     CompletableFuture<Listener> listener =
         CompletableFuture.supplyAsync(
             () -> {
               try {
                 return Listener.start(
-                    channel, settings.limits(), settings.allowedHosts(), endpoints);
+                    channel,
+                    settings.limits(),
+                    settings.allowedHosts(),
+                    new Logins(settings.security(), settings.sessions()),
+                    tls,
+                    endpoints);
               } catch (IOException e) {
                 throw new UncheckedIOException(e);
               }
             },
             task -> Thread.ofPlatform().daemon().name("floe-http-start").start(task));
-    return new HttpServer(endpoints, address, listener);
+    return new HttpServer(endpoints, address, listener, tls);
+  }
+
+  /// Closes the channel if the files are invalid.
+  private static @Nullable ReloadingTls startTls(
+      ListenerSecurity security, ServerSocketChannel channel) throws IOException {
+    TlsFiles files = security.tls();
+    try {
+      return files == null
+          ? null
+          : ReloadingTls.start(Listener.NAME, files, security.node().reloadInterval());
+    } catch (RuntimeException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  private static void warnIfOpen(HttpSettings settings, HostPort address) {
+    ListenerSecurity security = settings.security();
+    if (security.authentication() == ListenerSecurity.Method.NONE) {
+      LOG.warn(
+          "The HTTP listener on {} has no authentication{}: whoever can connect to it {}",
+          address,
+          security.tls() == null ? " and no TLS" : "",
+          security.node().mode() == SecuritySettings.Mode.ENFORCE
+              ? "has the rights of " + security.principal()
+              : "can read and delete all data");
+    }
+  }
+
+  /// The address with its scheme, such as `https://127.0.0.1:9640`; null if the listener is off.
+  public @Nullable String url() {
+    return address == null ? null : (tls == null ? "http://" : "https://") + address;
   }
 
   /// Where the listener is bound; null if it is off.
@@ -113,6 +160,9 @@ public final class HttpServer implements AutoCloseable {
       endpoints.serveOtherNodes(node);
     } else {
       node.metrics().register(listener.join());
+      if (tls != null) {
+        node.metrics().register(tls);
+      }
       endpoints.attach(node, isMember);
     }
   }
@@ -133,6 +183,9 @@ public final class HttpServer implements AutoCloseable {
   public void close() {
     endpoints.stop();
     ifListening(Listener::close);
+    if (tls != null) {
+      tls.close();
+    }
   }
 
   private void ifListening(Consumer<Listener> action) {

@@ -6,7 +6,10 @@ import com.typesafe.config.ConfigValue;
 import io.floe.actors.node.HostPort;
 import io.floe.http.listener.AllowedHosts;
 import io.floe.http.listener.Limits;
+import io.floe.http.login.SessionLimits;
 import io.floe.model.InvalidSettingsException;
+import io.floe.security.settings.ListenerSecurity;
+import io.floe.security.settings.SecuritySettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +25,8 @@ public record HttpSettings(
     List<HostPort> addresses,
     AllowedHosts allowedHosts,
     Limits limits,
+    ListenerSecurity security,
+    SessionLimits sessions,
     int defaultReplicationFactor) {
   public static final String LISTEN = "floe.http.listen";
   public static final HostPort DEFAULT_ADDRESS = new HostPort("127.0.0.1", 9640);
@@ -40,11 +45,15 @@ public record HttpSettings(
       Config section = whole.getConfig(SECTION);
       Config floe = whole.getConfig("floe");
       List<String> mistakes = new ArrayList<>();
+      ListenerSecurity security =
+          ListenerSecurity.of(whole, SECTION, ListenerSecurity.Protocol.HTTP);
       HttpSettings settings =
           new HttpSettings(
               addresses(section.getString("listen"), floe),
               AllowedHosts.read(section, ownNames(floe), mistakes),
               Limits.read(section, mistakes),
+              security,
+              SessionLimits.read(section, mistakes),
               floe.getInt("gateway.default-replication-factor"));
       if (!mistakes.isEmpty()) {
         throw new InvalidSettingsException(SECTION, mistakes);
@@ -53,6 +62,12 @@ public record HttpSettings(
     } catch (ConfigException e) {
       throw new IllegalArgumentException(SECTION + ": " + e.getMessage(), e);
     }
+  }
+
+  /// Whether a request can be refused because of who has sent it.
+  boolean isSecured() {
+    return security.authentication() != ListenerSecurity.Method.NONE
+        || security.node().mode() != SecuritySettings.Mode.OFF;
   }
 
   private static List<HostPort> addresses(String listen, Config floe) {

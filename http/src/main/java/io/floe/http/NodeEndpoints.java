@@ -1,6 +1,8 @@
 package io.floe.http;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
+import io.floe.api.security.AccessDeniedException;
 import io.floe.http.diagnostics.Diagnostics;
 import io.floe.http.listener.Endpoints;
 import io.floe.http.metrics.MetricsEndpoint;
@@ -11,6 +13,8 @@ import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
 import io.floe.http.v1.DiagnosticsRoutes;
 import io.floe.http.v1.Routes;
+import io.floe.model.security.AclOperation;
+import io.floe.model.security.Resource;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -22,24 +26,29 @@ import org.jspecify.annotations.Nullable;
 final class NodeEndpoints implements Endpoints {
   private final MetricsEndpoint metrics = new MetricsEndpoint();
   private final Diagnostics diagnostics;
-  private final int defaultReplicationFactor;
+  private final HttpSettings settings;
   private volatile @Nullable Attached attached;
   private volatile boolean isStopping;
 
   /// Why no node is attached.
   private volatile String absence = "the node is starting, or waiting for its cluster";
 
-  private record Attached(Api api, Readiness readiness) {}
+  private record Attached(LogService node, Api api, Readiness readiness) {}
 
-  NodeEndpoints(Diagnostics diagnostics, int defaultReplicationFactor) {
+  NodeEndpoints(Diagnostics diagnostics, HttpSettings settings) {
     this.diagnostics = diagnostics;
-    this.defaultReplicationFactor = defaultReplicationFactor;
+    this.settings = settings;
   }
 
   /// Starts to answer the requests that other nodes forward.
   Api serveOtherNodes(LogService node) {
     metrics.attach(node);
-    return Api.serve(node, Routes.all(diagnosticsRoutes(), defaultReplicationFactor));
+    return Api.serve(
+        node,
+        Routes.all(
+            diagnosticsRoutes(),
+            settings.defaultReplicationFactor(),
+            settings.security().node().mode()));
   }
 
   private List<Route> diagnosticsRoutes() {
@@ -49,7 +58,7 @@ final class NodeEndpoints implements Endpoints {
   synchronized void attach(LogService node, BooleanSupplier isMember) {
     if (!isStopping) {
       node.metrics().startRefreshing();
-      attached = new Attached(serveOtherNodes(node), Readiness.watch(node, isMember));
+      attached = new Attached(node, serveOtherNodes(node), Readiness.watch(node, isMember));
     }
   }
 
@@ -77,25 +86,59 @@ final class NodeEndpoints implements Endpoints {
   public ApiResponse readiness() {
     Attached node = attached;
     List<String> missing = node == null ? List.of(absence) : node.readiness().missing();
-    return missing.isEmpty()
-        ? ApiResponse.ok(Map.of("status", "ready"))
-        : new Problem(503, "not-ready", String.join("; ", missing)).response();
+    if (missing.isEmpty()) {
+      return ApiResponse.ok(Map.of("status", "ready"));
+    }
+    // Anyone may ask, and the causes describe the cluster.
+    boolean isHidden = node != null && settings.isSecured();
+    String detail =
+        isHidden ? "the node is catching up with its cluster" : String.join("; ", missing);
+    return new Problem(503, "not-ready", detail).response();
   }
 
   @Override
-  public ApiResponse metrics(String accept) {
+  public @Nullable LogService node() {
+    Attached node = attached;
+    return node == null ? null : node.node();
+  }
+
+  @Override
+  public Problem absence() {
+    return Problem.unavailable(absence);
+  }
+
+  /// Null if there is no node and the process may answer for itself. A secured one may not, because
+  /// only a node knows the users and the ACLs.
+  private @Nullable Attached serving() {
+    Attached node = attached;
+    if (node == null && settings.isSecured()) {
+      throw absence();
+    }
+    return node;
+  }
+
+  @Override
+  public ApiResponse metrics(Caller caller, String accept) {
+    Attached node = serving();
+    if (node != null) {
+      try {
+        node.node().security().access().require(caller, AclOperation.DESCRIBE, Resource.CLUSTER);
+      } catch (AccessDeniedException denial) {
+        throw Problem.forbidden(denial);
+      }
+    }
     return metrics.scrape(accept);
   }
 
   @Override
   public ApiResponse api(ApiRequest request) {
-    Attached node = attached;
+    Attached node = serving();
     if (node != null) {
       return node.api().handle(request);
     }
     Api process = Api.withoutNode(absence, diagnosticsRoutes());
     return process.template(request.method(), request.target()) == null
-        ? Problem.unavailable(absence).response()
+        ? absence().response()
         : process.handle(request);
   }
 

@@ -42,7 +42,12 @@ final class HttpServerTest {
       try (HttpServer second =
           start(
               new HttpSettings(
-                  List.of(first.address(), ANY), taken.allowedHosts(), taken.limits(), 1))) {
+                  List.of(first.address(), ANY),
+                  taken.allowedHosts(),
+                  taken.limits(),
+                  taken.security(),
+                  taken.sessions(),
+                  1))) {
         assertThat(second.address()).isNotEqualTo(first.address());
         assertThat(new Client(second.address()).get("/livez").status()).isEqualTo(200);
       }

@@ -5,6 +5,7 @@ import io.floe.http.rest.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /// The names that a request's `Host` header may have.
@@ -48,10 +49,12 @@ public final class AllowedHosts {
   }
 
   /// @param host without the port; an IPv6 address has brackets
-  void check(String host) {
+  /// @param certified the names in the listener's certificate, which are allowed too
+  void check(String host, Supplier<List<String>> certified) {
     String name = normalize(host);
     if (!IP_ADDRESS.matcher(name).matches()
-        && patterns.stream().noneMatch(pattern -> matches(pattern, name))) {
+        && patterns.stream().noneMatch(pattern -> matches(pattern, name))
+        && certified.get().stream().noneMatch(pattern -> matches(normalize(pattern), name))) {
       throw new Problem(
           403,
           "host-not-allowed",

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
 import org.jspecify.annotations.Nullable;
 
 /// The open connections, their limit and their deadlines.
@@ -26,44 +27,67 @@ final class Connections implements Connection.Listener, MetricSource {
     SENDING
   }
 
-  /// @param bytesIn what the connection had received when the phase began
-  private record State(Phase phase, long sinceNanos, long bytesIn) {
-    static State of(Phase phase, Connection connection) {
-      return new State(phase, System.nanoTime(), connection.getBytesIn());
+  /// @param bytesIn what the socket had received when the phase began
+  /// @param hasLoggedIn whether a request on it has had valid credentials, or needs none
+  private record State(Phase phase, long sinceNanos, long bytesIn, boolean hasLoggedIn) {
+    State enter(Phase next, EndPoint socket) {
+      return new State(next, System.nanoTime(), received(socket), hasLoggedIn);
     }
   }
 
   private final Limits limits;
+  private final @Nullable Duration loginTimeout;
 
-  /// In the order in which they opened or last finished a request.
-  private final Map<Connection, State> open = new LinkedHashMap<>();
+  /// By socket, because one has several of Jetty's connections with TLS. In the order in which they
+  /// opened or last finished a request.
+  private final Map<EndPoint, State> open = new LinkedHashMap<>();
 
   private long replaced;
 
-  Connections(Limits limits) {
+  /// @param loginTimeout caps every deadline before a login; null if none is required
+  Connections(Limits limits, @Nullable Duration loginTimeout) {
     this.limits = limits;
+    this.loginTimeout = loginTimeout;
+  }
+
+  private static EndPoint socket(Connection connection) {
+    EndPoint end = connection.getEndPoint();
+    return end instanceof EndPoint.Wrapper tls ? tls.unwrap() : end;
+  }
+
+  private static long received(EndPoint socket) {
+    return socket.getConnection().getBytesIn();
   }
 
   @Override
   public void onOpened(Connection connection) {
-    Connection excess = add(connection);
+    EndPoint excess = add(socket(connection));
     if (excess != null) {
-      excess.getEndPoint().close();
+      excess.close();
     }
   }
 
-  /// Returns the connection that has to make room, if any.
-  private synchronized @Nullable Connection add(Connection connection) {
-    open.put(connection, new State(Phase.IDLE, System.nanoTime(), 0));
+  /// Returns the socket that has to make room, if any.
+  private synchronized @Nullable EndPoint add(EndPoint socket) {
+    if (socket.isOpen()) {
+      open.putIfAbsent(socket, new State(Phase.IDLE, System.nanoTime(), 0, loginTimeout == null));
+    }
     if (open.size() <= limits.connectionsMax()) {
       return null;
     }
-    Connection oldest =
+    // A flood of clients that do not log in must replace its own connections.
+    boolean isFlood =
+        open.values().stream()
+                .filter(state -> !state.hasLoggedIn() && state.phase() != Phase.HANDLING)
+                .count()
+            > limits.connectionsMax() / 4;
+    EndPoint oldest =
         open.entrySet().stream()
             .filter(each -> each.getValue().phase() != Phase.HANDLING)
+            .filter(each -> !isFlood || !each.getValue().hasLoggedIn())
             .map(Map.Entry::getKey)
             .findFirst()
-            .orElseThrow();
+            .orElse(socket);
     open.remove(oldest);
     replaced++;
     return oldest;
@@ -71,7 +95,16 @@ final class Connections implements Connection.Listener, MetricSource {
 
   @Override
   public synchronized void onClosed(Connection connection) {
-    open.remove(connection);
+    // The connection that detects TLS closes when it hands its socket on.
+    if (!socket(connection).isOpen()) {
+      open.remove(socket(connection));
+    }
+  }
+
+  synchronized void loggedIn(Connection connection) {
+    open.computeIfPresent(
+        socket(connection),
+        (_, state) -> new State(state.phase(), state.sinceNanos(), state.bytesIn(), true));
   }
 
   void receiving(Connection connection) {
@@ -91,25 +124,27 @@ final class Connections implements Connection.Listener, MetricSource {
   }
 
   private synchronized void enter(Phase phase, Connection connection) {
-    if (open.remove(connection) != null) {
-      open.put(connection, State.of(phase, connection));
+    EndPoint socket = socket(connection);
+    State state = open.remove(socket);
+    if (state != null) {
+      open.put(socket, state.enter(phase, socket));
     }
   }
 
   /// Closes the connections that have missed their deadline. To be called periodically.
   void closeOverdue() {
-    overdue().forEach(connection -> connection.getEndPoint().close());
+    overdue().forEach(EndPoint::close);
   }
 
-  private synchronized List<Connection> overdue() {
+  private synchronized List<EndPoint> overdue() {
     open.replaceAll(
-        (connection, state) ->
-            state.phase() == Phase.IDLE && connection.getBytesIn() > state.bytesIn()
-                ? State.of(Phase.RECEIVING, connection)
+        (socket, state) ->
+            state.phase() == Phase.IDLE && received(socket) > state.bytesIn()
+                ? state.enter(Phase.RECEIVING, socket)
                 : state);
-    List<Connection> overdue = new ArrayList<>();
+    List<EndPoint> overdue = new ArrayList<>();
     open.forEach(
-        (connection, state) -> {
+        (socket, state) -> {
           Duration limit =
               switch (state.phase()) {
                 case IDLE -> limits.idleTimeout();
@@ -117,8 +152,14 @@ final class Connections implements Connection.Listener, MetricSource {
                 case HANDLING -> null;
                 case SENDING -> limits.sendTimeout();
               };
+          if (limit != null
+              && loginTimeout != null
+              && !state.hasLoggedIn()
+              && loginTimeout.compareTo(limit) < 0) {
+            limit = loginTimeout;
+          }
           if (limit != null && System.nanoTime() - state.sinceNanos() > limit.toNanos()) {
-            overdue.add(connection);
+            overdue.add(socket);
           }
         });
     return overdue;

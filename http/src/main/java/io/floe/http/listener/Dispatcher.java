@@ -1,13 +1,23 @@
 package io.floe.http.listener;
 
+import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
 import io.floe.api.metrics.RequestMetrics;
+import io.floe.api.security.Quotas;
+import io.floe.http.login.Logins;
+import io.floe.http.login.RequestLogin;
 import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Problem;
+import io.floe.http.rest.Route;
+import io.floe.http.rest.Throttle;
+import io.floe.model.security.QuotaKind;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -18,26 +28,34 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Checks and admits requests, and passes them to their endpoints.
 ///
 /// Probes are answered on Jetty's platform threads, which never block. Everything else runs on a
-/// virtual thread, so neither waiting nor computing handlers delay a probe.
+/// virtual thread, so neither waiting nor computing handlers delay a probe. A request takes its
+/// permit only after its login, so clients without one cannot use the permits up.
 final class Dispatcher extends Handler.Abstract implements MetricSource {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
+
+  /// An attribute of the connections that have been counted against the quota.
+  private static final String IS_CHARGED = "floe.charged";
 
   private final Endpoints endpoints;
   private final Limits limits;
   private final AllowedHosts hosts;
   private final boolean isLoopback;
   private final Connections connections;
+  private final Logins logins;
+  private final @Nullable ListenerTls tls;
   private final RequestBodies bodies;
   private final RequestMetrics counts = new RequestMetrics(io.floe.http.listener.Listener.NAME);
   private final ConsoleFiles files = new ConsoleFiles();
@@ -50,12 +68,16 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
       Limits limits,
       AllowedHosts hosts,
       boolean isLoopback,
-      Connections connections) {
+      Connections connections,
+      Logins logins,
+      @Nullable ListenerTls tls) {
     this.endpoints = endpoints;
     this.limits = limits;
     this.hosts = hosts;
     this.isLoopback = isLoopback;
     this.connections = connections;
+    this.logins = logins;
+    this.tls = tls;
     this.bodies = new RequestBodies(limits);
     this.requests = new Semaphore(limits.requestsMax());
   }
@@ -66,6 +88,10 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
     METRICS,
     API,
     CONSOLE;
+
+    boolean isProbe() {
+      return this == LIVENESS || this == READINESS;
+    }
 
     static Area of(String path) {
       return switch (path) {
@@ -90,6 +116,11 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
         };
     Exchange exchange = new Exchange(request, response, callback, route, connections, counts);
     try {
+      if (tls != null && !area.isProbe() && !Senders.usesTls(request)) {
+        tls.reportPlaintext(Senders.endPoint(request));
+        exchange.answer(useHttps(request));
+        return true;
+      }
       checkSender(area, method, request);
       if (area == Area.API || exchange.isGet()) {
         dispatch(area, path, request, exchange);
@@ -108,14 +139,20 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
     return true;
   }
 
+  /// Not a redirect, which would hide that the client has just sent its credentials in plaintext.
+  private static ApiResponse useHttps(Request request) {
+    String text = "This port uses TLS. Use https://" + request.getHttpURI().getAuthority() + "/\n";
+    return ApiResponse.of(400, "text/plain; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
+  }
+
   /// Probes reveal nothing, so a load balancer may use any name. So may Prometheus, unless the
   /// listener is on loopback, where only DNS rebinding brings other names.
   private void checkSender(Area area, String method, Request request) {
-    if (area == Area.LIVENESS || area == Area.READINESS) {
+    if (area.isProbe()) {
       return;
     }
     if (area != Area.METRICS || isLoopback) {
-      hosts.check(Request.getServerName(request));
+      hosts.check(Request.getServerName(request), () -> tls == null ? List.of() : tls.names());
     }
     BrowserPolicy.requireSameOrigin(method, request.getHeaders());
   }
@@ -126,9 +163,20 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
       case READINESS -> exchange.answer(endpoints.readiness());
       case METRICS -> {
         String accept = Objects.toString(request.getHeaders().get(HttpHeader.ACCEPT), "");
-        admit(exchange, scrapes, () -> endpoints.metrics(accept));
+        RequestLogin login = begin(request);
+        admitAfter(login, exchange, scrapes, () -> endpoints.metrics(login.caller(), accept));
       }
-      case API -> admit(exchange, requests, () -> api(request));
+      case API -> {
+        RequestLogin login = begin(request);
+        if (logins.isRequired()
+            && request.getMethod().equals("POST")
+            && path.equals(Route.SESSION_PATH)) {
+          exchange.awaitLogin();
+          startThread(() -> run(exchange, () -> api(request, login, true)));
+        } else {
+          admitAfter(login, exchange, requests, () -> api(request, login, false));
+        }
+      }
       case CONSOLE -> {
         String cached = request.getHeaders().get(HttpHeader.IF_NONE_MATCH);
         admit(exchange, requests, () -> files.get(path, cached));
@@ -136,14 +184,68 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
     }
   }
 
-  private ApiResponse api(Request request) {
+  /// Charges a new connection to the quota of its address, and reads the request's credentials.
+  private RequestLogin begin(Request request) {
+    LogService node = endpoints.node();
+    if (node == null && logins.isRequired()) {
+      throw endpoints.absence();
+    }
+    InetAddress address = Senders.address(Senders.endPoint(request));
+    Caller anonymous = Senders.anonymous(request, address);
+    ConnectionMetaData connection = request.getConnectionMetaData();
+    if (node != null && connection.getAttribute(IS_CHARGED) == null) {
+      Quotas quotas = node.security().quotas();
+      Throttle.requireWithin(quotas, anonymous, QuotaKind.CONNECTIONS);
+      quotas.charge(anonymous, QuotaKind.CONNECTIONS, 1);
+      connection.setAttribute(IS_CHARGED, true);
+    }
+    return logins.of(node, address, anonymous, Senders.credentials(request));
+  }
+
+  private void admitAfter(
+      RequestLogin login, Exchange exchange, Semaphore permits, Supplier<ApiResponse> handler) {
+    if (!logins.isRequired()) {
+      admit(exchange, permits, handler);
+      return;
+    }
+    exchange.awaitLogin();
+    startThread(
+        () -> {
+          try {
+            login.authenticate();
+          } catch (RuntimeException e) {
+            run(
+                exchange,
+                () -> {
+                  throw e;
+                });
+            return;
+          }
+          exchange.handle();
+          admit(
+              exchange,
+              permits,
+              () -> {
+                ApiResponse response = handler.get();
+                // The outcome of a change is reported even if it has ended the login.
+                if (exchange.isGet()) {
+                  login.requireCurrent();
+                }
+                return response;
+              });
+        });
+  }
+
+  private ApiResponse api(Request request, RequestLogin login, boolean isLogin) {
     String method = Exchange.method(request);
     String target = request.getHttpURI().getPathQuery();
     String contentType = Objects.toString(request.getHeaders().get(HttpHeader.CONTENT_TYPE), "");
     String mediaType = contentType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
     return bodies.withBody(
         request,
-        body -> endpoints.api(new ApiRequest(Caller.ANONYMOUS, method, target, mediaType, body)));
+        isLogin,
+        body ->
+            endpoints.api(new ApiRequest(login.caller(), method, target, mediaType, body, login)));
   }
 
   /// The permit is held until the response is written, which bounds the memory of responses.
@@ -166,7 +268,11 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
                   inProgress.remove(exchange);
                   permits.release();
                 });
-    Thread.ofVirtual().name("floe-http-request").start(() -> run(exchange, handler));
+    startThread(() -> run(exchange, handler));
+  }
+
+  private static void startThread(Runnable task) {
+    Thread.ofVirtual().name("floe-http-request").start(task);
   }
 
   private static void run(Exchange exchange, Supplier<ApiResponse> handler) {

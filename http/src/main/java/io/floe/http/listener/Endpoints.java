@@ -1,17 +1,27 @@
 package io.floe.http.listener;
 
+import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
+import io.floe.http.rest.Problem;
+import org.jspecify.annotations.Nullable;
 
 /// What a [Listener] serves. A method may throw a [Problem].
 public interface Endpoints {
+  /// The node that verifies logins; null while there is none. Does not block.
+  @Nullable LogService node();
+
+  /// Why there is no node.
+  Problem absence();
+
   /// Answers `/readyz` without blocking.
   ApiResponse readiness();
 
   /// Answers `/metrics`.
   ///
   /// @param accept the request's `Accept` header; empty if it has none
-  ApiResponse metrics(String accept);
+  ApiResponse metrics(Caller caller, String accept);
 
   /// Answers a request under `/v1`. May block.
   ApiResponse api(ApiRequest request);

@@ -66,6 +66,17 @@ final class Exchange {
     return method.equals("GET");
   }
 
+  /// Until [#handle], the connection has a deadline and may be replaced by a new one.
+  void awaitLogin() {
+    connections.receiving(connection);
+  }
+
+  /// The sender has logged in.
+  void handle() {
+    connections.loggedIn(connection);
+    connections.handling(connection);
+  }
+
   boolean isAnswered() {
     return isAnswered.get();
   }

@@ -2,6 +2,9 @@ package io.floe.http.listener;
 
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
+import io.floe.http.login.Logins;
+import io.floe.security.settings.ListenerSecurity;
+import io.floe.security.tls.ReloadingTls;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
@@ -15,6 +18,7 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safety: any thread.
 public final class Listener implements MetricSource, AutoCloseable {
   /// The value of the label `listener`.
-  static final String NAME = "http";
+  public static final String NAME = "http";
 
   private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
   private static final long DEADLINE_CHECK_MILLIS = 250;
@@ -46,15 +50,33 @@ public final class Listener implements MetricSource, AutoCloseable {
   /// Starts to accept connections.
   ///
   /// @param socket bound; the listener closes it
+  /// @param certificates null for plaintext
   public static Listener start(
-      ServerSocketChannel socket, Limits limits, AllowedHosts hosts, Endpoints endpoints)
+      ServerSocketChannel socket,
+      Limits limits,
+      AllowedHosts hosts,
+      Logins logins,
+      @Nullable ReloadingTls certificates,
+      Endpoints endpoints)
       throws IOException {
-    Connections connections = new Connections(limits);
+    ListenerSecurity security = logins.settings();
+    ListenerTls tls =
+        certificates == null
+            ? null
+            : new ListenerTls(certificates, security.authentication(), endpoints);
+    Connections connections =
+        new Connections(
+            limits, logins.isRequired() ? security.node().authentication().timeout() : null);
     boolean isLoopback = socket.socket().getInetAddress().isLoopbackAddress();
-    Dispatcher dispatcher = new Dispatcher(endpoints, limits, hosts, isLoopback, connections);
+    Dispatcher dispatcher =
+        new Dispatcher(endpoints, limits, hosts, isLoopback, connections, logins, tls);
     Listener listener = new Listener(newServer(), dispatcher);
     Server server = listener.server;
-    ServerConnector connector = new ServerConnector(server, 1, 1, protocol(limits));
+    HttpConnectionFactory http = protocol(limits);
+    ServerConnector connector =
+        tls == null
+            ? new ServerConnector(server, 1, 1, http)
+            : new ServerConnector(server, 1, 1, tls.before(http), http);
     connector.setIdleTimeout(0); // Connections and RequestBodies keep the deadlines.
     connector.addBean(connections);
     connector.open(socket);

@@ -23,6 +23,9 @@ import org.eclipse.jetty.server.Request;
 final class RequestBodies implements MetricSource {
   private static final String POOL = "http-requests";
 
+  /// Enough for a large token.
+  private static final int LOGIN_BYTES_MAX = 16 << 10;
+
   private final Limits limits;
   private final Semaphore freeBytes;
 
@@ -32,7 +35,9 @@ final class RequestBodies implements MetricSource {
   }
 
   /// Blocks until the body has arrived, and counts its memory until the handler returns.
-  ApiResponse withBody(Request request, Function<byte[], ApiResponse> handler) {
+  ///
+  /// @param isLogin whether the sender is still unknown, and gets only a small body
+  ApiResponse withBody(Request request, boolean isLogin, Function<byte[], ApiResponse> handler) {
     String encoding = request.getHeaders().get(HttpHeader.CONTENT_ENCODING);
     if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
       throw new Problem(
@@ -45,17 +50,17 @@ final class RequestBodies implements MetricSource {
     if (!transfer.isEmpty() && !transfer.equalsIgnoreCase("chunked")) {
       throw new Problem(400, "malformed-request", "Transfer-Encoding must be chunked");
     }
-    requireAllowedSize(request.getLength());
+    requireAllowedSize(request.getLength(), isLogin);
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     try {
-      read(request, body);
+      read(request, body, isLogin);
       return handler.apply(body.toByteArray());
     } finally {
       freeBytes.release(body.size());
     }
   }
 
-  private void read(Request request, ByteArrayOutputStream body) {
+  private void read(Request request, ByteArrayOutputStream body, boolean isLogin) {
     EndPoint socket = request.getConnectionMetaData().getConnection().getEndPoint();
     long deadlineNanos = System.nanoTime() + limits.receiveTimeout().toNanos();
     byte[] buffer = new byte[8192];
@@ -63,7 +68,7 @@ final class RequestBodies implements MetricSource {
     InputStream in = Content.Source.asInputStream(request);
     try {
       for (int count = 0; count >= 0; count = in.read(buffer)) {
-        requireAllowedSize((long) body.size() + count);
+        requireAllowedSize((long) body.size() + count, isLogin);
         if (!freeBytes.tryAcquire(count)) {
           throw Problem.unavailable(
                   "request bodies have filled floe.http.request-memory (%d bytes); try again"
@@ -97,7 +102,14 @@ final class RequestBodies implements MetricSource {
             .formatted(limits.receiveTimeout().toMillis()));
   }
 
-  private void requireAllowedSize(long bytes) {
+  private void requireAllowedSize(long bytes, boolean isLogin) {
+    if (isLogin && bytes > LOGIN_BYTES_MAX) {
+      throw new Problem(
+              413,
+              "body-too-large",
+              "the body of a login is larger than " + LOGIN_BYTES_MAX + " bytes")
+          .with("limit", LOGIN_BYTES_MAX);
+    }
     if (bytes > limits.bodyBytesMax()) {
       throw new Problem(
               413,

@@ -3,6 +3,8 @@ package io.floe.http.rest;
 import io.floe.actors.log.LogService;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
+import io.floe.api.security.AccessDeniedException;
+import io.floe.api.security.Security;
 import io.floe.model.NodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -28,16 +30,18 @@ public final class Api {
   private static final int FORWARDED_BODY_BYTES_MAX = 16 << 20;
 
   private final Supplier<LogService> node;
+  private final Supplier<Security> security;
   private final List<Route> routes;
 
-  private Api(Supplier<LogService> node, List<Route> routes) {
+  private Api(Supplier<LogService> node, Supplier<Security> security, List<Route> routes) {
     this.node = node;
+    this.security = security;
     this.routes = List.copyOf(routes);
   }
 
   /// Creates the API, which answers other nodes from now on.
   public static Api serve(LogService node, List<Route> routes) {
-    Api api = new Api(() -> node, routes);
+    Api api = new Api(() -> node, node::security, routes);
     node.peers()
         .serve(
             PeerService.HTTP,
@@ -48,16 +52,22 @@ public final class Api {
   }
 
   /// The API of a process that has no node at the moment. A request that needs one gets status 503.
+  /// It allows everything, so it is only for a process without security.
   public static Api withoutNode(String reason, List<Route> routes) {
     return new Api(
         () -> {
           throw Problem.unavailable(reason);
         },
+        () -> Security.TRUSTED,
         routes);
   }
 
   LogService node() {
     return node.get();
+  }
+
+  Security security() {
+    return security.get();
   }
 
   /// Answers a client. Errors are responses.
@@ -103,6 +113,8 @@ public final class Api {
       return route(request, isForwarded);
     } catch (Problem problem) {
       return problem.response();
+    } catch (AccessDeniedException denial) {
+      return Problem.forbidden(denial).response();
     } catch (RuntimeException e) {
       LOG.atError()
           .setCause(e)
@@ -133,8 +145,9 @@ public final class Api {
       }
       Map<String, String> variables = route.match(target.path());
       if (variables != null && route.method().equals(request.method())) {
+        Call call = new Call(this, request, route.rule(), variables, target.query(), isForwarded);
+        call.authorize();
         requireKnown(target.query().keySet(), route);
-        Call call = new Call(this, request, variables, target.query(), isForwarded);
         // A misspelt value is reported before anything else that may be wrong.
         call.isDryRun();
         if (request.method().equals("DELETE")) {

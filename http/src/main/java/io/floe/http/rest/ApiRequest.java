@@ -1,14 +1,26 @@
 package io.floe.http.rest;
 
 import io.floe.api.Caller;
+import org.jspecify.annotations.Nullable;
 
 /// A request to the admin API.
 ///
 /// @param target the path and query as they were sent, percent-encoded
 /// @param mediaType the body's type in lower case and without parameters; empty if it has none
+/// @param login null in a request between nodes
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public record ApiRequest(
-    Caller caller, String method, String target, String mediaType, byte[] body) {
+    Caller caller,
+    String method,
+    String target,
+    String mediaType,
+    byte[] body,
+    @Nullable ClientLogin login) {
+  /// A request between nodes.
+  public ApiRequest(Caller caller, String method, String target, String mediaType, byte[] body) {
+    this(caller, method, target, mediaType, body, null);
+  }
+
   /// A request without a body.
   public static ApiRequest of(Caller caller, String method, String target) {
     return new ApiRequest(caller, method, target, "", new byte[0]);

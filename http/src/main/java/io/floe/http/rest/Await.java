@@ -1,6 +1,7 @@
 package io.floe.http.rest;
 
 import io.floe.api.admin.AdminResult;
+import io.floe.api.security.AccessDeniedException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -39,6 +40,9 @@ public final class Await {
       return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      if (cause instanceof AccessDeniedException denial) {
+        throw Problem.forbidden(denial);
+      }
       throw cause instanceof Problem problem
           ? problem
           : failure.apply(Objects.toString(cause.getMessage(), cause.toString()));

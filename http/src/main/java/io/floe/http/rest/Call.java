@@ -4,9 +4,14 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
+import io.floe.api.security.Access;
+import io.floe.api.security.Audit;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.security.AclOperation;
+import io.floe.model.security.QuotaKind;
+import io.floe.model.security.Resource;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Call {
   private final Api api;
   private final ApiRequest request;
+  private final Rule rule;
   private final Map<String, String> variables;
   private final Map<String, String> query;
   private final boolean isForwarded;
@@ -24,11 +30,13 @@ public final class Call {
   Call(
       Api api,
       ApiRequest request,
+      Rule rule,
       Map<String, String> variables,
       Map<String, String> query,
       boolean isForwarded) {
     this.api = api;
     this.request = request;
+    this.rule = rule;
     this.variables = variables;
     this.query = query;
     this.isForwarded = isForwarded;
@@ -40,6 +48,50 @@ public final class Call {
 
   public Caller caller() {
     return request.caller();
+  }
+
+  /// The client's login, for a route that is never forwarded.
+  public ClientLogin login() {
+    return Objects.requireNonNull(request.login());
+  }
+
+  public Access access() {
+    return api.security().access();
+  }
+
+  public Audit audit() {
+    return api.security().audit();
+  }
+
+  /// Checks the rule of the route. A handler that has waited calls it again.
+  public void authorize() {
+    if (access().isOn()) {
+      rule.check(this);
+    }
+  }
+
+  /// Requires a right besides that of the route's rule.
+  public void require(AclOperation operation, Resource resource) {
+    access().require(caller(), operation, resource);
+  }
+
+  /// Whether the caller has a right, for filtering a response.
+  public boolean may(AclOperation operation, Resource resource) {
+    return access().allows(caller(), operation, resource);
+  }
+
+  /// Whether a response may name a topic.
+  public boolean maySee(String topic) {
+    return may(AclOperation.DESCRIBE, Resource.topic(topic));
+  }
+
+  /// Refuses the request while the caller is over a quota.
+  public void requireWithin(QuotaKind quota) {
+    Throttle.requireWithin(api.security().quotas(), caller(), quota);
+  }
+
+  public void charge(QuotaKind quota, long amount) {
+    api.security().quotas().charge(caller(), quota, amount);
   }
 
   /// The node that answers.
@@ -111,6 +163,17 @@ public final class Call {
 
   /// The body, which must be a JSON object with no other fields than these.
   public JsonBody json(String... fields) {
+    requireJson();
+    return JsonBody.of(Json.parse(request.body()), "", fields);
+  }
+
+  /// Like [#json], for a body with a password or token. An error quotes none of its values.
+  public JsonBody secretJson(String... fields) {
+    requireJson();
+    return JsonBody.ofSecrets(Json.parseSecrets(request.body()), fields);
+  }
+
+  private void requireJson() {
     if (!request.mediaType().equals(Json.MEDIA_TYPE)) {
       throw new Problem(
               415,
@@ -121,7 +184,6 @@ public final class Call {
                   + Problem.quote(request.mediaType()))
           .with("field", "Content-Type");
     }
-    return JsonBody.of(Json.parse(request.body()), "", fields);
   }
 
   /// Like [#json], but a request without a body counts as an empty object.

@@ -13,20 +13,28 @@ import java.util.stream.Stream;
 /// Requests and responses of the admin API between two nodes.
 ///
 /// ```
-///   request:   version 1 | principal | method | target | media type | body…
+///   request:   version 1 | caller | method | target | media type | body…
+///   caller:    principal | host | listener | client id
 ///   response:  version 1 | status 2 | header count 1 | (name | value)… | body…
 /// ```
 ///
 /// Big-endian. A string is its length in 4 bytes, and then UTF-8.
 final class ForwardingCodec {
-  private static final byte VERSION = 1;
+  private static final byte VERSION = 2;
 
   private ForwardingCodec() {}
 
   static ByteBuffer encode(ApiRequest request) {
+    Caller caller = request.caller();
     List<String> strings =
         List.of(
-            request.caller().principal(), request.method(), request.target(), request.mediaType());
+            caller.principal(),
+            caller.host(),
+            caller.listener(),
+            caller.clientId(),
+            request.method(),
+            request.target(),
+            request.mediaType());
     return put(allocate(strings, request.body()), strings, request.body());
   }
 
@@ -43,8 +51,8 @@ final class ForwardingCodec {
 
   static ApiRequest decodeRequest(ByteBuffer in) {
     requireVersion(in);
-    return new ApiRequest(
-        new Caller(string(in)), string(in), string(in), string(in), bytes(in, in.remaining()));
+    Caller caller = new Caller(string(in), string(in), string(in), string(in));
+    return new ApiRequest(caller, string(in), string(in), string(in), bytes(in, in.remaining()));
   }
 
   static ApiResponse decodeResponse(ByteBuffer in) {

@@ -9,6 +9,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
 
 /// The JSON codec of the admin API.
 public final class Json {
@@ -48,6 +51,15 @@ public final class Json {
   ///
   /// Errors: a [Problem] that says where the text is malformed.
   public static JsonNode parse(byte[] json) {
+    return parse(json, true);
+  }
+
+  /// Like [#parse], but an error quotes none of the text.
+  static JsonNode parseSecrets(byte[] json) {
+    return parse(json, false);
+  }
+
+  private static JsonNode parse(byte[] json, boolean mayQuote) {
     try {
       return Codec.MAPPER.readTree(json);
     } catch (JsonProcessingException e) {
@@ -58,9 +70,32 @@ public final class Json {
       String what =
           e.getOriginalMessage()
               .split(" \\(start marker|, from `| found after value|: enable `", 2)[0];
-      throw new Problem(400, "malformed-json", "the body is not valid JSON" + where + ": " + what);
+      throw malformed(mayQuote ? where + ": " + what : where);
     } catch (IOException e) {
-      throw new Problem(400, "malformed-json", "the body is not valid JSON: " + e.getMessage());
+      throw malformed(mayQuote ? ": " + e.getMessage() : "");
     }
+  }
+
+  private static Problem malformed(String cause) {
+    return new Problem(400, "malformed-json", "the body is not valid JSON" + cause);
+  }
+
+  /// A constant as the API spells it, such as `describe_configs`.
+  public static String word(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
+  }
+
+  /// The reverse of [#word], for the value of a field or parameter. Case does not matter.
+  ///
+  /// Errors: a [Problem] that lists the words.
+  public static <E extends Enum<E>> E ofWord(String field, String word, Class<E> type) {
+    for (E value : type.getEnumConstants()) {
+      if (value.name().equalsIgnoreCase(word)) {
+        return value;
+      }
+    }
+    List<String> words = Arrays.stream(type.getEnumConstants()).map(Json::word).toList();
+    throw Problem.invalid(
+        field, "must be one of " + String.join(", ", words) + ", not " + Problem.quote(word));
   }
 }

@@ -11,14 +11,21 @@ import java.util.stream.IntStream;
 public final class JsonBody {
   private final JsonNode value;
   private final String place;
+  private final boolean isSecret;
 
-  private JsonBody(JsonNode value, String place) {
+  private JsonBody(JsonNode value, String place, boolean isSecret) {
+    this.isSecret = isSecret;
     this.value = value;
     this.place = place;
   }
 
   static JsonBody of(JsonNode value, String place, String... fields) {
-    return new JsonBody(value, place).object(fields);
+    return new JsonBody(value, place, false).object(fields);
+  }
+
+  /// A body whose values no error quotes.
+  static JsonBody ofSecrets(JsonNode value, String... fields) {
+    return new JsonBody(value, "", true).object(fields);
   }
 
   /// Checks that this is an object with no other fields than these.
@@ -36,7 +43,7 @@ public final class JsonBody {
 
   /// A field of this object, which may be absent.
   public JsonBody get(String name) {
-    return new JsonBody(value.path(name), place.isEmpty() ? name : place + "." + name);
+    return new JsonBody(value.path(name), place.isEmpty() ? name : place + "." + name, isSecret);
   }
 
   /// Whether it is neither absent nor null.
@@ -82,6 +89,19 @@ public final class JsonBody {
     return (int) number(min, max);
   }
 
+  /// A number above zero, which may have a fraction.
+  public double positiveNumber() {
+    require(
+        value.isNumber() && value.doubleValue() > 0 && Double.isFinite(value.doubleValue()),
+        "a number above 0");
+    return value.doubleValue();
+  }
+
+  /// The constant that a string names.
+  public <E extends Enum<E>> E word(Class<E> type) {
+    return Json.ofWord(place, string(), type);
+  }
+
   /// The elements of an array.
   public List<JsonBody> elements(int countMax) {
     require(value.isArray(), "an array");
@@ -90,7 +110,7 @@ public final class JsonBody {
           .with("limit", countMax);
     }
     return IntStream.range(0, value.size())
-        .mapToObj(i -> new JsonBody(value.get(i), place + "[" + i + "]"))
+        .mapToObj(i -> new JsonBody(value.get(i), place + "[" + i + "]", isSecret))
         .toList();
   }
 
@@ -112,6 +132,9 @@ public final class JsonBody {
   private void require(boolean isRight, String expected) {
     if (value.isMissingNode()) {
       throw invalid("is required, and must be " + expected);
+    }
+    if (!isRight && isSecret) {
+      throw invalid("must be " + expected);
     }
     if (!isRight) {
       String found =

@@ -20,6 +20,7 @@ public record PeerOperation<Q, R>(
     return Route.of(
         "POST",
         Route.PEER_PREFIX + name,
+        Rule.BETWEEN_NODES,
         call -> ApiResponse.ok(handler.apply(call, Json.read(call.request().body(), requestType))));
   }
 

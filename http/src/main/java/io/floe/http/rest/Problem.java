@@ -1,7 +1,9 @@
 package io.floe.http.rest;
 
 import io.floe.api.admin.AdminResult;
+import io.floe.api.security.AccessDeniedException;
 import java.io.Serial;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -19,6 +21,7 @@ public final class Problem extends RuntimeException {
   private final int status;
   private final String code;
   private final transient Map<String, Object> members = new LinkedHashMap<>();
+  private final transient Map<String, String> headers = new HashMap<>();
 
   /// @param code names the kind of error for programs, such as `unknown-topic`
   /// @param detail what is wrong with this request, for a person
@@ -42,6 +45,11 @@ public final class Problem extends RuntimeException {
   /// @param kind such as `topic`
   public static Problem unknown(String kind, Object name) {
     return new Problem(404, "unknown-" + kind, "there is no " + kind + " " + quote(name));
+  }
+
+  /// The caller lacks a right.
+  public static Problem forbidden(AccessDeniedException denial) {
+    return new Problem(403, "forbidden", String.valueOf(denial.getMessage()));
   }
 
   /// The request changed nothing, and may succeed later.
@@ -85,7 +93,8 @@ public final class Problem extends RuntimeException {
     return "'" + shorten(text.toString()) + "'";
   }
 
-  private static String shorten(String text) {
+  /// A client's text, of bounded length.
+  public static String shorten(String text) {
     return text.codePointCount(0, text.length()) <= QUOTED_CHARS_MAX
         ? text
         : text.substring(0, text.offsetByCodePoints(0, QUOTED_CHARS_MAX)) + "…";
@@ -95,6 +104,13 @@ public final class Problem extends RuntimeException {
   @SuppressWarnings("CanIgnoreReturnValueSuggester")
   public Problem with(String name, Object value) {
     members.put(name, value);
+    return this;
+  }
+
+  /// Sets a header of the response.
+  @SuppressWarnings("CanIgnoreReturnValueSuggester")
+  public Problem withHeader(String name, String value) {
+    headers.put(name, value);
     return this;
   }
 
@@ -114,6 +130,8 @@ public final class Problem extends RuntimeException {
     body.put("status", status);
     body.put("detail", String.valueOf(getMessage()));
     body.putAll(members);
-    return ApiResponse.of(status, MEDIA_TYPE, Json.write(body));
+    Map<String, String> all = new HashMap<>(headers);
+    all.put("Content-Type", MEDIA_TYPE);
+    return new ApiResponse(status, all, Json.write(body));
   }
 }

@@ -11,9 +11,18 @@ import org.jspecify.annotations.Nullable;
 /// @param template the path as in the OpenAPI document, such as `/v1/topics/{topic}`
 /// @param query the names of its query parameters. Any other is refused, so that a misspelled
 ///   `dryRun` deletes nothing
-public record Route(String method, String template, Set<String> query, Handler handler) {
+public record Route(String method, String template, Rule rule, Set<String> query, Handler handler) {
   /// The start of the paths that only other nodes may request.
   public static final String PEER_PREFIX = "/peer/";
+
+  /// A POST to this path logs in, so it is the only request that needs no login.
+  public static final String SESSION_PATH = "/v1/session";
+
+  public Route {
+    if (template.startsWith(PEER_PREFIX) != rule.equals(Rule.BETWEEN_NODES)) {
+      throw new IllegalArgumentException(method + " " + template + " has the wrong kind of rule");
+    }
+  }
 
   /// Answers a request on a virtual thread, or throws a [Problem].
   @FunctionalInterface
@@ -21,8 +30,9 @@ public record Route(String method, String template, Set<String> query, Handler h
     ApiResponse handle(Call call);
   }
 
-  public static Route of(String method, String template, Handler handler, String... query) {
-    return new Route(method, template, Set.of(query), handler);
+  public static Route of(
+      String method, String template, Rule rule, Handler handler, String... query) {
+    return new Route(method, template, rule, Set.of(query), handler);
   }
 
   public boolean isBetweenNodes() {

@@ -1,5 +1,10 @@
 package io.floe.http.v1;
 
+import static io.floe.model.security.AclOperation.ALTER;
+import static io.floe.model.security.AclOperation.ALTER_CONFIGS;
+import static io.floe.model.security.AclOperation.DESCRIBE;
+import static io.floe.model.security.AclOperation.DESCRIBE_CONFIGS;
+
 import io.floe.http.diagnostics.Diagnostics;
 import io.floe.http.diagnostics.Level;
 import io.floe.http.diagnostics.LogLevel;
@@ -11,6 +16,9 @@ import io.floe.http.rest.JsonBody;
 import io.floe.http.rest.Page;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
+import io.floe.model.security.AclOperation;
+import io.floe.model.security.Resource;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -20,7 +28,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The routes about a node's process. For the process that is asked they need no node, so they
-/// answer while it starts or rejoins.
+/// answer while it starts or rejoins, unless it is secured.
+///
+/// Logs and threads show the names and addresses of all clients, so they need an administrator.
 public final class DiagnosticsRoutes {
   private static final String SELF = "self";
 
@@ -36,20 +46,24 @@ public final class DiagnosticsRoutes {
   public static List<Route> of(Diagnostics process, Supplier<ApiResponse> metrics) {
     DiagnosticsRoutes routes = new DiagnosticsRoutes(process);
     return List.of(
-        routes.route("GET", "log-levels", routes::logLevels, "after", "limit"),
-        routes.route("PUT", "log-levels/{logger}", routes::setLogLevel),
-        routes.route("DELETE", "log-levels/{logger}", routes::resetLogLevel),
-        routes.route("GET", "logs", routes::logLines, "after", "limit"),
-        routes.route("GET", "config", routes::settings, "after", "limit", "search"),
-        routes.route("GET", "process", _ -> ApiResponse.ok(process.process())),
-        routes.route("GET", "threads", _ -> routes.threads()),
-        routes.route("GET", "metrics", _ -> metrics.get()));
+        routes.route("GET", "log-levels", DESCRIBE_CONFIGS, routes::logLevels, "after", "limit"),
+        routes.route("PUT", "log-levels/{logger}", ALTER_CONFIGS, routes::setLogLevel),
+        routes.route("DELETE", "log-levels/{logger}", ALTER_CONFIGS, routes::resetLogLevel),
+        routes.route("GET", "logs", ALTER, routes::logLines, "after", "limit"),
+        routes.route(
+            "GET", "config", DESCRIBE_CONFIGS, routes::settings, "after", "limit", "search"),
+        routes.route("GET", "process", DESCRIBE, _ -> ApiResponse.ok(process.process())),
+        routes.route("GET", "threads", ALTER, _ -> routes.threads()),
+        routes.route("GET", "metrics", DESCRIBE, _ -> metrics.get()));
   }
 
-  private Route route(String method, String path, Route.Handler handler, String... query) {
+  /// @param right on the cluster
+  private Route route(
+      String method, String path, AclOperation right, Route.Handler handler, String... query) {
     return Route.of(
         method,
         "/v1/nodes/{node}/" + path,
+        Rule.cluster(right),
         call -> isSelf(call) ? handler.handle(call) : call.on(call.registeredNode(), handler),
         query);
   }
@@ -71,7 +85,8 @@ public final class DiagnosticsRoutes {
         seconds.isPresent()
             ? Duration.ofSeconds(seconds.number(1, LogLevel.DURATION_MAX.toSeconds()))
             : null;
-    return found(call, process.setLogLevel(call.caller(), call.path("logger"), level, duration));
+    LogLevel changed = process.setLogLevel(call.caller(), call.path("logger"), level, duration);
+    return audited(call, "set-log-level", level.apiName(), changed);
   }
 
   private static Level level(JsonBody field) {
@@ -86,10 +101,14 @@ public final class DiagnosticsRoutes {
   }
 
   private ApiResponse resetLogLevel(Call call) {
-    return found(call, process.resetLogLevel(call.caller(), call.path("logger")));
+    LogLevel changed = process.resetLogLevel(call.caller(), call.path("logger"));
+    return audited(call, "reset-log-level", "default", changed);
   }
 
-  private static ApiResponse found(Call call, @Nullable LogLevel level) {
+  private static ApiResponse audited(
+      Call call, String operation, String wanted, @Nullable LogLevel level) {
+    String detail = Problem.shorten(call.path("logger")) + "=" + wanted;
+    call.audit().change(call.caller(), operation, Resource.CLUSTER, level != null, detail);
     if (level == null) {
       throw new Problem(
           404,

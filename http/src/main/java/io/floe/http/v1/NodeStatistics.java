@@ -61,6 +61,13 @@ record NodeStatistics(
         List.of());
   }
 
+  /// Only what concerns the requested topics.
+  NodeStatistics withoutTotals() {
+    return new NodeStatistics(
+        id, available, version, startTime, timestamp, null, null, null, null, null, null, null,
+        null, null, topics);
+  }
+
   static NodeStatistics measure(
       LogService node, List<String> topics, long startTime, long timestamp) {
     MetadataState before = node.log().metadata();

@@ -2,9 +2,12 @@ package io.floe.http.v1;
 
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
 import io.floe.http.v1.admin.AdminRoutes;
 import io.floe.http.v1.groups.GroupRoutes;
 import io.floe.http.v1.records.RecordRoutes;
+import io.floe.http.v1.security.SecurityRoutes;
+import io.floe.security.settings.SecuritySettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -20,13 +23,16 @@ public final class Routes {
   ///
   /// @param diagnostics from [DiagnosticsRoutes], which belong to the process
   /// @param defaultReplicationFactor of a new topic that names none
-  public static List<Route> all(List<Route> diagnostics, int defaultReplicationFactor) {
+  /// @param authorization what ACLs do on this node
+  public static List<Route> all(
+      List<Route> diagnostics, int defaultReplicationFactor, SecuritySettings.Mode authorization) {
     List<Route> routes = new ArrayList<>(diagnostics);
-    routes.add(Route.of("GET", "/v1/openapi.yaml", _ -> openApi()));
+    routes.add(Route.of("GET", "/v1/openapi.yaml", Rule.ANY_CALLER, _ -> openApi()));
     routes.addAll(AdminRoutes.all(defaultReplicationFactor));
     routes.addAll(StatisticsRoutes.all());
     routes.addAll(RecordRoutes.all());
     routes.addAll(GroupRoutes.all());
+    routes.addAll(SecurityRoutes.all(authorization));
     return routes;
   }
 

@@ -1,12 +1,16 @@
 package io.floe.http.v1;
 
+import static io.floe.model.security.AclOperation.DESCRIBE;
+
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.PeerOperation;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.security.Resource;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -35,15 +39,22 @@ final class StatisticsRoutes {
   static List<Route> all() {
     StatisticsRoutes routes = new StatisticsRoutes();
     return List.of(
-        Route.of("GET", "/v1/statistics", routes::get, "topics", "node"), routes.ofNode.route());
+        Route.of("GET", "/v1/statistics", Rule.ANY_CALLER, routes::get, "topics", "node"),
+        routes.ofNode.route());
   }
 
   private ApiResponse get(Call call) {
-    Query query = new Query(topics(call));
+    Query query = new Query(topics(call).stream().filter(call::maySee).toList());
     List<NodeId> nodes = nodes(call);
     List<CompletableFuture<NodeStatistics>> answers =
         nodes.stream().map(node -> ask(call, node, query)).toList();
-    return ApiResponse.ok(new Statistics(answers.stream().map(CompletableFuture::join).toList()));
+    boolean maySeeTotals = call.may(DESCRIBE, Resource.CLUSTER);
+    return ApiResponse.ok(
+        new Statistics(
+            answers.stream()
+                .map(CompletableFuture::join)
+                .map(node -> maySeeTotals ? node : node.withoutTotals())
+                .toList()));
   }
 
   private static List<String> topics(Call call) {

@@ -12,7 +12,14 @@ tags:
   - name: Topics
   - name: Records
   - name: Groups
+  - name: Security
   - name: Diagnostics
+# The last entry is a node without security, or a client certificate.
+security:
+  - password: []
+  - token: []
+  - session: []
+  - {}
 paths:
   # Cluster
 
@@ -1023,6 +1030,266 @@ paths:
               schema: {$ref: "#/components/schemas/Statistics"}
         default: {$ref: "#/components/responses/Problem"}
 
+  # Security
+
+  /v1/session:
+    get:
+      tags: [Security]
+      operationId: getSession
+      summary: Say who the caller is, and what it may do
+      responses:
+        "200":
+          description: The caller.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Session"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [Security]
+      operationId: logIn
+      summary: Open a session
+      description: >-
+        For browsers. The session is known only to the answering node.
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Login"}
+      responses:
+        "200":
+          description: The session is open.
+          headers:
+            Set-Cookie: {schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Session"}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      tags: [Security]
+      operationId: logOut
+      summary: End the session of this request
+      responses:
+        "204":
+          description: The session has ended.
+          headers:
+            Set-Cookie: {schema: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/users:
+    get:
+      tags: [Security]
+      operationId: listUsers
+      summary: List the users who have a password
+      parameters:
+        - {name: search, in: query, description: Only names with this text., schema: {type: string}}
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: The users, by name.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/UserPage"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [Security]
+      operationId: createUser
+      summary: Create a user
+      parameters:
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/NewUser"}
+      responses:
+        "200":
+          description: A dry run.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        "201":
+          description: The user is created.
+          headers:
+            Location: {schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/users/{user}:
+    get:
+      tags: [Security]
+      operationId: getUser
+      summary: Describe a user
+      parameters:
+        - $ref: "#/components/parameters/user"
+      responses:
+        "200":
+          description: The user.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/User"}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      tags: [Security]
+      operationId: deleteUser
+      summary: Delete a user
+      description: >-
+        Ends the user's sessions and connections. ACLs and quotas remain.
+      parameters:
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/users/{user}/password:
+    put:
+      tags: [Security]
+      operationId: setPassword
+      summary: Change a user's password
+      description: >-
+        Ends the user's sessions.
+      parameters:
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/NewPassword"}
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/acls:
+    get:
+      tags: [Security]
+      operationId: listAcls
+      summary: List ACLs
+      parameters:
+        - $ref: "#/components/parameters/aclPrincipal"
+        - $ref: "#/components/parameters/aclResourceType"
+        - $ref: "#/components/parameters/aclResourceName"
+        - $ref: "#/components/parameters/aclPatternType"
+        - $ref: "#/components/parameters/aclOperation"
+        - $ref: "#/components/parameters/aclPermission"
+        - $ref: "#/components/parameters/aclHost"
+        - {name: search, in: query, description: Only principals or names with this text., schema: {type: string}}
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: The matching ACLs, by principal.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AclPage"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [Security]
+      operationId: createAcls
+      summary: Add ACLs, all or none
+      description: >-
+        An ACL that exists is no error.
+      parameters:
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/NewAcls"}
+      responses:
+        "200":
+          description: The ACLs are in place, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AclChange"}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      tags: [Security]
+      operationId: deleteAcls
+      summary: Delete the matching ACLs
+      description: >-
+        `principal` or `resourceType` is required. An absent parameter matches anything.
+      parameters:
+        - $ref: "#/components/parameters/aclPrincipal"
+        - $ref: "#/components/parameters/aclResourceType"
+        - $ref: "#/components/parameters/aclResourceName"
+        - $ref: "#/components/parameters/aclPatternType"
+        - $ref: "#/components/parameters/aclOperation"
+        - $ref: "#/components/parameters/aclPermission"
+        - $ref: "#/components/parameters/aclHost"
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: The ACLs that are deleted, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AclChange"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/quotas:
+    get:
+      tags: [Security]
+      operationId: listQuotas
+      summary: List quotas
+      parameters:
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: The quotas.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/QuotaPage"}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      tags: [Security]
+      operationId: alterQuota
+      summary: Set or remove limits of one quota
+      parameters:
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/QuotaChange"}
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      tags: [Security]
+      operationId: deleteQuota
+      summary: Remove all limits of one quota
+      description: >-
+        The parameters name exactly one quota. An empty value names the default.
+      parameters:
+        - {name: user, in: query, description: The user., schema: {type: string}}
+        - {name: clientId, in: query, description: The client id., schema: {type: string}}
+        - {name: ip, in: query, description: The IP address., schema: {type: string}}
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
   # Diagnostics
 
   /v1/nodes/{node}/log-levels:
@@ -1188,7 +1455,28 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
 
 components:
+  securitySchemes:
+    password: {type: http, scheme: basic, description: Only over TLS.}
+    token: {type: http, scheme: bearer, bearerFormat: JWT}
+    session:
+      type: apiKey
+      in: cookie
+      name: __Host-floe-1-9640
+      description: Set by `POST /v1/session`. The name ends with the node's id and the port.
+
   parameters:
+    user: {name: user, in: path, required: true, schema: {type: string}}
+    aclPrincipal: {name: principal, in: query, schema: {type: string, example: "User:alice"}}
+    aclResourceType: {name: resourceType, in: query, schema: {$ref: "#/components/schemas/AclResourceType"}}
+    aclResourceName: {name: resourceName, in: query, schema: {type: string}}
+    aclPatternType:
+      name: patternType
+      in: query
+      description: "`match` selects the ACLs that apply to `resourceName`, with wildcards and prefixes."
+      schema: {type: string, enum: [literal, prefixed, match]}
+    aclOperation: {name: operation, in: query, schema: {$ref: "#/components/schemas/AclOperation"}}
+    aclPermission: {name: permission, in: query, schema: {type: string, enum: [allow, deny]}}
+    aclHost: {name: host, in: query, schema: {type: string}}
     topic: {name: topic, in: path, required: true, schema: {type: string}}
     partition: {name: partition, in: path, required: true, schema: {type: integer, minimum: 0}}
     node: {name: node, in: path, required: true, schema: {type: integer, minimum: 0}}
@@ -1294,6 +1582,11 @@ components:
         limit: {type: integer, format: int64, description: The limit that the request exceeds.}
         logStartOffset: {type: integer, format: int64, description: For an offset outside the log.}
         highWatermark: {type: integer, format: int64, description: For an offset outside the log.}
+        loginMethods:
+          type: array
+          description: With status 401, how a client can log in.
+          items: {type: string, enum: [password, token, certificate]}
+        retryAfterMillis: {type: integer, format: int64, description: "With status 429, how long to wait."}
         records:
           type: array
           description: What became of each record that was to be produced.
@@ -1320,11 +1613,11 @@ components:
         node: {type: integer, description: The node that answers.}
         version: {type: string, description: The release that this node runs.}
         featureLevel: {type: integer}
-        metadataLeader: {type: integer, nullable: true, description: Null while there is none.}
+        metadataLeader: {type: integer, nullable: true, description: "Null while there is none, or without `describe` on the cluster."}
         metadataTerm: {type: integer, format: int64, nullable: true}
         nodes: {type: integer}
         liveNodes: {type: integer}
-        topics: {type: integer, description: Including internal ones.}
+        topics: {type: integer, description: "Those that the caller may see, including internal ones."}
         partitions: {type: integer}
         segments: {type: integer}
 
@@ -1604,7 +1897,8 @@ components:
 
     Topic:
       type: object
-      required: [name, id, internal, partitions, replicationFactor, replicas, configs]
+      required:
+        [name, id, internal, partitions, replicationFactor, replicas, configs, authorizedOperations]
       properties:
         name: {type: string}
         id: {type: string, nullable: true, description: Null in a dry run.}
@@ -1617,7 +1911,8 @@ components:
         configs:
           type: object
           additionalProperties: {type: string}
-          description: The settings that are set.
+          description: The settings that are set; empty without the right `describe_configs`.
+        authorizedOperations: {$ref: "#/components/schemas/AuthorizedOperations"}
 
     TopicPage:
       type: object
@@ -2103,7 +2398,9 @@ components:
         lagSeconds: {$ref: "#/components/schemas/LagSeconds"}
     Group:
       type: object
-      required: [id, type, state, coordinator, assignor, lagRecords, lagSeconds, members, topics]
+      required:
+        [id, type, state, coordinator, assignor, lagRecords, lagSeconds, members, topics,
+         authorizedOperations]
       properties:
         id: {type: string}
         type: {$ref: "#/components/schemas/GroupType"}
@@ -2140,6 +2437,7 @@ components:
               partitionCount: {type: integer}
               lagRecords: {$ref: "#/components/schemas/LagRecords"}
               lagSeconds: {$ref: "#/components/schemas/LagSeconds"}
+        authorizedOperations: {$ref: "#/components/schemas/AuthorizedOperations"}
     GroupOffsetPage:
       type: object
       required: [items, next, total]
@@ -2355,3 +2653,161 @@ components:
           type: object
           description: Facts for a person to read, such as the kernel, memory, limits and file system.
           additionalProperties: {type: string}
+
+    # Security
+
+    Session:
+      type: object
+      required: [principal, loginMethod, canLogOut, authorization, clusterOperations, canCreateTopics]
+      properties:
+        principal: {type: string, example: "User:alice"}
+        loginMethod: {type: string, enum: [password, token, certificate, none]}
+        canLogOut: {type: boolean, description: The request belongs to a session.}
+        authorization:
+          type: string
+          enum: ["off", log, enforce]
+          description: What ACLs do on the answering node.
+        clusterOperations: {$ref: "#/components/schemas/AuthorizedOperations"}
+        canCreateTopics: {type: boolean, description: There is a name under which the caller may.}
+
+    AuthorizedOperations:
+      description: What the caller may do with the resource.
+      type: array
+      items: {$ref: "#/components/schemas/AclOperation"}
+
+    Login:
+      description: Either a user and a password, or a token.
+      type: object
+      properties:
+        user: {type: string}
+        password: {type: string, format: password}
+        token: {type: string, format: password}
+
+    User:
+      type: object
+      required: [name, credentials]
+      properties:
+        name: {type: string}
+        credentials:
+          type: array
+          items:
+            type: object
+            required: [mechanism, iterations]
+            properties:
+              mechanism: {type: string, example: SCRAM-SHA-512}
+              iterations: {type: integer}
+
+    UserPage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/User"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+
+    NewUser:
+      type: object
+      required: [name, password]
+      properties:
+        name: {type: string}
+        password: {type: string, format: password, minLength: 1, maxLength: 1024}
+
+    NewPassword:
+      type: object
+      required: [password]
+      properties:
+        password: {type: string, format: password, minLength: 1, maxLength: 1024}
+
+    AclOperation:
+      type: string
+      enum:
+        [all, read, write, create, delete, alter, describe, cluster_action, describe_configs,
+         alter_configs, idempotent_write, create_tokens, describe_tokens, two_phase_commit]
+
+    AclResourceType:
+      type: string
+      enum: [topic, group, cluster, transactional_id, delegation_token, user]
+
+    Acl:
+      type: object
+      required: [principal, resourceType, resourceName, patternType, operation, permission, host]
+      properties:
+        principal: {type: string, description: "`User:*` is every user.", example: "User:alice"}
+        resourceType: {$ref: "#/components/schemas/AclResourceType"}
+        resourceName: {type: string, description: "The literal `*` matches every name."}
+        patternType: {type: string, enum: [literal, prefixed]}
+        operation: {$ref: "#/components/schemas/AclOperation"}
+        permission: {type: string, enum: [allow, deny]}
+        host: {type: string, description: "The client's IP address, or `*`."}
+
+    AclPage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Acl"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+
+    NewAcl:
+      type: object
+      required: [principal, resourceType, resourceName, operation]
+      properties:
+        principal: {type: string, example: "User:alice"}
+        resourceType: {$ref: "#/components/schemas/AclResourceType"}
+        resourceName: {type: string, description: "The name of the cluster is `kafka-cluster`."}
+        patternType: {type: string, enum: [literal, prefixed], default: literal}
+        operation: {$ref: "#/components/schemas/AclOperation"}
+        permission: {type: string, enum: [allow, deny], default: allow}
+        host: {type: string, default: "*"}
+
+    NewAcls:
+      type: object
+      required: [acls]
+      properties:
+        acls: {type: array, minItems: 1, maxItems: 200, items: {$ref: "#/components/schemas/NewAcl"}}
+
+    AclChange:
+      type: object
+      required: [dryRun, message, acls]
+      properties:
+        dryRun: {type: boolean}
+        message: {type: string}
+        acls: {type: array, items: {$ref: "#/components/schemas/Acl"}}
+
+    Quota:
+      description: >-
+        The limits of a user, a client id, both together, or an IP address. An empty name is the
+        default, which applies to each that has no quota of its own.
+      type: object
+      required: [user, clientId, ip, limits]
+      properties:
+        user: {type: string, nullable: true}
+        clientId: {type: string, nullable: true}
+        ip: {type: string, nullable: true}
+        limits: {$ref: "#/components/schemas/QuotaLimits"}
+
+    QuotaLimits:
+      description: Rates per second and per node, by Kafka's names. In a change, null removes one.
+      type: object
+      properties:
+        producer_byte_rate: {type: number, nullable: true}
+        consumer_byte_rate: {type: number, nullable: true}
+        controller_mutation_rate: {type: number, nullable: true, description: Partitions created or deleted.}
+        connection_creation_rate: {type: number, nullable: true, description: Only for an IP address.}
+
+    QuotaPage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Quota"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+
+    QuotaChange:
+      type: object
+      required: [limits]
+      properties:
+        user: {type: string}
+        clientId: {type: string}
+        ip: {type: string}
+        limits: {$ref: "#/components/schemas/QuotaLimits"}

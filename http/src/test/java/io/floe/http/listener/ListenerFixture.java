@@ -1,11 +1,15 @@
 package io.floe.http.listener;
 
 import com.typesafe.config.ConfigFactory;
+import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.http.HttpSettings;
+import io.floe.http.login.Logins;
 import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
+import io.floe.http.rest.Problem;
 import io.floe.model.metrics.DurationHistogram;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,7 +45,14 @@ final class ListenerFixture implements Endpoints, AutoCloseable {
     ServerSocketChannel socket =
         ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     port = socket.socket().getLocalPort();
-    listener = Listener.start(socket, http.limits(), http.allowedHosts(), this);
+    listener =
+        Listener.start(
+            socket,
+            http.limits(),
+            http.allowedHosts(),
+            new Logins(http.security(), http.sessions()),
+            null,
+            this);
   }
 
   RawConnection connect() throws IOException {
@@ -70,12 +81,22 @@ final class ListenerFixture implements Endpoints, AutoCloseable {
   }
 
   @Override
+  public LogService node() {
+    return null;
+  }
+
+  @Override
+  public Problem absence() {
+    return Problem.unavailable("there is no node");
+  }
+
+  @Override
   public ApiResponse readiness() {
     return text("ready");
   }
 
   @Override
-  public ApiResponse metrics(String accept) {
+  public ApiResponse metrics(Caller caller, String accept) {
     return text("metric 1\n".repeat(1000));
   }
 

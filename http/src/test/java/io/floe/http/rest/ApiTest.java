@@ -31,29 +31,34 @@ class ApiTest {
           Route.of(
               "GET",
               "/v1/names",
+              Rule.ANY_CALLER,
               call -> ApiResponse.ok(Page.byName(call, names, name -> name)),
               "after",
               "limit"),
           Route.of(
               "GET",
               "/v1/numbers",
+              Rule.ANY_CALLER,
               call -> ApiResponse.ok(Page.byNumber(call, List.of(10L, 9L, 0L), number -> number)),
               "after",
               "limit"),
-          Route.of("GET", "/v1/at/{node}", this::at),
-          Route.of("DELETE", "/v1/at/{node}", this::at, "dryRun"),
+          Route.of("GET", "/v1/at/{node}", Rule.ANY_CALLER, this::at),
+          Route.of("DELETE", "/v1/at/{node}", Rule.ANY_CALLER, this::at, "dryRun"),
           Route.of(
               "PUT",
               "/v1/elsewhere",
+              Rule.ANY_CALLER,
               call -> call.on(new NodeId(3 - call.self().value()), this::change)),
           Route.of(
               "GET",
               "/v1/large",
+              Rule.ANY_CALLER,
               call ->
                   call.on(
                       new NodeId(2), _ -> ApiResponse.of(200, "a/b", new byte[(16 << 20) + 1]))),
-          Route.of("PUT", "/v1/bug", _ -> ApiResponse.ok(List.of("secret").get(1))),
-          Route.of("POST", Route.PEER_PREFIX + "change", this::change));
+          Route.of(
+              "PUT", "/v1/bug", Rule.ANY_CALLER, _ -> ApiResponse.ok(List.of("secret").get(1))),
+          Route.of("POST", Route.PEER_PREFIX + "change", Rule.BETWEEN_NODES, this::change));
   private final FakeNode first = new FakeNode(1, nodes, MetadataState.EMPTY, null, routes);
   private final FakeNode second = new FakeNode(2, nodes, MetadataState.EMPTY, null, routes);
 

@@ -12,13 +12,22 @@ import org.junit.jupiter.api.Test;
 
 class ForwardingCodecTest {
   private static final String REQUEST =
-      "01" + "00000002c3a9" + "00000003505554" + "000000022f76" + "00000003612f62" + "7b7d";
+      "02"
+          + "00000002c3a9"
+          + "0000000168"
+          + "000000016c"
+          + "0000000163"
+          + "00000003505554"
+          + "000000022f76"
+          + "00000003612f62"
+          + "7b7d";
   private static final String RESPONSE =
-      "01" + "01f8" + "02" + "0000000141" + "0000000131" + "0000000142" + "00000000" + "ff00";
+      "02" + "01f8" + "02" + "0000000141" + "0000000131" + "0000000142" + "00000000" + "ff00";
 
   @Test
   void keepsTheBytesOfARequest() {
-    ApiRequest request = new ApiRequest(new Caller("é"), "PUT", "/v", "a/b", new byte[] {'{', '}'});
+    ApiRequest request =
+        new ApiRequest(new Caller("é", "h", "l", "c"), "PUT", "/v", "a/b", new byte[] {'{', '}'});
     assertThat(ForwardingCodec.encode(request)).isEqualTo(bytes(REQUEST));
     assertThat(ForwardingCodec.decodeRequest(bytes(REQUEST)))
         .usingRecursiveComparison()
@@ -36,12 +45,12 @@ class ForwardingCodecTest {
 
   @Test
   void refusesAnUnknownVersionAndALengthBeyondTheMessage() {
-    assertThatThrownBy(() -> ForwardingCodec.decodeRequest(bytes("02" + REQUEST.substring(2))))
-        .hasMessageContaining("unknown version 2");
-    assertThatThrownBy(() -> ForwardingCodec.decodeResponse(bytes("02" + RESPONSE.substring(2))))
-        .hasMessageContaining("unknown version 2");
+    assertThatThrownBy(() -> ForwardingCodec.decodeRequest(bytes("03" + REQUEST.substring(2))))
+        .hasMessageContaining("unknown version 3");
+    assertThatThrownBy(() -> ForwardingCodec.decodeResponse(bytes("03" + RESPONSE.substring(2))))
+        .hasMessageContaining("unknown version 3");
     for (String length : List.of("7fffffff", "ffffffff")) {
-      assertThatThrownBy(() -> ForwardingCodec.decodeRequest(bytes("01" + length)))
+      assertThatThrownBy(() -> ForwardingCodec.decodeRequest(bytes("02" + length)))
           .isInstanceOf(IndexOutOfBoundsException.class);
     }
   }

@@ -10,6 +10,7 @@ import io.floe.api.log.Log;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
+import io.floe.api.security.Security;
 import io.floe.http.rest.Api;
 import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
@@ -59,7 +60,16 @@ public final class FakeNode implements PeerRpc {
     api =
         Api.serve(
             stub(
-                LogService.class, Map.of("log", _ -> log, "peers", _ -> this, "admin", _ -> admin)),
+                LogService.class,
+                Map.of(
+                    "log",
+                    _ -> log,
+                    "peers",
+                    _ -> this,
+                    "admin",
+                    _ -> admin,
+                    "security",
+                    _ -> Security.TRUSTED)),
             routes);
     peers.put(self, this);
   }

@@ -43,6 +43,8 @@ class BadRequestsTest {
   private static final Map<String, String> BODIES =
       Map.of(
           "POST /v1/groups/{group}/offsets/reset", "{\"to\": \"earliest\"}",
+          "POST /v1/session", "{\"user\": \"u\", \"password\": \"p\"}",
+          "PATCH /v1/quotas", "{\"user\": \"u\", \"limits\": {}}",
           "PATCH /v1/topics/{topic}/config", "{\"replicationFactor\": 3}");
 
   private final Client client = TestCluster.shared().client(1);

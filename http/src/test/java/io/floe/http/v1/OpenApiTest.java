@@ -7,6 +7,7 @@ import io.floe.http.testing.Contract;
 import io.floe.http.testing.Contract.Operation;
 import io.floe.http.testing.FakeDiagnostics;
 import io.floe.http.testing.TestCluster;
+import io.floe.security.settings.SecuritySettings;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.ParseOptions;
 import io.swagger.v3.parser.core.models.SwaggerParseResult;
@@ -53,7 +54,10 @@ class OpenApiTest {
   @Test
   void documentsExactlyTheRoutesAndTheirParameters() {
     List<String> routes =
-        Routes.all(DiagnosticsRoutes.of(new FakeDiagnostics(1), () -> ApiResponse.ok("")), 3)
+        Routes.all(
+                DiagnosticsRoutes.of(new FakeDiagnostics(1), () -> ApiResponse.ok("")),
+                3,
+                SecuritySettings.Mode.OFF)
             .stream()
             .filter(route -> !route.isBetweenNodes())
             .map(route -> route.method() + " " + route.template() + new TreeSet<>(route.query()))
@@ -89,13 +93,15 @@ class OpenApiTest {
   }
 
   @Test
-  void everyChangeHasADryRunExceptProducingAndLogLevels() {
+  void everyChangeHasADryRunExceptProducingLogLevelsAndSessions() {
     assertThat(Contract.operations())
         .filteredOn(
             each -> !each.method().equals("GET") && !names(each, "query").contains("dryRun"))
         .map(Operation::toString)
         .containsExactlyInAnyOrder(
             "POST /v1/topics/{topic}/records",
+            "POST /v1/session",
+            "DELETE /v1/session",
             "PUT /v1/nodes/{node}/log-levels/{logger}",
             "DELETE /v1/nodes/{node}/log-levels/{logger}");
   }

@@ -15,20 +15,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param statusUrl where to follow work that continues
 @JsonInclude(JsonInclude.Include.NON_NULL)
-record Change(boolean dryRun, String message, @Nullable String statusUrl) {
+public record Change(boolean dryRun, String message, @Nullable String statusUrl) {
 
   /// Waits for an operation that is complete when it answers.
   ///
   /// @param subject begins the message, such as `topic orders`
   /// @param effect continues it after "is" or "would be", such as `deleted`
-  static ApiResponse of(
+  public static ApiResponse of(
       Call call, CompletionStage<AdminResult> operation, String subject, String effect) {
     await(call, operation);
+    return done(call, subject, effect);
+  }
+
+  /// The response of [#of] to an operation that has succeeded.
+  static ApiResponse done(Call call, String subject, String effect) {
     return ApiResponse.ok(new Change(call.isDryRun(), sentence(call, subject, effect), null));
   }
 
   /// Returns if the operation succeeds. A dry run that fails has certainly changed nothing.
-  static void await(Call call, CompletionStage<AdminResult> operation) {
+  public static void await(Call call, CompletionStage<AdminResult> operation) {
     AdminResult result = call.isDryRun() ? Await.read(operation) : Await.change(operation);
     if (result instanceof AdminResult.Refused refusal) {
       Problem problem = Problem.refused(refusal);

@@ -1,5 +1,8 @@
 package io.floe.http.v1.admin;
 
+import static io.floe.model.security.AclOperation.ALTER;
+import static io.floe.model.security.AclOperation.DESCRIBE;
+
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterView;
 import io.floe.api.admin.MetadataBackup;
@@ -10,9 +13,12 @@ import io.floe.http.rest.Await;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.model.security.Resource;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +44,24 @@ final class ClusterRoutes {
       int topics,
       int partitions,
       int segments) {}
+
+  private record Counts(int topics, int partitions, int segments) {
+    /// Of the topics that the caller may see.
+    static Counts visible(Call call, MetadataState state) {
+      if (!call.access().isOn()) {
+        return new Counts(state.topicCount(), state.partitionCount(), state.segmentCount());
+      }
+      List<TopicRecord> topics =
+          state.topics().stream().filter(topic -> call.maySee(topic.name())).toList();
+      return new Counts(
+          topics.size(),
+          topics.stream().mapToInt(topic -> topic.partitions().size()).sum(),
+          topics.stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .mapToInt(partition -> partition.chain().size())
+              .sum());
+    }
+  }
 
   record Health(boolean healthy, List<Integer> safeToStop, List<Finding> findings) {}
 
@@ -66,11 +90,20 @@ final class ClusterRoutes {
 
   static List<Route> all() {
     return List.of(
-        Route.of("GET", "/v1/cluster", ClusterRoutes::cluster),
-        Route.of("GET", "/v1/health", ClusterRoutes::health),
-        Route.of("GET", "/v1/features", ClusterRoutes::features),
-        Route.of("POST", "/v1/features/finalize", ClusterRoutes::finalizeUpgrade, "dryRun"),
-        Route.of("GET", "/v1/metadata/backup", ClusterRoutes::backup));
+        Route.of("GET", "/v1/cluster", Rule.ANY_CALLER, ClusterRoutes::cluster),
+        Route.of("GET", "/v1/health", Rule.cluster(DESCRIBE), ClusterRoutes::health),
+        Route.of("GET", "/v1/features", Rule.cluster(DESCRIBE), ClusterRoutes::features),
+        Route.of(
+            "POST",
+            "/v1/features/finalize",
+            Rule.cluster(ALTER),
+            ClusterRoutes::finalizeUpgrade,
+            "dryRun"),
+        Route.of(
+            "GET",
+            "/v1/metadata/backup",
+            Rule.superUser("backup-metadata"),
+            ClusterRoutes::backup));
   }
 
   /// Asks for the metadata quorum. The result is null if it does not come soon.
@@ -83,9 +116,10 @@ final class ClusterRoutes {
   }
 
   private static ApiResponse cluster(Call call) {
-    ClusterView quorum = quorum(call).join();
+    ClusterView quorum = call.may(DESCRIBE, Resource.CLUSTER) ? quorum(call).join() : null;
     NodeId leader = quorum == null ? null : quorum.leader();
     MetadataState state = call.metadata();
+    Counts counts = Counts.visible(call, state);
     return ApiResponse.ok(
         new Cluster(
             state.clusterId(),
@@ -97,9 +131,9 @@ final class ClusterRoutes {
             quorum == null ? null : quorum.term(),
             state.nodes().size(),
             state.nodes().stream().map(NodeRecord::id).filter(call.node().log()::isLive).count(),
-            state.topicCount(),
-            state.partitionCount(),
-            state.segmentCount()));
+            counts.topics(),
+            counts.partitions(),
+            counts.segments()));
   }
 
   private static ApiResponse health(Call call) {

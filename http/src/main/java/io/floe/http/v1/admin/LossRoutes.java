@@ -1,5 +1,7 @@
 package io.floe.http.v1.admin;
 
+import static io.floe.model.security.AclOperation.DESCRIBE;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.floe.api.admin.Loss;
 import io.floe.api.admin.PartitionName;
@@ -12,6 +14,7 @@ import io.floe.http.rest.JsonBody;
 import io.floe.http.rest.Page;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -76,9 +79,26 @@ final class LossRoutes {
 
   static List<Route> all() {
     return List.of(
-        Route.of("GET", "/v1/losses", LossRoutes::list, "lostNodes", "after", "limit"),
-        Route.of("POST", PARTITION + "/force-seal", LossRoutes::forceSeal, "dryRun"),
-        Route.of("POST", PARTITION + "/give-up", LossRoutes::giveUp, "dryRun"));
+        Route.of(
+            "GET",
+            "/v1/losses",
+            Rule.cluster(DESCRIBE),
+            LossRoutes::list,
+            "lostNodes",
+            "after",
+            "limit"),
+        Route.of(
+            "POST",
+            PARTITION + "/force-seal",
+            Rule.superUser("force-seal"),
+            LossRoutes::forceSeal,
+            "dryRun"),
+        Route.of(
+            "POST",
+            PARTITION + "/give-up",
+            Rule.superUser("give-up"),
+            LossRoutes::giveUp,
+            "dryRun"));
   }
 
   private static ApiResponse list(Call call) {

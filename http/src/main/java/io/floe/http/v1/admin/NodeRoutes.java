@@ -1,5 +1,8 @@
 package io.floe.http.v1.admin;
 
+import static io.floe.model.security.AclOperation.ALTER;
+import static io.floe.model.security.AclOperation.DESCRIBE;
+
 import io.floe.actors.node.HostPort;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterHealth;
@@ -11,6 +14,7 @@ import io.floe.http.rest.Call;
 import io.floe.http.rest.Page;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.MetadataState;
@@ -47,23 +51,32 @@ final class NodeRoutes {
 
   static List<Route> all() {
     return List.of(
-        Route.of("GET", "/v1/nodes", NodeRoutes::list, "after", "limit"),
-        Route.of("GET", NODE, NodeRoutes::get),
+        Route.of("GET", "/v1/nodes", Rule.cluster(DESCRIBE), NodeRoutes::list, "after", "limit"),
+        Route.of("GET", NODE, Rule.cluster(DESCRIBE), NodeRoutes::get),
         Route.of(
             "DELETE",
             NODE,
+            Rule.cluster(ALTER),
             call -> change(call, ClusterChange.REMOVE_NODE, "removed from the cluster permanently"),
             "dryRun"),
-        Route.of("PUT", NODE + "/drain", call -> setDraining(call, true), "dryRun"),
-        Route.of("DELETE", NODE + "/drain", call -> setDraining(call, false), "dryRun"),
+        Route.of(
+            "PUT", NODE + "/drain", Rule.cluster(ALTER), call -> setDraining(call, true), "dryRun"),
+        Route.of(
+            "DELETE",
+            NODE + "/drain",
+            Rule.cluster(ALTER),
+            call -> setDraining(call, false),
+            "dryRun"),
         Route.of(
             "PUT",
             NODE + "/voter",
+            Rule.cluster(ALTER),
             call -> change(call, ClusterChange.ADD_VOTER, "a voter"),
             "dryRun"),
         Route.of(
             "PUT",
             NODE + "/leadership",
+            Rule.cluster(ALTER),
             call -> change(call, ClusterChange.TRANSFER_LEADERSHIP, "the metadata leader"),
             "dryRun"));
   }

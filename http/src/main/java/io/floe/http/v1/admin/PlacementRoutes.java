@@ -1,5 +1,8 @@
 package io.floe.http.v1.admin;
 
+import static io.floe.model.security.AclOperation.ALTER;
+import static io.floe.model.security.AclOperation.DESCRIBE;
+
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.Reassignment;
@@ -10,6 +13,7 @@ import io.floe.http.rest.JsonBody;
 import io.floe.http.rest.Page;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -37,12 +41,40 @@ final class PlacementRoutes {
 
   static List<Route> all() {
     return List.of(
-        Route.of("GET", "/v1/reassignments", PlacementRoutes::reassignments, "after", "limit"),
-        Route.of("GET", TOPIC + "/assignment", PlacementRoutes::assignment, "after", "limit"),
-        Route.of("PATCH", TOPIC + "/assignment", PlacementRoutes::assign, "dryRun"),
-        Route.of("POST", TOPIC + "/assignment/cancel", PlacementRoutes::cancel, "dryRun"),
-        Route.of("POST", TOPIC + "/leader-election", PlacementRoutes::elect, "dryRun"),
-        Route.of("POST", TOPIC + "/partitions/{partition}/move", PlacementRoutes::move, "dryRun"));
+        Route.of(
+            "GET",
+            "/v1/reassignments",
+            Rule.cluster(DESCRIBE),
+            PlacementRoutes::reassignments,
+            "after",
+            "limit"),
+        Route.of(
+            "GET",
+            TOPIC + "/assignment",
+            Rule.topic(DESCRIBE),
+            PlacementRoutes::assignment,
+            "after",
+            "limit"),
+        Route.of(
+            "PATCH", TOPIC + "/assignment", Rule.cluster(ALTER), PlacementRoutes::assign, "dryRun"),
+        Route.of(
+            "POST",
+            TOPIC + "/assignment/cancel",
+            Rule.cluster(ALTER),
+            PlacementRoutes::cancel,
+            "dryRun"),
+        Route.of(
+            "POST",
+            TOPIC + "/leader-election",
+            Rule.cluster(ALTER),
+            PlacementRoutes::elect,
+            "dryRun"),
+        Route.of(
+            "POST",
+            TOPIC + "/partitions/{partition}/move",
+            Rule.cluster(ALTER),
+            PlacementRoutes::move,
+            "dryRun"));
   }
 
   private static ApiResponse reassignments(Call call) {

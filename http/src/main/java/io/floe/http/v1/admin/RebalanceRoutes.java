@@ -1,5 +1,8 @@
 package io.floe.http.v1.admin;
 
+import static io.floe.model.security.AclOperation.ALTER;
+import static io.floe.model.security.AclOperation.DESCRIBE;
+
 import io.floe.api.admin.PlannedMove;
 import io.floe.api.admin.Rebalancer;
 import io.floe.http.rest.ApiResponse;
@@ -9,6 +12,7 @@ import io.floe.http.rest.JsonBody;
 import io.floe.http.rest.Page;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
 import io.floe.http.v1.admin.RebalanceRun.Move;
 import io.floe.http.v1.admin.RebalanceRun.Status;
 import io.floe.model.NodeId;
@@ -35,11 +39,20 @@ final class RebalanceRoutes {
 
   List<Route> all() {
     return List.of(
-        Route.of("GET", "/v1/rebalance", RebalanceRoutes::plan, "after", "limit"),
-        Route.of("POST", "/v1/rebalance", this::start, "dryRun"),
         Route.of(
-            "GET", "/v1/rebalance/{run}", call -> atRun(call, run -> ApiResponse.ok(run.status()))),
-        Route.of("DELETE", "/v1/rebalance/{run}", this::cancel, "dryRun"));
+            "GET",
+            "/v1/rebalance",
+            Rule.cluster(DESCRIBE),
+            RebalanceRoutes::plan,
+            "after",
+            "limit"),
+        Route.of("POST", "/v1/rebalance", Rule.cluster(ALTER), this::start, "dryRun"),
+        Route.of(
+            "GET",
+            "/v1/rebalance/{run}",
+            Rule.cluster(DESCRIBE),
+            call -> atRun(call, run -> ApiResponse.ok(run.status()))),
+        Route.of("DELETE", "/v1/rebalance/{run}", Rule.cluster(ALTER), this::cancel, "dryRun"));
   }
 
   private static ApiResponse plan(Call call) {

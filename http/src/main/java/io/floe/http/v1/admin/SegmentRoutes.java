@@ -1,15 +1,19 @@
 package io.floe.http.v1.admin;
 
+import static io.floe.model.security.AclOperation.DESCRIBE;
+
 import io.floe.api.admin.StoredReplica;
 import io.floe.api.admin.TopicSegments;
 import io.floe.api.admin.TopicSegments.State;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Await;
 import io.floe.http.rest.Call;
+import io.floe.http.rest.Json;
 import io.floe.http.rest.Page;
 import io.floe.http.rest.PeerOperation;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.PartitionRecord;
@@ -74,6 +78,7 @@ final class SegmentRoutes {
         Route.of(
             "GET",
             "/v1/topics/{topic}/segments",
+            Rule.topic(DESCRIBE),
             SegmentRoutes::list,
             "partition",
             "order",
@@ -194,7 +199,7 @@ final class SegmentRoutes {
       replicas.add(
           new Replica(
               replica.node().value(),
-              Values.word(replica.status()),
+              Json.word(replica.status()),
               isLagging,
               stored == null ? null : stored.sizeBytes()));
     }

@@ -1,11 +1,16 @@
 package io.floe.http.v1.admin;
 
+import static io.floe.model.security.AclOperation.ALTER_CONFIGS;
+import static io.floe.model.security.AclOperation.DESCRIBE_CONFIGS;
+
 import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.TopicChange;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Call;
+import io.floe.http.rest.Json;
 import io.floe.http.rest.JsonBody;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigNotes;
 import io.floe.model.metadata.TopicConfigRules;
@@ -38,8 +43,8 @@ final class TopicConfigRoutes {
 
   static List<Route> all() {
     return List.of(
-        Route.of("GET", CONFIG, TopicConfigRoutes::get),
-        Route.of("PATCH", CONFIG, TopicConfigRoutes::alter, "dryRun"));
+        Route.of("GET", CONFIG, Rule.topic(DESCRIBE_CONFIGS), TopicConfigRoutes::get),
+        Route.of("PATCH", CONFIG, Rule.topic(ALTER_CONFIGS), TopicConfigRoutes::alter, "dryRun"));
   }
 
   private static ApiResponse get(Call call) {
@@ -59,7 +64,7 @@ final class TopicConfigRoutes {
         topic.config(config),
         config.defaultValue(),
         topic.configs().containsKey(config.name()),
-        Values.word(config.type()),
+        Json.word(config.type()),
         config.allowed(),
         config.hasEffect(),
         config.describe(),

@@ -1,16 +1,28 @@
 package io.floe.http.v1.admin;
 
+import static io.floe.model.security.AclOperation.ALTER;
+import static io.floe.model.security.AclOperation.CREATE;
+import static io.floe.model.security.AclOperation.DELETE;
+import static io.floe.model.security.AclOperation.DESCRIBE;
+import static io.floe.model.security.AclOperation.DESCRIBE_CONFIGS;
+
+import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.TopicSpec;
+import io.floe.api.security.AccessDeniedException;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.JsonBody;
 import io.floe.http.rest.Page;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.security.QuotaKind;
+import io.floe.model.security.Resource;
+import io.floe.model.security.ResourceType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +30,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Lists, creates, grows and deletes topics.
@@ -38,9 +52,11 @@ final class TopicRoutes {
       int partitions,
       int replicationFactor,
       int replicas,
-      Map<String, String> configs) {
+      Map<String, String> configs,
+      List<String> authorizedOperations) {
 
-    static Topic of(MetadataState state, TopicRecord topic) {
+    static Topic of(Call call, MetadataState state, TopicRecord topic) {
+      Resource resource = Resource.topic(topic.name());
       return new Topic(
           topic.name(),
           topic.id().toString(),
@@ -48,10 +64,11 @@ final class TopicRoutes {
           topic.partitions().size(),
           topic.replicationFactor(),
           topic.copies(state.takerCount()),
-          topic.configs());
+          call.may(DESCRIBE_CONFIGS, resource) ? topic.configs() : Map.of(),
+          AuthorizedOperations.of(call.access(), call.caller(), resource));
     }
 
-    static Topic planned(MetadataState state, TopicSpec spec) {
+    static Topic planned(Call call, MetadataState state, TopicSpec spec) {
       return new Topic(
           spec.name(),
           null,
@@ -59,17 +76,28 @@ final class TopicRoutes {
           spec.partitions(),
           spec.replicationFactor(),
           Math.clamp(state.takerCount(), 1, spec.replicationFactor()),
-          new TreeMap<>(spec.configs()));
+          new TreeMap<>(spec.configs()),
+          AuthorizedOperations.of(call.access(), call.caller(), Resource.topic(spec.name())));
     }
   }
 
   List<Route> all() {
     return List.of(
-        Route.of("GET", "/v1/topics", TopicRoutes::list, "search", "after", "limit"),
-        Route.of("POST", "/v1/topics", this::create, "dryRun"),
-        Route.of("GET", TOPIC, call -> ApiResponse.ok(Topic.of(call.metadata(), call.topic()))),
-        Route.of("DELETE", TOPIC, TopicRoutes::delete, "dryRun"),
-        Route.of("POST", TOPIC + "/partitions", TopicRoutes::addPartitions, "dryRun"));
+        Route.of(
+            "GET", "/v1/topics", Rule.ANY_CALLER, TopicRoutes::list, "search", "after", "limit"),
+        Route.of("POST", "/v1/topics", TopicRoutes::authorizeCreation, this::create, "dryRun"),
+        Route.of(
+            "GET",
+            TOPIC,
+            Rule.topic(DESCRIBE),
+            call -> ApiResponse.ok(Topic.of(call, call.metadata(), call.topic()))),
+        Route.of("DELETE", TOPIC, Rule.topic(DELETE), TopicRoutes::delete, "dryRun"),
+        Route.of(
+            "POST",
+            TOPIC + "/partitions",
+            Rule.topic(ALTER),
+            TopicRoutes::addPartitions,
+            "dryRun"));
   }
 
   private static ApiResponse list(Call call) {
@@ -78,19 +106,45 @@ final class TopicRoutes {
     List<TopicRecord> found =
         state.topics().stream()
             .filter(topic -> topic.name().toLowerCase(Locale.ROOT).contains(search))
+            .filter(topic -> call.maySee(topic.name()))
             .toList();
     return ApiResponse.ok(
-        Page.byName(call, found, TopicRecord::name).map(topic -> Topic.of(state, topic)));
+        Page.byName(call, found, TopicRecord::name).map(topic -> Topic.of(call, state, topic)));
+  }
+
+  private static JsonBody newTopic(Call call) {
+    return call.json("name", "partitions", "replicationFactor", "configs", "assignment");
+  }
+
+  private static void authorizeCreation(Call call) {
+    if (!call.access().authorizeCreate(call.caller(), newTopic(call).get("name").string())) {
+      throw AccessDeniedException.of(call.caller(), CREATE, ResourceType.TOPIC);
+    }
+  }
+
+  /// Makes a change that creates or deletes partitions, within the caller's quota for that.
+  private static void mutate(
+      Call call, int partitions, Supplier<CompletionStage<AdminResult>> operation) {
+    if (call.isDryRun()) {
+      Change.await(call, operation.get());
+      return;
+    }
+    call.requireWithin(QuotaKind.PARTITION_MUTATIONS);
+    Change.await(call, operation.get());
+    call.charge(QuotaKind.PARTITION_MUTATIONS, partitions);
   }
 
   private ApiResponse create(Call call) {
-    TopicSpec spec =
-        spec(call.json("name", "partitions", "replicationFactor", "configs", "assignment"));
-    Change.await(call, call.admin().createTopic(call.caller(), spec, call.isDryRun()));
+    TopicSpec spec = spec(newTopic(call));
+    mutate(
+        call,
+        spec.partitions(),
+        () -> call.admin().createTopic(call.caller(), spec, call.isDryRun()));
     MetadataState state = call.metadata();
     // Absent after a dry run, or if another client has deleted it already.
     TopicRecord created = state.topic(spec.id());
-    Topic topic = created == null ? Topic.planned(state, spec) : Topic.of(state, created);
+    Topic topic =
+        created == null ? Topic.planned(call, state, spec) : Topic.of(call, state, created);
     return call.isDryRun()
         ? ApiResponse.ok(topic)
         : ApiResponse.json(201, topic).withHeader("Location", "/v1/topics/" + spec.name());
@@ -143,9 +197,12 @@ final class TopicRoutes {
 
   private static ApiResponse delete(Call call) {
     TopicRecord topic = call.topic();
-    return Change.of(
+    mutate(
         call,
-        call.admin().deleteTopic(call.caller(), topic.id(), call.isDryRun()),
+        topic.partitions().size(),
+        () -> call.admin().deleteTopic(call.caller(), topic.id(), call.isDryRun()));
+    return Change.done(
+        call,
         "topic " + topic.name(),
         "deleted, with all records of its "
             + Values.counted(topic.partitions().size(), "partition"));
@@ -156,9 +213,14 @@ final class TopicRoutes {
     JsonBody body = call.json("total", "assignment");
     int total = body.get("total").integer(1, MetadataLimits.TOPIC_PARTITIONS_MAX);
     List<List<NodeId>> assignment = assignment(body.get("assignment"));
-    return Change.of(
+    mutate(
         call,
-        call.admin().addPartitions(call.caller(), topic.id(), total, assignment, call.isDryRun()),
+        total - topic.partitions().size(),
+        () ->
+            call.admin()
+                .addPartitions(call.caller(), topic.id(), total, assignment, call.isDryRun()));
+    return Change.done(
+        call,
         "topic " + topic.name(),
         "extended from " + topic.partitions().size() + " to " + total + " partitions");
   }

@@ -52,10 +52,6 @@ final class Values {
     return nodes.stream().map(NodeId::value).toList();
   }
 
-  static String word(Enum<?> value) {
-    return value.name().toLowerCase(Locale.ROOT);
-  }
-
   static String counted(long count, String noun) {
     return count + " " + noun + (count == 1 ? "" : "s");
   }

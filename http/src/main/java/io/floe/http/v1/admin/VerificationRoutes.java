@@ -1,14 +1,19 @@
 package io.floe.http.v1.admin;
 
+import static io.floe.model.security.AclOperation.ALTER;
+import static io.floe.model.security.AclOperation.DESCRIBE;
+
 import io.floe.api.admin.ReplicaCheck;
 import io.floe.api.admin.VerificationReport;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Await;
 import io.floe.http.rest.Call;
+import io.floe.http.rest.Json;
 import io.floe.http.rest.JsonBody;
 import io.floe.http.rest.PeerOperation;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.NodeRecord;
@@ -94,7 +99,7 @@ final class VerificationRoutes {
           check.segment().value(),
           check.baseOffset(),
           check.endOffset(),
-          Values.word(check.verdict()),
+          Json.word(check.verdict()),
           check.problem());
     }
   }
@@ -106,8 +111,10 @@ final class VerificationRoutes {
 
   static List<Route> all() {
     return List.of(
-        Route.of("POST", "/v1/verifications", VerificationRoutes::start, "dryRun"),
-        Route.of("GET", "/v1/verifications/{run}", VerificationRoutes::status),
+        Route.of(
+            "POST", "/v1/verifications", Rule.cluster(ALTER), VerificationRoutes::start, "dryRun"),
+        Route.of(
+            "GET", "/v1/verifications/{run}", Rule.cluster(DESCRIBE), VerificationRoutes::status),
         START.route(),
         LOOKUP.route());
   }

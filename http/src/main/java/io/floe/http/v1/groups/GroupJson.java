@@ -49,8 +49,10 @@ final class GroupJson {
       @Nullable Long lagRecords,
       @Nullable Double lagSeconds,
       List<Member> members,
-      List<Topic> topics) {
-    static Group of(GroupDescription description, NodeId coordinator) {
+      List<Topic> topics,
+      List<String> authorizedOperations) {
+    static Group of(
+        GroupDescription description, NodeId coordinator, List<String> authorizedOperations) {
       GroupSummary group = description.summary();
       Map<String, List<Integer>> partitions =
           byTopic(description.partitions().stream().map(PartitionLag::partition).toList());
@@ -72,7 +74,8 @@ final class GroupJson {
           lag.records(),
           lag.seconds(),
           description.members().stream().map(Member::of).toList(),
-          topics);
+          topics,
+          authorizedOperations);
     }
   }
 

@@ -87,10 +87,7 @@ final class GroupList {
   }
 
   private static Query query(Call call) {
-    String topic = call.query("topic");
-    if (topic != null && call.metadata().topic(topic) == null) {
-      throw Problem.unknown("topic", topic);
-    }
+    String topic = GroupRoutes.topicFilter(call);
     String state = call.query("state");
     if (state != null && !STATES.contains(state)) {
       throw Problem.invalid(

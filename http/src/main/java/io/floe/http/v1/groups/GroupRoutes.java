@@ -1,5 +1,9 @@
 package io.floe.http.v1.groups;
 
+import static io.floe.model.security.AclOperation.DELETE;
+import static io.floe.model.security.AclOperation.DESCRIBE;
+import static io.floe.model.security.AclOperation.READ;
+
 import io.floe.api.group.GroupAdmin;
 import io.floe.api.group.GroupAdminException;
 import io.floe.api.group.GroupDescription;
@@ -12,12 +16,17 @@ import io.floe.http.rest.Call;
 import io.floe.http.rest.Page;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
+import io.floe.http.v1.admin.AuthorizedOperations;
 import io.floe.model.NodeId;
+import io.floe.model.security.AclOperation;
+import io.floe.model.security.Resource;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The routes of consumer groups. A request about one group runs on its coordinator.
 public final class GroupRoutes {
@@ -33,6 +42,7 @@ public final class GroupRoutes {
         Route.of(
             "GET",
             "/v1/groups",
+            Rule.ANY_CALLER,
             GroupList::handle,
             "search",
             "topic",
@@ -41,30 +51,58 @@ public final class GroupRoutes {
             "after",
             "limit"),
         GroupList.SHARE.route(),
-        Route.of("GET", GROUP, GroupRoutes::describe, "id"),
-        Route.of("DELETE", GROUP, GroupRoutes::delete, "id", "dryRun"),
-        Route.of("GET", GROUP + "/offsets", GroupRoutes::offsets, "id", "topic", "after", "limit"),
+        Route.of("GET", GROUP, onGroup(DESCRIBE), GroupRoutes::describe, "id"),
+        Route.of("DELETE", GROUP, onGroup(DELETE), GroupRoutes::delete, "id", "dryRun"),
+        Route.of(
+            "GET",
+            GROUP + "/offsets",
+            onGroup(DESCRIBE),
+            GroupRoutes::offsets,
+            "id",
+            "topic",
+            "after",
+            "limit"),
         Route.of(
             "DELETE",
             GROUP + "/offsets",
+            onGroup(DELETE),
             GroupRoutes::deleteOffsets,
             "id",
             "topic",
             "partition",
             "dryRun"),
-        Route.of("POST", GROUP + "/offsets/reset", GroupRoutes::reset, "id", "dryRun"));
+        Route.of(
+            "POST", GROUP + "/offsets/reset", onGroup(READ), GroupRoutes::reset, "id", "dryRun"));
+  }
+
+  private static Rule onGroup(AclOperation operation) {
+    return call -> call.require(operation, Resource.group(groupId(call)));
+  }
+
+  /// The topic to which the parameter `topic` narrows a list; null if it is absent.
+  static @Nullable String topicFilter(Call call) {
+    String topic = call.query("topic");
+    if (topic != null) {
+      call.require(DESCRIBE, Resource.topic(topic));
+      if (call.metadata().topic(topic) == null) {
+        throw Problem.unknown("topic", topic);
+      }
+    }
+    return topic;
   }
 
   private static ApiResponse describe(Call call) {
     return onCoordinator(
-        call, (admin, id) -> GroupJson.Group.of(description(call, admin, id), call.self()));
+        call,
+        (admin, id) ->
+            GroupJson.Group.of(
+                description(call, admin, id),
+                call.self(),
+                AuthorizedOperations.of(call.access(), call.caller(), Resource.group(id))));
   }
 
   private static ApiResponse offsets(Call call) {
-    String topic = call.query("topic");
-    if (topic != null && call.metadata().topic(topic) == null) {
-      throw Problem.unknown("topic", topic);
-    }
+    String topic = topicFilter(call);
     return onCoordinator(
         call,
         (admin, id) -> {

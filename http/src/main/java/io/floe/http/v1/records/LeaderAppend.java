@@ -10,6 +10,7 @@ import io.floe.http.rest.Call;
 import io.floe.http.rest.Json;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
 import io.floe.model.batch.BatchHeader;
@@ -66,7 +67,8 @@ final class LeaderAppend {
   record Response(List<Result> partitions) {}
 
   static Route route(Admission admission) {
-    return Route.of("POST", PATH, call -> ApiResponse.ok(answer(call, admission)));
+    return Route.of(
+        "POST", PATH, Rule.BETWEEN_NODES, call -> ApiResponse.ok(answer(call, admission)));
   }
 
   private static ApiRequest request(

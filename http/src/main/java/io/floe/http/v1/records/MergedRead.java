@@ -3,6 +3,7 @@ package io.floe.http.v1.records;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.Problem;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.security.QuotaKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,6 +41,7 @@ final class MergedRead {
 
   /// Reads until there is something to report, or `waitMillis` have passed.
   void run(ReadOptions options, long waitMillis) {
+    call.requireWithin(QuotaKind.FETCH_BYTES);
     long startMillis = System.currentTimeMillis();
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
     read(options);
@@ -54,11 +56,18 @@ final class MergedRead {
       Map<Integer, Long> offsets = new HashMap<>();
       latest.answers().forEach((partition, result) -> offsets.put(partition, result.nextOffset()));
       RecordWait.await(call, topic, offsets, leftMillis);
+      call.authorize();
       read(options.forward());
     }
     if (call.metadata().topic(topic.id()) == null) {
       throw Problem.unknown("topic", topic.name());
     }
+    // A search costs what it scans, however little it finds.
+    call.charge(
+        QuotaKind.FETCH_BYTES,
+        options.search() == null
+            ? records.stream().mapToLong(RecordCopy::weightBytes).sum()
+            : scannedBytes);
   }
 
   private boolean isWaiting(ReadOptions options) {

@@ -13,6 +13,7 @@ import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordValidation;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.security.QuotaKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -50,6 +51,7 @@ final class Produce {
 
   ApiResponse produce(Call call) {
     TopicRecord topic = call.topic();
+    call.requireWithin(QuotaKind.PRODUCE_BYTES);
     List<NewRecord> records = ProduceBody.parse(call, topic);
     SortedMap<Integer, List<Integer>> indexes = assignPartitions(call, topic, records);
     Map<Integer, ByteBuffer> batches = new HashMap<>();
@@ -65,6 +67,8 @@ final class Produce {
           }
           batches.put(partition, batch);
         });
+    call.charge(
+        QuotaKind.PRODUCE_BYTES, batches.values().stream().mapToLong(ByteBuffer::remaining).sum());
     Leaders.Result<LeaderAppend.Result> appended =
         Leaders.ask(
             call,

@@ -1,7 +1,13 @@
 package io.floe.http.v1.records;
 
+import static io.floe.model.security.AclOperation.DELETE;
+import static io.floe.model.security.AclOperation.DESCRIBE;
+import static io.floe.model.security.AclOperation.READ;
+import static io.floe.model.security.AclOperation.WRITE;
+
 import io.floe.api.log.Admission;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
 import java.util.List;
 
 /// The routes of this package.
@@ -14,17 +20,40 @@ public final class RecordRoutes {
   public static List<Route> all() {
     Admission admission = new Admission();
     return List.of(
-        Route.of("GET", TOPIC + "/partitions", Partitions::list, "after", "limit"),
-        Route.of("GET", PARTITION, Partitions::get),
+        Route.of(
+            "GET", TOPIC + "/partitions", Rule.topic(DESCRIBE), Partitions::list, "after", "limit"),
+        Route.of("GET", PARTITION, Rule.topic(DESCRIBE), Partitions::get),
         Route.of(
             "GET",
             TOPIC + "/records",
+            Rule.topic(READ),
             Reads::topic,
             ReadOptions.parameters("cursor", "partitions")),
-        Route.of("GET", PARTITION + "/records", Reads::partition, ReadOptions.parameters()),
-        Route.of("GET", PARTITION + "/records/{offset}/value", ValueDownload::download),
-        Route.of("POST", TOPIC + "/records", new Produce(admission)::produce, "key", "partition"),
-        Route.of("DELETE", PARTITION + "/records", RecordDeletion::delete, "before", "dryRun"),
+        Route.of(
+            "GET",
+            PARTITION + "/records",
+            Rule.topic(READ),
+            Reads::partition,
+            ReadOptions.parameters()),
+        Route.of(
+            "GET",
+            PARTITION + "/records/{offset}/value",
+            Rule.topic(READ),
+            ValueDownload::download),
+        Route.of(
+            "POST",
+            TOPIC + "/records",
+            Rule.topic(WRITE),
+            new Produce(admission)::produce,
+            "key",
+            "partition"),
+        Route.of(
+            "DELETE",
+            PARTITION + "/records",
+            Rule.topic(DELETE),
+            RecordDeletion::delete,
+            "before",
+            "dryRun"),
         Partitions.OFFSETS.route(),
         LeaderRead.OPERATION.route(),
         RecordWait.OPERATION.route(),

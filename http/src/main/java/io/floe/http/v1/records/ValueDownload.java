@@ -9,12 +9,14 @@ import io.floe.http.rest.Call;
 import io.floe.http.rest.Json;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.Rule;
 import io.floe.model.LogSlice;
 import io.floe.model.batch.CodecUnavailableException;
 import io.floe.model.batch.InvalidBatchException;
 import io.floe.model.batch.RecordCursor;
 import io.floe.model.batch.SharedReaders;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.security.QuotaKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -30,7 +32,8 @@ final class ValueDownload {
   private static final String BATCH_PATH = Route.PEER_PREFIX + "batch";
   private static final String MEDIA_TYPE = "application/octet-stream";
 
-  static final Route BATCH_ROUTE = Route.of("POST", BATCH_PATH, ValueDownload::answer);
+  static final Route BATCH_ROUTE =
+      Route.of("POST", BATCH_PATH, Rule.BETWEEN_NODES, ValueDownload::answer);
 
   private ValueDownload() {}
 
@@ -42,6 +45,7 @@ final class ValueDownload {
     TopicRecord topic = call.topic();
     int partition = Partitions.named(call, topic).index();
     long offset = call.pathNumber("offset", 0, Long.MAX_VALUE);
+    call.requireWithin(QuotaKind.FETCH_BYTES);
     byte[] body = Json.write(new Request(topic.id().value(), partition, offset));
     ApiRequest request = new ApiRequest(call.caller(), "POST", BATCH_PATH, Json.MEDIA_TYPE, body);
     ApiResponse batch =
@@ -63,6 +67,7 @@ final class ValueDownload {
     if (value == null) {
       return new ApiResponse(204, Map.of(), new byte[0]);
     }
+    call.charge(QuotaKind.FETCH_BYTES, value.length);
     // A topic's name has only letters, digits, dots, underscores and hyphens.
     return ApiResponse.of(200, MEDIA_TYPE, value)
         .withHeader(
