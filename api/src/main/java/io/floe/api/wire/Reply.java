@@ -20,6 +20,31 @@ public sealed interface Reply {
   /// @param frameBytesMax largest frame that the server takes
   record Welcome(int version, String clusterId, NodeId node, int frameBytesMax) implements Reply {}
 
+  /// The client must log in; [Welcome] follows when it has.
+  ///
+  /// @param names of the SASL mechanisms that the listener takes
+  record Mechanisms(List<String> names) implements Reply {
+    public Mechanisms {
+      names = List.copyOf(names);
+    }
+  }
+
+  /// The login needs another step.
+  record Challenge(String message) implements Reply {}
+
+  /// The login has succeeded.
+  ///
+  /// @param message the mechanism's last one; may be empty
+  /// @param sessionMillis when the node closes the connection unless the client has logged in
+  ///   again, from now; [#NO_EXPIRY] for never
+  record Authenticated(String message, long sessionMillis) implements Reply {
+    public static final long NO_EXPIRY = -1;
+  }
+
+  /// The request was refused for security and changed nothing. Except after [Denial#ACCESS], the
+  /// node closes the connection.
+  record Denied(Denial reason, String message) implements Reply {}
+
   /// Changes since the last one on the connection.
   ///
   /// @param version of the metadata after all of the changes
@@ -115,6 +140,13 @@ public sealed interface Reply {
   ///
   /// @param isFatal the server closes the connection behind this
   record Failed(boolean isFatal, String message) implements Reply {}
+
+  /// What a [Denied] request lacks.
+  enum Denial {
+    TLS,
+    LOGIN,
+    ACCESS
+  }
 
   /// Why nothing can be read.
   enum ReadError {

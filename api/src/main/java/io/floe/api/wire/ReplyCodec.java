@@ -28,6 +28,10 @@ public final class ReplyCodec {
   private static final int COMMITTED = 0x91;
   private static final int MEMBER = 0x92;
   private static final int GROUP_REFUSED = 0x93;
+  private static final int MECHANISMS = 0xa0;
+  private static final int CHALLENGE = 0xa1;
+  private static final int AUTHENTICATED = 0xa2;
+  private static final int DENIED = 0xa3;
   private static final int FAILED = 0xff;
 
   private static final int TOPIC_BYTES_MIN = 16 + 2 + 4 + 4;
@@ -36,6 +40,7 @@ public final class ReplyCodec {
 
   private static final Reply.ReadError[] READ_ERRORS = Reply.ReadError.values();
   private static final Reply.Refusal[] REFUSALS = Reply.Refusal.values();
+  private static final Reply.Denial[] DENIALS = Reply.Denial.values();
 
   private ReplyCodec() {}
 
@@ -52,6 +57,18 @@ public final class ReplyCodec {
               .text(welcome.clusterId())
               .int32(welcome.node().value())
               .int32(welcome.frameBytesMax()));
+    } else if (reply instanceof Reply.Mechanisms mechanisms) {
+      body.int32(mechanisms.names().size());
+      mechanisms.names().forEach(body::text);
+      return Frame.of(MECHANISMS, correlation, body);
+    } else if (reply instanceof Reply.Challenge challenge) {
+      return Frame.of(CHALLENGE, correlation, body.text(challenge.message()));
+    } else if (reply instanceof Reply.Authenticated done) {
+      return Frame.of(
+          AUTHENTICATED, correlation, body.text(done.message()).int64(done.sessionMillis()));
+    } else if (reply instanceof Reply.Denied denied) {
+      return Frame.of(
+          DENIED, correlation, body.choice(DENIALS, denied.reason()).text(denied.message()));
     } else if (reply instanceof Reply.Topics topics) {
       return Frame.of(TOPICS, correlation, topics(body, topics));
     } else if (reply instanceof Reply.ProducerId given) {
@@ -164,6 +181,14 @@ public final class ReplyCodec {
     return new Reply.Topics(version, hasMore, nodes, changed, gone);
   }
 
+  private static Reply.Mechanisms mechanisms(Fields.Reader in) {
+    List<String> names = new ArrayList<>();
+    for (int left = in.count("mechanisms", 2); left > 0; left--) {
+      names.add(in.text());
+    }
+    return new Reply.Mechanisms(names);
+  }
+
   private static NodeId node(Fields.Reader in) {
     return new NodeId(in.notNegative("node"));
   }
@@ -179,6 +204,10 @@ public final class ReplyCodec {
         switch (type) {
           case WELCOME ->
               new Reply.Welcome(in.int16(), in.text(), node(in), in.notNegative("frameBytesMax"));
+          case MECHANISMS -> mechanisms(in);
+          case CHALLENGE -> new Reply.Challenge(in.text());
+          case AUTHENTICATED -> new Reply.Authenticated(in.text(), in.int64());
+          case DENIED -> new Reply.Denied(in.choice(DENIALS, "denial"), in.text());
           case TOPICS -> topics(in);
           case PRODUCER_ID -> new Reply.ProducerId(in.int64());
           case APPENDED -> new Reply.Appended(in.int64(), in.int64(), in.flag());

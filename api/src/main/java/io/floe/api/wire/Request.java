@@ -9,8 +9,25 @@ import java.nio.ByteBuffer;
 /// What a client sends.
 public sealed interface Request {
 
-  /// The first frame of a connection, and no other. Answered by [Reply.Welcome].
+  /// The first frame of a connection, and no other. Answered by [Reply.Welcome], or by
+  /// [Reply.Mechanisms] if a login must come first.
   record Hello(int versionMin, int versionMax, String client) implements Request {}
+
+  /// One step of a login, which may be repeated later to extend the session. Answered by
+  /// [Reply.Challenge], [Reply.Authenticated] or [Reply.Denied].
+  ///
+  /// @param mechanism one of [Reply.Mechanisms], or [Wire#EXTERNAL]
+  /// @param message a SCRAM message, a token, or empty
+  record Authenticate(String mechanism, String message) implements Request {
+    @Override
+    public String toString() {
+      return "Authenticate[" + mechanism + "]";
+    }
+  }
+
+  /// Whether the caller may see a topic of this name, which need not exist. Answered by
+  /// [Reply.Pong] or [Reply.Denied].
+  record CheckTopic(String name) implements Request {}
 
   /// What changed of topics and nodes since the last answer on this connection; everything the
   /// first time. Answered by [Reply.Topics].

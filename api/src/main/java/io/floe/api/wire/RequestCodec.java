@@ -16,6 +16,8 @@ public final class RequestCodec {
   private static final int AWAIT = 0x07;
   private static final int CANCEL = 0x08;
   private static final int PING = 0x09;
+  private static final int AUTHENTICATE = 0x0a;
+  private static final int CHECK_TOPIC = 0x0b;
   private static final int COMMIT = 0x10;
   private static final int COMMITTED = 0x11;
   private static final int HEARTBEAT = 0x12;
@@ -37,6 +39,10 @@ public final class RequestCodec {
               .int16(hello.versionMin())
               .int16(hello.versionMax())
               .text(hello.client()));
+    } else if (request instanceof Request.Authenticate step) {
+      return Frame.of(AUTHENTICATE, correlation, body.text(step.mechanism()).text(step.message()));
+    } else if (request instanceof Request.CheckTopic check) {
+      return Frame.of(CHECK_TOPIC, correlation, body.text(check.name()));
     } else if (request instanceof Request.Topics topics) {
       return Frame.of(TOPICS, correlation, body.flag(topics.mayWait()));
     } else if (request instanceof Request.ProducerId) {
@@ -91,6 +97,8 @@ public final class RequestCodec {
             }
             yield new Request.Hello(in.int16(), in.int16(), in.text());
           }
+          case AUTHENTICATE -> new Request.Authenticate(in.text(), in.text());
+          case CHECK_TOPIC -> new Request.CheckTopic(in.text());
           case TOPICS -> new Request.Topics(in.flag());
           case PRODUCER_ID -> new Request.ProducerId();
           case PRODUCE -> new Request.Produce(in.partition(), in.rest());

@@ -21,10 +21,20 @@ public final class Wire {
   /// Versions that this build speaks.
   public static final int VERSION_MIN = 2;
 
-  public static final int VERSION_MAX = 3;
+  public static final int VERSION_MAX = 4;
 
   /// The first version in which the reply to an append can carry the log append time.
   public static final int LOG_APPEND_TIME_SINCE = 3;
+
+  /// The first version with logins, [Request.CheckTopic] and [Reply.Denied].
+  public static final int SECURITY_SINCE = 4;
+
+  /// What a member of the cluster sends before its TLS handshake, so that the node uses the
+  /// cluster's certificates instead of the listener's: `NODE`. No hello has this length.
+  public static final int MEMBER_PREAMBLE = 0x4E4F_4445;
+
+  /// The SASL mechanism of a client that relies on its TLS certificate.
+  public static final String EXTERNAL = "EXTERNAL";
 
   /// Of the length field.
   public static final int LENGTH_BYTES = 4;

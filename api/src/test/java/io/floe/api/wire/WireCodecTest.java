@@ -37,6 +37,8 @@ final class WireCodecTest {
   private static final List<Request> REQUESTS =
       List.of(
           new Request.Hello(1, 1, "me"),
+          new Request.Authenticate("SCRAM-SHA-512", "n,,n=me,r=x"),
+          new Request.CheckTopic("t"),
           new Request.Topics(true),
           new Request.ProducerId(),
           new Request.Produce(PARTITION, ByteBuffer.wrap(new byte[] {1, 2, 3})),
@@ -67,6 +69,10 @@ final class WireCodecTest {
               List.of(new Reply.Node(new NodeId(2), "host", 9094)),
               List.of(new Reply.Topic(TOPIC, "t", 1 << 20, List.of(2, -1))),
               List.of(TOPIC)),
+          new Reply.Mechanisms(List.of("SCRAM-SHA-512", "OAUTHBEARER")),
+          new Reply.Challenge("r=xy"),
+          new Reply.Authenticated("v=z", 60_000),
+          new Reply.Denied(Reply.Denial.ACCESS, "no"),
           new Reply.ProducerId(77),
           new Reply.Appended(5, 1, true),
           new Reply.AppendRefused(Reply.Refusal.NOT_WRITER, "no"),
@@ -109,6 +115,26 @@ final class WireCodecTest {
       assertThat(ReplyCodec.decode(body(bytes(ReplyCodec.encode(++correlation, reply)))))
           .isEqualTo(new ReplyCodec.Received(correlation, reply));
     }
+  }
+
+  @Test
+  void keepsTheBytesOfALogin() {
+    assertThat(
+            List.of(
+                RequestCodec.encode(7, new Request.Authenticate("M", "a")),
+                RequestCodec.encode(7, new Request.CheckTopic("t")),
+                ReplyCodec.encode(7, new Reply.Mechanisms(List.of("M"))),
+                ReplyCodec.encode(7, new Reply.Challenge("b")),
+                ReplyCodec.encode(7, new Reply.Authenticated("c", 9)),
+                ReplyCodec.encode(7, new Reply.Denied(Reply.Denial.ACCESS, "d"))))
+        .map(frame -> HexFormat.of().formatHex(bytes(frame)))
+        .containsExactly(
+            "0000000b0a0000000700014d000161",
+            "000000080b00000007000174",
+            "0000000ca0000000070000000100014d",
+            "00000008a100000007000162",
+            "00000010a2000000070001630000000000000009",
+            "00000009a30000000702000164");
   }
 
   @Test
