@@ -49,15 +49,7 @@ public final class FrameReader {
       return null;
     }
     int bytes = in.getInt();
-    if (bytes < Wire.HEAD_BYTES || bytes > frameBytesMax) {
-      throw new WireException(
-          "a frame of "
-              + Integer.toUnsignedString(bytes)
-              + " bytes, must have "
-              + Wire.HEAD_BYTES
-              + " to "
-              + frameBytesMax);
-    }
+    checkLength(bytes, frameBytesMax);
     admission.admit(bytes);
     ByteBuffer frame = ByteBuffer.allocate(bytes);
     while (frame.hasRemaining()) {
@@ -75,6 +67,19 @@ public final class FrameReader {
       in.position(in.position() + count);
     }
     return frame.flip();
+  }
+
+  /// Errors: [WireException] unless a frame's length field is within the limits.
+  public static void checkLength(int bytes, int frameBytesMax) {
+    if (bytes < Wire.HEAD_BYTES || bytes > frameBytesMax) {
+      throw new WireException(
+          "a frame of "
+              + Integer.toUnsignedString(bytes)
+              + " bytes, must have "
+              + Wire.HEAD_BYTES
+              + " to "
+              + frameBytesMax);
+    }
   }
 
   /// Makes `count` bytes available; false at a clean end.

@@ -18,18 +18,21 @@ import java.util.function.Consumer;
 /// delays no other connection's requests and the connection's batches keep their order.
 final class AppendHandler {
   private final Caller caller;
+  private final int version;
+  private final RequestAccess access;
   private final Log log;
   private final Admission admission;
 
-  AppendHandler(Caller caller, Log log, int batchBytesMax) {
-    this.caller = caller;
+  AppendHandler(Session session, RequestAccess access, Log log, int batchBytesMax) {
+    this.caller = session.caller();
+    this.version = session.version();
+ this.access = access;
     this.log = log;
     this.admission = new Admission(batchBytesMax);
   }
 
-  /// @param version of the protocol on this connection
   /// @param answer called once, on this thread or one of the log
-  void append(Request.Produce produce, int version, Consumer<Reply> answer) {
+  void append(Request.Produce produce, Consumer<Reply> answer) {
     PartitionId id = produce.partition();
     TopicRecord topic = log.metadata().topic(id.topic());
     if (topic == null || topic.partition(id.index()) == null) {
@@ -45,23 +48,23 @@ final class AppendHandler {
         }
         answer.accept(new Reply.AppendRefused(Reply.Refusal.INVALID, refused.message()));
       }
-      case Admission.Admitted admitted -> append(id, admitted, version, answer);
+      case Admission.Admitted admitted -> append(produce, admitted, answer);
     }
   }
 
   private void append(
-      PartitionId id, Admission.Admitted admitted, int version, Consumer<Reply> answer) {
-    PartitionLog partition = log.partition(caller, id);
+      Request.Produce produce, Admission.Admitted admitted, Consumer<Reply> answer) {
+    PartitionLog partition = log.partition(caller, produce.partition());
     if (partition == null) {
       answer.accept(
           new Reply.AppendRefused(
               Reply.Refusal.NOT_WRITER, "node " + log.nodeId() + " does not serve the partition"));
       return;
     }
-    admitted.appendTo(partition, result -> answer.accept(reply(result, version)));
+    admitted.appendTo(partition, result -> answer.accept(reply(produce, result)));
   }
 
-  private static Reply reply(AppendResult result, int version) {
+  private Reply reply(Request.Produce produce, AppendResult result) {
     return switch (result) {
       case AppendResult.Acked acked ->
           new Reply.Appended(
@@ -72,18 +75,20 @@ final class AppendHandler {
                   ? acked.logAppendTime()
                   : AppendResult.Acked.NO_TIME);
       case AppendResult.Unknown unknown -> new Reply.AppendUnknown(unknown.message());
-      case AppendResult.Refused refused ->
-          new Reply.AppendRefused(
+      case AppendResult.Refused refused -> {
+        Reply.Refusal reason =
               switch (refused.reason()) {
                 case OUT_OF_ORDER_SEQUENCE -> Reply.Refusal.OUT_OF_ORDER_SEQUENCE;
                 case PRODUCER_FENCED -> Reply.Refusal.PRODUCER_FENCED;
                 case NOT_WRITER -> Reply.Refusal.NOT_WRITER;
-                case UNKNOWN_PARTITION, NOT_AUTHORIZED -> Reply.Refusal.UNKNOWN_PARTITION;
+                case UNKNOWN_PARTITION -> Reply.Refusal.UNKNOWN_PARTITION;
                 case OVERLOADED -> Reply.Refusal.OVERLOADED;
                 case NO_SPACE -> Reply.Refusal.NO_SPACE;
                 case STORE_FAILED -> Reply.Refusal.STORE_FAILED;
-              },
-              refused.message());
+                case NOT_AUTHORIZED -> null;
+              };
+        yield reason == null ? access.denied(produce, refused.message()) : new Reply.AppendRefused(reason, refused.message());
+      }
     };
   }
 }

@@ -1,11 +1,13 @@
 package io.floe.server.listener;
 
+import io.floe.api.wire.Request;
+import java.util.function.Predicate;
+import java.util.function.BiConsumer;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.metrics.RequestMetrics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The waits for more data of one connection, by correlation.
@@ -13,21 +15,26 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: any thread.
 final class Awaits {
   private static final class Slot {
+    final Request.Await request;
     final long receivedNanos = System.nanoTime();
     PartitionLog.@Nullable Wait wait;
     boolean isWoken;
+
+    Slot(Request.Await request) {
+      this.request = request;
+    }
   }
 
   private final int max;
   private final RequestMetrics metrics;
 
   /// Called on a thread of the log when a wait is over; must not block.
-  private final IntConsumer woken;
+  private final BiConsumer<Integer, Request.Await> woken;
 
   private final Map<Integer, Slot> slots = new HashMap<>();
   private boolean isClosed;
 
-  Awaits(int max, RequestMetrics metrics, IntConsumer woken) {
+  Awaits(int max, RequestMetrics metrics, BiConsumer<Integer, Request.Await> woken) {
     this.metrics = metrics;
     this.max = max;
     this.woken = woken;
@@ -40,8 +47,8 @@ final class Awaits {
   }
 
   /// False when the correlation waits already.
-  boolean add(int correlation, PartitionLog partition, long offset) {
-    Slot slot = new Slot();
+  boolean add(int correlation, PartitionLog partition, Request.Await request) {
+    Slot slot = new Slot(request);
     synchronized (slots) {
       if (isClosed) {
         return true;
@@ -50,7 +57,7 @@ final class Awaits {
         return false;
       }
     }
-    PartitionLog.Wait wait = partition.awaitBeyond(offset, () -> wake(correlation, slot));
+    PartitionLog.Wait wait = partition.awaitBeyond(request.offset(), () -> wake(correlation, slot));
     boolean isOver;
     synchronized (slots) {
       isOver = slot.isWoken || isClosed;
@@ -71,7 +78,16 @@ final class Awaits {
       }
       slot.isWoken = true;
     }
-    woken.accept(correlation);
+    woken.accept(correlation, slot.request);
+  }
+
+  /// Ends the waits that fail a test.
+  void wakeUnless(Predicate<Request.Await> mayWait) {
+    Map<Integer, Slot> all;
+    synchronized (slots) {
+      all = Map.copyOf(slots);
+    }
+    all.forEach((correlation, slot) -> { if (!mayWait.test(slot.request)) { wake(correlation, slot); } });
   }
 
   /// The client does not wait any more. What was woken keeps its place until it is [#answered]: a

@@ -18,34 +18,38 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: stateless.
 final class GroupHandler {
   private final Caller caller;
+  private final RequestAccess access;
   private final Groups groups;
 
-  GroupHandler(Caller caller, Groups groups) {
+  GroupHandler(Caller caller, RequestAccess access, Groups groups) {
+ this.access = access;
     this.caller = caller;
     this.groups = groups;
   }
 
   void commit(Request.Commit commit, Consumer<Reply> answer) {
-    answer(groups.commit(caller, commit.commit()), Reply.CommitDone::new, answer);
+    answer(commit, groups.commit(caller, commit.commit()), Reply.CommitDone::new, answer);
   }
 
   void committed(Request.Committed committed, Consumer<Reply> answer) {
-    answer(
+    answer(committed,
         groups.committed(caller, committed.query()),
         offsets -> new Reply.Committed(new TreeMap<>(offsets)),
         answer);
   }
 
   void heartbeat(Request.Heartbeat beat, Consumer<Reply> answer) {
-    answer(groups.heartbeat(caller, beat.heartbeat()), Reply.Member::new, answer);
+    answer(beat, groups.heartbeat(caller, beat.heartbeat()), Reply.Member::new, answer);
   }
 
-  private static <T> void answer(
+  private <T> void answer(Request request,
       CompletionStage<T> stage, Function<T, Reply> reply, Consumer<Reply> answer) {
-    stage.thenApply(reply).exceptionally(GroupHandler::not).thenAccept(answer);
+    stage.thenApply(reply).exceptionally(failure -> refusal(request, failure)).thenAccept(answer);
   }
 
-  private static Reply not(@Nullable Throwable failure) {
+  private Reply refusal(Request request, @Nullable Throwable failure) {
+ Reply denial = access.denied(request, failure);
+ if (denial != null) { return denial; }
     Throwable cause =
         failure instanceof CompletionException wrapped && wrapped.getCause() != null
             ? wrapped.getCause()

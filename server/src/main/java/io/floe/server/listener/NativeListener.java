@@ -55,6 +55,10 @@ public final class NativeListener implements AutoCloseable {
     return configured.of(wanted.host(), address, nodeHost);
   }
 
+  InetSocketAddress bound() {
+    return address;
+  }
+
   ServerSocketChannel channel() {
     return channel;
   }

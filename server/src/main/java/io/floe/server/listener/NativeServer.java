@@ -1,5 +1,12 @@
 package io.floe.server.listener;
 
+import org.jspecify.annotations.Nullable;
+import io.floe.security.tls.ReloadingTls;
+import io.floe.security.settings.SecuritySettings;
+import io.floe.security.listener.LoginGate;
+import io.floe.security.listener.LoginAttempt;
+import io.floe.api.wire.Reply;
+import io.floe.api.tls.TlsFiles;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.api.metrics.Metric;
@@ -21,7 +28,8 @@ import org.slf4j.LoggerFactory;
 /// A running native listener on a node's log.
 ///
 /// Two threads for each connection, since a read may block on the disk and a send on the client;
-/// `connections-max` bounds them. One more accepts, one more tells about changed topics and closes
+/// `connections-max` bounds them. A connection that has not logged in has one thread, and the
+/// [LoginGate] bounds those. One more accepts, one more tells about changed topics and closes
 /// connections that are stuck.
 ///
 /// Thread-safety: any thread.
@@ -38,6 +46,8 @@ public final class NativeServer implements AutoCloseable {
   private final LogService node;
   private final NativeServerSettings settings;
   private final NativeListener listener;
+  private final LoginGate gate;
+  private final @Nullable ReloadingTls memberTls;
   private final ByteBound requestMemory;
   private final Set<ServerConnection> connections = ConcurrentHashMap.newKeySet();
   private final RequestMetrics metrics =
@@ -50,7 +60,9 @@ public final class NativeServer implements AutoCloseable {
   private long nextRefusalLogNanos = System.nanoTime();
   private volatile boolean isClosing;
 
-  private NativeServer(LogService node, NativeServerSettings settings, NativeListener listener) {
+  private NativeServer(LogService node, NativeServerSettings settings, NativeListener listener, LoginGate gate, @Nullable ReloadingTls memberTls) {
+    this.gate = gate;
+    this.memberTls = memberTls;
     this.node = node;
     this.settings = settings;
     this.listener = listener;
@@ -62,9 +74,21 @@ public final class NativeServer implements AutoCloseable {
   }
 
   /// Serves a bound listener, which the server then owns.
+  ///
+  /// Errors: `IllegalArgumentException` for invalid certificate files.
   public static NativeServer start(
       LogService node, NativeServerSettings settings, NativeListener listener) {
-    NativeServer server = new NativeServer(node, settings, listener);
+    LoginGate gate = LoginGate.start(RequestLabels.LISTENER, settings.security(), node, listener.bound());
+    SecuritySettings security = settings.security().node();
+    TlsFiles cluster = security.cluster();
+    ReloadingTls memberTls;
+    try {
+      memberTls = cluster == null ? null : ReloadingTls.start("native-members", cluster, security.reloadInterval());
+    } catch (RuntimeException e) {
+      gate.close();
+      throw e;
+    }
+    NativeServer server = new NativeServer(node, settings, listener, gate, memberTls);
     node.log().onMetadataChange(server.changed::release);
     node.metrics().register(server::collect);
     server.accepting.start();
@@ -77,9 +101,9 @@ public final class NativeServer implements AutoCloseable {
     return listener.address();
   }
 
-  /// Connections that are open.
-  public int connections() {
-    return connections.size();
+  /// The connections that count toward `connections-max`.
+  public synchronized int connections() {
+    return connections.size() + gate.countedAttempts();
   }
 
   /// Bytes of appends that are being received or written.
@@ -89,7 +113,7 @@ public final class NativeServer implements AutoCloseable {
 
   private void collect(MetricSink sink) {
     metrics.collect(sink);
-    sink.value(Metric.CONNECTIONS, connections.size(), RequestLabels.LISTENER);
+    sink.value(Metric.CONNECTIONS, connections(), RequestLabels.LISTENER);
     sink.value(
         Metric.CONNECTIONS_REJECTED_TOTAL,
         refusedConnections.doubleValue(),
@@ -115,27 +139,15 @@ public final class NativeServer implements AutoCloseable {
   }
 
   private void adopt(SocketChannel channel) throws IOException {
-    ServerConnection[] self = new ServerConnection[1];
-    ServerConnection connection;
+    LoginAttempt attempt;
     try {
-      if (connections.size() >= settings.connectionsMax()) {
-        refusedConnections.increment();
-        logRefusal();
+      if (isFull(connections())) {
         channel.close();
         return;
       }
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-      connection =
-          new ServerConnection(
-              nextNumber++,
-              node.log(),
-              node.groups(),
-              settings,
-              channel,
-              requestMemory,
-              metrics,
-              () -> connections.remove(self[0]));
+      attempt = gate.admit(channel);
     } catch (IOException e) {
       // The client went away at once: its business.
       channel.close();
@@ -144,20 +156,61 @@ public final class NativeServer implements AutoCloseable {
       channel.close();
       throw e;
     }
-    self[0] = connection;
-    connections.add(connection);
-    try {
-      connection.start();
-    } catch (RuntimeException | Error e) {
-      connection.close("no thread is available");
-      throw e;
-    }
-    if (isClosing) {
-      connection.close("the node stops");
+    if (attempt != null) {
+      int number = nextNumber++;
+      try {
+        Thread.ofPlatform().daemon().name("floe-native-" + number + "-login").start(() -> greet(number, attempt));
+      } catch (RuntimeException | Error e) {
+        attempt.close();
+        throw e;
+      }
     }
   }
 
-  private void logRefusal() {
+  private void greet(int number, LoginAttempt attempt) {
+    try (attempt) {
+      Handshake handshake = new Handshake(attempt, gate, node.security(), memberTls, metrics, settings.frameBytesMax());
+      Session session = isClosing ? null : handshake.run();
+      if (session != null && !serve(number, attempt, session, handshake.helloCorrelation())) {
+        handshake.end(new Reply.Failed(true, "floe.native.connections-max connections are open"));
+      }
+    } catch (IOException e) {
+      LOG.atDebug().addKeyValue("cause", e.getMessage()).log("native connection closed before its login");
+    } catch (RuntimeException | Error e) {
+      LOG.atError().setCause(e).log("a native login failed");
+    }
+  }
+
+  /// Returns false if there is no room for the connection.
+  private synchronized boolean serve(int number, LoginAttempt attempt, Session session, int helloCorrelation) throws IOException {
+    if (isFull(connections.size())) {
+      return false;
+    }
+    ServerConnection[] self = new ServerConnection[1];
+    ServerConnection connection =
+        new ServerConnection(number, node, settings, attempt, session, requestMemory, metrics, () -> connections.remove(self[0]));
+    self[0] = connection;
+    if (attempt.release(session.caller(), session.login())) {
+      connections.add(connection);
+      try {
+        connection.start(helloCorrelation);
+      } catch (RuntimeException | Error e) {
+        connection.close("no thread is available");
+        throw e;
+      }
+      if (isClosing) {
+        connection.close("the node stops");
+      }
+    }
+    return true;
+  }
+
+  /// Counts and logs the refusal if there is no room for another connection.
+  private synchronized boolean isFull(int open) {
+    if (open < settings.connectionsMax()) {
+      return false;
+    }
+    refusedConnections.increment();
     long now = System.nanoTime();
     if (now - nextRefusalLogNanos >= 0) {
       nextRefusalLogNanos = now + REFUSAL_LOG_NANOS;
@@ -165,6 +218,7 @@ public final class NativeServer implements AutoCloseable {
           .addKeyValue("limit", settings.connectionsMax())
           .log("native connection refused: floe.native.connections-max are open");
     }
+    return true;
   }
 
   private void sendUpdates() {
@@ -178,10 +232,11 @@ public final class NativeServer implements AutoCloseable {
         return;
       }
       long now = System.nanoTime();
+ gate.sweep(now, settings.idleTimeout());
       for (ServerConnection connection : connections) {
         connection.run(
             () -> {
-              connection.sendTopicUpdates();
+              connection.followMetadata();
               connection.sweep(now);
             });
       }
@@ -207,6 +262,8 @@ public final class NativeServer implements AutoCloseable {
       LOG.debug("close failed", e);
     }
     updating.interrupt();
+ gate.close();
+ if (memberTls != null) { memberTls.close(); }
     Set<ServerConnection> left = Set.copyOf(connections);
     left.forEach(ServerConnection::drain);
     long deadlineNanos = System.nanoTime() + settings.shutdownTimeout().toNanos();

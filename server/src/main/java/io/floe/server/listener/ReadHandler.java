@@ -1,5 +1,9 @@
 package io.floe.server.listener;
 
+import io.floe.api.security.Quotas;
+import io.floe.api.tls.TlsChannel;
+import java.nio.ByteBuffer;
+import java.util.Objects;
 import io.floe.api.Caller;
 import io.floe.api.log.Log;
 import io.floe.api.log.LogRead;
@@ -41,6 +45,8 @@ final class ReadHandler {
   private final Caller caller;
   private final Log log;
   private final int fetchBytesMax;
+  private final RequestAccess access;
+  private final FetchThrottle throttle;
   private final WritableByteChannel channel;
   private final FrameWriter out;
   private final IntConsumer onLarge;
@@ -56,6 +62,8 @@ final class ReadHandler {
   /// @param onAnswered called after each response
   ReadHandler(
       Caller caller,
+ RequestAccess access,
+ Quotas quotas,
       Log log,
       int fetchBytesMax,
       WritableByteChannel channel,
@@ -69,6 +77,8 @@ final class ReadHandler {
     this.onAnswered = onAnswered;
     this.onLarge = onLarge;
     this.caller = caller;
+ this.access = access;
+ this.throttle = new FetchThrottle(caller, quotas, writer);
     this.log = log;
     this.fetchBytesMax = fetchBytesMax;
     this.channel = channel;
@@ -76,6 +86,10 @@ final class ReadHandler {
   }
 
   void fetch(int correlation, long receivedNanos, Request.Fetch fetch) throws IOException {
+    throttle.run(() -> read(correlation, receivedNanos, fetch));
+  }
+
+  private void read(int correlation, long receivedNanos, Request.Fetch fetch) throws IOException {
     PartitionLog partition = log.partition(caller, fetch.partition());
     if (partition == null) {
       reply(correlation, RequestLabels.FETCH, receivedNanos, notServed(log, fetch.partition()));
@@ -84,7 +98,7 @@ final class ReadHandler {
     }
     int bytesMax = Math.max(1, Math.min(fetch.bytesMax(), fetchBytesMax));
     CompletableFuture<LogRead> read = partition.read(fetch.offset(), bytesMax);
-    answerWhen(read, () -> answer(correlation, receivedNanos, fetch, partition, read.join()));
+    answerWhen(read, () -> answer(correlation, receivedNanos, fetch, partition, read));
   }
 
   private void answerWhen(CompletableFuture<?> result, Job answer) throws IOException {
@@ -125,8 +139,15 @@ final class ReadHandler {
       long receivedNanos,
       Request.Fetch fetch,
       PartitionLog partition,
-      LogRead read)
+      CompletableFuture<LogRead> result)
       throws IOException {
+    Reply denial = result.isCompletedExceptionally() ? access.denied(fetch, result.exceptionNow()) : access.checkAgain(fetch);
+    if (denial != null) {
+      var _ = result.thenAccept(LogRead::discard);
+      reply(correlation, RequestLabels.FETCH, receivedNanos, denial);
+      return;
+    }
+    LogRead read = result.join();
     long kept = partition.keptEnd(fetch.offset(), fetch.epoch());
     if (kept < fetch.offset()) {
       read.discard();
@@ -173,14 +194,21 @@ final class ReadHandler {
     try (LogSlice slice = found.slice()) {
       int size = slice.sizeBytes();
       partition.countDelivered(size);
+ throttle.charge(size);
       out.put(
           ReplyCodec.batchesHead(correlation, partition.highWatermark(), found.nextOffset(), size));
       if (size <= COPIED_BYTES_MAX) {
         out.put(slice.asBuffer());
         return;
       }
-      out.flush();
       onLarge.accept(size);
+      if (channel instanceof TlsChannel) {
+        for (ByteBuffer part : slice.asBuffers()) {
+          out.put(part);
+        }
+        return;
+      }
+      out.flush();
       for (long sent = 0; sent < size; ) {
         sent += slice.transferTo(sent, channel);
       }
@@ -189,7 +217,7 @@ final class ReadHandler {
 
   void locate(int correlation, long receivedNanos, Request.Locate locate) throws IOException {
     CompletableFuture<Reply> reply = located(locate);
-    answerWhen(reply, () -> reply(correlation, RequestLabels.LOCATE, receivedNanos, reply.join()));
+    answerWhen(reply, () -> reply(correlation, RequestLabels.LOCATE, receivedNanos, Objects.requireNonNullElseGet(access.checkAgain(locate), reply::join)));
   }
 
   private CompletableFuture<Reply> located(Request.Locate locate) {

@@ -20,6 +20,8 @@ final class RequestLabels {
   static String api(Request request) {
     return switch (request) {
       case Request.Hello _ -> HELLO;
+      case Request.Authenticate _ -> "Authenticate";
+      case Request.CheckTopic _ -> "CheckTopic";
       case Request.Topics _ -> TOPICS;
       case Request.ProducerId _ -> "ProducerId";
       case Request.Produce _ -> PRODUCE;
@@ -34,12 +36,20 @@ final class RequestLabels {
     };
   }
 
+  static String denial(Reply.Denial denial) {
+    return switch (denial) {
+      case TLS, LOGIN -> "AUTHENTICATION_FAILED";
+      case ACCESS -> "NOT_AUTHORIZED";
+    };
+  }
+
   static String error(Reply reply) {
     return switch (reply) {
       case Reply.AppendRefused refused -> refused.reason().name();
       case Reply.AppendUnknown _ -> "OUTCOME_UNKNOWN";
       case Reply.NotRead notRead -> notRead.error().name();
       case Reply.GroupRefused refused -> refused.error().name();
+      case Reply.Denied denied -> denial(denied.reason());
       case Reply.Failed _ -> "FAILED";
       default -> RequestMetrics.NO_ERROR;
     };

@@ -1,5 +1,11 @@
 package io.floe.server.listener;
 
+import java.nio.channels.ByteChannel;
+import io.floe.security.listener.LoginAttempt;
+import io.floe.model.security.QuotaKind;
+import io.floe.api.tls.TlsChannel;
+import io.floe.api.security.Quotas;
+import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
@@ -25,14 +31,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client's connection: a thread that takes requests and a thread that reads the log and sends.
+/// One client's connection after its [Handshake]: a thread that takes requests and a thread that
+/// reads the log and sends.
 ///
 /// What a connection can make the node hold is bounded: requests that are not answered by
 /// `requests-max` (then it is not read any more), bytes of appends by `connection-bytes-max` and by
 /// `request-memory` of all connections, reads to one slice (the writing thread reads the next when
 /// the last is sent), waits by `awaits-max`.
 ///
-/// Thread-safety: [#start], [#run], [#sendTopicUpdates], [#sweep], [#drain] and [#close] from any
+/// Thread-safety: [#start], [#run], [#followMetadata], [#sweep], [#drain] and [#close] from any
 /// thread.
 final class ServerConnection {
   private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
@@ -40,12 +47,20 @@ final class ServerConnection {
   /// Of a client that keeps up: 16 KiB a second.
   private static final long NANOS_PER_BYTE_MAX = TimeUnit.SECONDS.toNanos(1) / (16 << 10);
 
-  /// The protocol has no authentication.
-  private final Caller caller = Caller.ANONYMOUS;
+  /// How often a client that is not being read hears that the node is alive.
+  private static final long KEEP_ALIVE_MILLIS = 250;
 
+  private final Session session;
+  private final Caller caller;
+  private final RequestAccess access;
+  private final Quotas quotas;
   private final Log log;
   private final NativeServerSettings settings;
-  private final SocketChannel channel;
+  private final SocketChannel socket;
+
+  /// The socket itself, or TLS on it.
+  private final ByteChannel channel;
+
   private final String peer;
   private final ByteBound allBytes;
   private final ByteBound ownBytes;
@@ -57,17 +72,17 @@ final class ServerConnection {
   private final ReadHandler reads;
   private final Awaits awaits;
   private final GroupHandler groups;
-  private final TopicUpdates topics;
+  private final TopicRequests topics;
   private final Semaphore requests;
   private final LinkedBlockingQueue<Job> jobs = new LinkedBlockingQueue<>();
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final Thread reading;
   private final Thread writing;
 
-  private @Nullable Integer topicsWaiting;
-  private long topicsWaitingSinceNanos;
-  private boolean isHandshakeDone;
-  private int version;
+  /// Those that the awaits were last checked against; used by [#followMetadata] only.
+  private @Nullable Object checkedAcls;
+
+  private volatile boolean isDraining;
   private boolean isEnding;
   private int unfinishedBytes;
   private volatile long receivedNanos = System.nanoTime();
@@ -82,29 +97,33 @@ final class ServerConnection {
 
   ServerConnection(
       int number,
-      Log log,
-      Groups groups,
+      LogService node,
       NativeServerSettings settings,
-      SocketChannel channel,
+      LoginAttempt attempt,
+      Session session,
       ByteBound allBytes,
       RequestMetrics metrics,
       Runnable onEnd)
       throws IOException {
-    this.log = log;
+    this.log = node.log();
+    this.session = session;
+    this.caller = session.caller();
+    this.access = new RequestAccess(session, node.security().access(), log);
+    this.quotas = node.security().quotas();
     this.settings = settings;
-    this.channel = channel;
-    this.peer = String.valueOf(channel.getRemoteAddress());
+    this.socket = attempt.socket();
+ this.channel = attempt.channel();
+    this.peer = String.valueOf(socket.getRemoteAddress());
     this.allBytes = allBytes;
     this.ownBytes = new ByteBound(settings.connectionBytesMax());
     this.metrics = metrics;
     this.onEnd = onEnd;
-    this.appends = new AppendHandler(caller, log, settings.batchBytesMax());
+    this.appends = new AppendHandler(session, access, log, settings.batchBytesMax());
     this.in = new FrameReader(this::receive, settings.frameBytesMax(), this::admit);
     this.out = new FrameWriter(channel);
     this.requests = new Semaphore(settings.requestsMax());
     this.reads =
-        new ReadHandler(
-            caller,
+        new ReadHandler(caller, access, quotas,
             log,
             settings.fetchBytesMax(),
             channel,
@@ -114,8 +133,8 @@ final class ServerConnection {
             metrics,
             requests::release);
     this.awaits = new Awaits(settings.awaitsMax(), metrics, this::woken);
-    this.topics = new TopicUpdates(log);
-    this.groups = new GroupHandler(caller, groups);
+    this.topics = new TopicRequests(new TopicUpdates(log, access), metrics, this::send);
+    this.groups = new GroupHandler(caller, access, node.groups());
     this.reading = thread(this::read, "floe-native-" + number + "-in");
     this.writing = thread(this::write, "floe-native-" + number + "-out");
   }
@@ -126,7 +145,9 @@ final class ServerConnection {
     return thread;
   }
 
-  void start() {
+  /// Answers the hello, and begins to serve.
+  void start(int helloCorrelation) {
+    send(helloCorrelation, new Reply.Welcome(session.version(), log.metadata().clusterId(), log.nodeId(), settings.frameBytesMax()));
     reading.start();
     writing.start();
   }
@@ -177,10 +198,17 @@ final class ServerConnection {
         keptUpNanos = 0;
         receivedNanos = System.nanoTime();
         requests.acquire();
-        handle(RequestCodec.decode(frame), frame.limit());
+        if (closeIfSessionEnded()) {
+          return;
+        }
+        RequestCodec.Received received = RequestCodec.decode(frame);
+        handle(received, frame.limit());
         releaseUnfinished();
         if (isEnding) {
           return;
+        }
+        if (received.request() instanceof Request.Produce) {
+          pause(quotas.charge(caller, QuotaKind.PRODUCE_BYTES, frame.limit()));
         }
       }
       // The client may have closed its side only, or the node stops: what is in flight is answered.
@@ -213,32 +241,49 @@ final class ServerConnection {
     }
   }
 
-  private void handle(RequestCodec.Received received, int bytes) {
+  /// Reads nothing for a while, and holds no memory meanwhile.
+  private void pause(long millis) throws InterruptedException {
+    for (long left = millis; left > 0 && !isDraining; left -= KEEP_ALIVE_MILLIS) {
+      Thread.sleep(Math.min(left, KEEP_ALIVE_MILLIS));
+      receivedNanos = System.nanoTime();
+      if (left > KEEP_ALIVE_MILLIS && jobs.isEmpty()) {
+        // The client's pings are not read, so it would take the connection for dead.
+        send(0, new Reply.Pong());
+      }
+    }
+  }
+
+  private void handle(RequestCodec.Received received, int bytes) throws InterruptedException {
     int correlation = received.correlation();
     String api = RequestLabels.api(received.request());
     long startNanos = receivedNanos;
-    if (!isHandshakeDone && !(received.request() instanceof Request.Hello)) {
-      throw new WireException("the first request must be a hello");
+    Reply denial = access.check(received.request());
+    if (denial != null) {
+      reply(correlation, api, startNanos, denial);
+      return;
     }
     switch (received.request()) {
-      case Request.Hello hello -> handshake(correlation, hello);
-      case Request.Ping _ -> reply(correlation, api, startNanos, new Reply.Pong());
-      case Request.Topics wanted -> topics(correlation, wanted.mayWait());
-      case Request.ProducerId _ ->
+      case Request.Hello _ -> throw new WireException("a second hello");
+      case Request.Authenticate step -> {
+        Reply answer = session.reauthenticate(step);
+        reply(correlation, api, startNanos, answer);
+        if (answer instanceof Reply.Denied) {
+          end(null);
+        }
+      }
+      case Request.Ping _, Request.CheckTopic _ -> reply(correlation, api, startNanos, new Reply.Pong());
+      case Request.Topics wanted -> {
+        if (!topics.ask(correlation, wanted.mayWait(), startNanos, piece -> reply(correlation, api, startNanos, piece))) {
+          // As an await, it holds nothing.
+          requests.release();
+        }
+      }
+      case Request.ProducerId wanted ->
           log.nextProducerId(caller)
-              .whenComplete(
-                  (id, failure) ->
-                      reply(
-                          correlation,
-                          api,
-                          startNanos,
-                          id == null
-                              ? new Reply.Failed(false, "no producer id is available: " + failure)
-                              : new Reply.ProducerId(id)));
+              .whenComplete((id, failure) -> reply(correlation, api, startNanos, id == null ? noProducerId(wanted, failure) : new Reply.ProducerId(id)));
       case Request.Produce produce -> {
         appends.append(
             produce,
-            version,
             answer -> {
               release(bytes);
               reply(correlation, api, startNanos, answer);
@@ -263,34 +308,9 @@ final class ServerConnection {
     }
   }
 
-  private void handshake(int correlation, Request.Hello hello) {
-    if (isHandshakeDone) {
-      throw new WireException("a second hello");
-    }
-    version = Math.min(hello.versionMax(), Wire.VERSION_MAX);
-    if (version < hello.versionMin() || version < Wire.VERSION_MIN) {
-      metrics.record(RequestLabels.HELLO, "UNSUPPORTED_VERSION", receivedNanos);
-      isEnding = true;
-      end(
-          new Reply.Failed(
-              true,
-              "no common version: the client speaks "
-                  + hello.versionMin()
-                  + " to "
-                  + hello.versionMax()
-                  + ", this node "
-                  + Wire.VERSION_MIN
-                  + " to "
-                  + Wire.VERSION_MAX));
-      return;
-    }
-    isHandshakeDone = true;
-    reply(
-        correlation,
-        RequestLabels.HELLO,
-        receivedNanos,
-        new Reply.Welcome(
-            version, log.metadata().clusterId(), log.nodeId(), settings.frameBytesMax()));
+  private Reply noProducerId(Request request, Throwable failure) {
+    Reply denial = access.denied(request, failure);
+    return denial == null ? new Reply.Failed(false, "no producer id is available: " + failure) : denial;
   }
 
   private void locate(int correlation, long startNanos, Request.Locate locate) {
@@ -326,56 +346,41 @@ final class ServerConnection {
     }
     // An await is bounded by its own limit.
     requests.release();
-    if (!awaits.add(correlation, partition, await.offset())) {
+    if (!awaits.add(correlation, partition, await)) {
       throw new WireException("correlation " + correlation + " waits already");
     }
   }
 
-  private void woken(int correlation) {
+  private void woken(int correlation, Request.Await await) {
     jobs.add(
         () -> {
-          out.put(ReplyCodec.encode(correlation, new Reply.Woken()));
+          Reply denial = access.checkAgain(await);
+ out.put(ReplyCodec.encode(correlation, denial == null ? new Reply.Woken() : denial));
           awaits.answered(correlation);
         });
   }
 
-  // ---- topics
-
-  private void topics(int correlation, boolean mayWait) {
-    Reply.Topics piece;
-    synchronized (topics) {
-      if (mayWait) {
-        if (topicsWaiting != null) {
-          throw new WireException("two requests for topics wait");
-        }
-        piece = topics.next();
-        if (piece == null) {
-          topicsWaiting = correlation;
-          topicsWaitingSinceNanos = receivedNanos;
-        }
-      } else {
-        piece = topics.nextOrNothing();
-      }
-      if (piece == null) {
-        // As an await, it holds nothing.
-        requests.release();
-      } else {
-        reply(correlation, RequestLabels.TOPICS, receivedNanos, piece);
-      }
+  /// Tells the client of changed topics, and ends the waits that changed ACLs deny.
+  @SuppressWarnings("ReferenceEquality") // Unchanged ACLs are the same object.
+  void followMetadata() {
+    if (closeIfSessionEnded()) {
+      return;
     }
+    Object acls = log.metadata().security().acls();
+    if (access.isOn() && acls != checkedAcls) {
+      checkedAcls = acls;
+      awaits.wakeUnless(access::isStillAllowed);
+    }
+    topics.sendUpdates();
   }
 
-  /// Answers the request that waits for a change, if there is one.
-  void sendTopicUpdates() {
-    synchronized (topics) {
-      Integer correlation = topicsWaiting;
-      Reply.Topics piece = correlation == null ? null : topics.next();
-      if (correlation != null && piece != null) {
-        topicsWaiting = null;
-        metrics.record(RequestLabels.TOPICS, RequestMetrics.NO_ERROR, topicsWaitingSinceNanos);
-        jobs.add(() -> out.put(ReplyCodec.encode(correlation, piece)));
-      }
+  private boolean closeIfSessionEnded() {
+    String cause = session.endCause();
+    if (cause != null) {
+      LOG.atInfo().addKeyValue("peer", peer).addKeyValue("cause", cause).log("native connection closed: its login has ended");
+      close(cause);
     }
+    return cause != null;
   }
 
   // ---- replies
@@ -389,6 +394,11 @@ final class ServerConnection {
       LOG.atError().addKeyValue("peer", peer).setCause(e).log("a native request failed");
       close("a request failed: " + e);
     }
+  }
+
+  /// Queues a reply that does not count toward `requests-max`.
+  private void send(int correlation, Reply reply) {
+    jobs.add(() -> out.put(ReplyCodec.encode(correlation, reply)));
   }
 
   private void reply(int correlation, String api, long startNanos, Reply reply) {
@@ -442,6 +452,9 @@ final class ServerConnection {
             out.put(ReplyCodec.encode(0, last));
           }
           out.flush();
+          if (channel instanceof TlsChannel tls) {
+            tls.shutdownOutput();
+          }
           close("done");
         });
   }
@@ -471,8 +484,9 @@ final class ServerConnection {
 
   /// Reads no more; answers what is in flight, then closes.
   void drain() {
+ isDraining = true;
     try {
-      channel.shutdownInput();
+      socket.shutdownInput();
     } catch (IOException e) {
       close("closed");
     }
@@ -487,7 +501,7 @@ final class ServerConnection {
         .addKeyValue("cause", cause)
         .log("native connection closed");
     try {
-      channel.close();
+      socket.close();
     } catch (IOException e) {
       LOG.debug("close failed", e);
     }

@@ -1,5 +1,7 @@
 package io.floe.server.listener;
 
+import java.util.function.Predicate;
+import java.util.Set;
 import io.floe.api.wire.Reply;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
@@ -38,6 +40,44 @@ record TopicChanges(List<Reply.Topic> changed, List<TopicId> gone) {
           gone.add(topic.id());
         }
       }
+    }
+    return new TopicChanges(changed, gone);
+  }
+
+  /// As [#between], for a client that may not see every topic. A topic that it may no longer see
+  /// is gone.
+  ///
+  /// @param shown the topics that the client knows; updated
+  @SuppressWarnings("ReferenceEquality") // Unchanged ACLs are the same object.
+  static TopicChanges visibleBetween(
+      @Nullable MetadataState before, MetadataState after, Predicate<String> isVisible, Set<TopicId> shown) {
+    TopicChanges all = between(before, after);
+    List<Reply.Topic> changed = new ArrayList<>();
+    List<TopicId> gone = new ArrayList<>();
+    for (TopicId id : all.gone) {
+      if (shown.remove(id)) {
+        gone.add(id);
+      }
+    }
+    for (Reply.Topic topic : all.changed) {
+      if (isVisible.test(topic.name())) {
+        shown.add(topic.id());
+        changed.add(topic);
+      } else if (shown.remove(topic.id())) {
+        gone.add(topic.id());
+      }
+    }
+    if (before != null && before.security().acls() != after.security().acls()) {
+      for (TopicRecord topic : after.topics()) {
+        if (!isVisible.test(topic.name())) {
+          if (shown.remove(topic.id())) {
+            gone.add(topic.id());
+          }
+        } else if (shown.add(topic.id())) {
+          changed.add(sent(topic));
+        }
+      }
+      changed.removeIf(topic -> !shown.contains(topic.id()));
     }
     return new TopicChanges(changed, gone);
   }

@@ -1,5 +1,7 @@
 package io.floe.server.listener;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.floe.actors.node.HostPort;
 import io.floe.api.log.MetadataView;
 import io.floe.api.wire.Reply;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Tells one connection what changes of the topics, in pieces of bounded size.
 ///
-/// Thread-safety: none; its connection guards it.
+/// Thread-safety: none; [TopicRequests] guards it.
 final class TopicUpdates {
   /// Bounds one reply to some hundred kilobytes.
   private static final int PARTITIONS_MAX = 50_000;
@@ -21,12 +23,15 @@ final class TopicUpdates {
   private static final int TOPICS_MAX = 1_000;
 
   private final MetadataView log;
+  private final RequestAccess access;
+  private final Set<TopicId> shown = new HashSet<>();
   private final ArrayDeque<Reply.Topic> changed = new ArrayDeque<>();
   private final ArrayDeque<TopicId> gone = new ArrayDeque<>();
   private @Nullable MetadataState sent;
   private List<Reply.Node> sentNodes = List.of();
 
-  TopicUpdates(MetadataView log) {
+  TopicUpdates(MetadataView log, RequestAccess access) {
+ this.access = access;
     this.log = log;
   }
 
@@ -36,7 +41,7 @@ final class TopicUpdates {
     MetadataState newest = log.metadata();
     boolean isFirst = sent == null;
     if (changed.isEmpty() && gone.isEmpty()) {
-      TopicChanges changes = TopicChanges.between(sent, newest);
+      TopicChanges changes = access.isOn() ? TopicChanges.visibleBetween(sent, newest, access::isVisible, shown) : TopicChanges.between(sent, newest);
       changed.addAll(changes.changed());
       gone.addAll(changes.gone());
       sent = newest;
