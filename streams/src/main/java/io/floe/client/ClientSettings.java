@@ -1,5 +1,6 @@
 package io.floe.client;
 
+import org.jspecify.annotations.Nullable;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.HostPort;
@@ -19,12 +20,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /// ClientLog log = ClientSettings.connect("10.0.0.1:9094,10.0.0.2:9094");
 /// ```
 ///
-/// @param clientName what the nodes' logs call this client
+/// @param clientName the client id, for the nodes' logs and quotas
 /// @param connectTimeout for one attempt to one address
 /// @param silenceTimeout a connection that owes an answer and says nothing for so long is dead
 /// @param answerTimeout how long to look for any node that answers before a new stream fails
+/// @param tls null for plaintext
+/// @param credentials null for none, or to log in with the certificate of `tls`
 public record ClientSettings(
-    String clientName, Duration connectTimeout, Duration silenceTimeout, Duration answerTimeout) {
+    String clientName, Duration connectTimeout, Duration silenceTimeout, Duration answerTimeout, @Nullable ClientTls tls, @Nullable Credentials credentials) {
   /// Where the defaults are.
   public static final String CONFIG_PATH = "floe.client.remote";
 
@@ -34,6 +37,11 @@ public record ClientSettings(
     Settings.requirePositive(problems, "silence-timeout", silenceTimeout);
     Settings.requirePositive(problems, "answer-timeout", answerTimeout);
     Settings.refuse("client settings", problems);
+  }
+
+  /// Without TLS and credentials.
+  public ClientSettings(String clientName, Duration connectTimeout, Duration silenceTimeout, Duration answerTimeout) {
+    this(clientName, connectTimeout, silenceTimeout, answerTimeout, null, null);
   }
 
   /// The settings of `floe.client.remote` in the application's configuration.
@@ -47,7 +55,7 @@ public record ClientSettings(
         config.getString("client-name"),
         config.getDuration("connect-timeout"),
         config.getDuration("silence-timeout"),
-        config.getDuration("answer-timeout"));
+        config.getDuration("answer-timeout"), SecurityConfig.tls(config), SecurityConfig.credentials(config));
   }
 
   /// A cluster by the native listeners of some of its nodes, `HOST:PORT,HOST:PORT`, with the
@@ -58,6 +66,8 @@ public record ClientSettings(
 
   /// The cluster that this actor system is a member of, with a role such as `client` and without
   /// the storage of a node. The system is called `floe` and has the settings of `floe-member.conf`.
+  /// Unless it has TLS settings or credentials as a client, it presents the node certificate of
+  /// `floe.security.cluster`, if any, and is then a superuser.
   ///
   /// Errors: `IllegalStateException` without Pekko Cluster, which `floe-client` brings.
   public static ClientLog member(ActorSystem<?> system) {
@@ -66,10 +76,11 @@ public record ClientSettings(
 
   /// As [#connect], with these settings.
   ///
-  /// Errors: `IllegalArgumentException` for what is not an address.
+  /// Errors: `IllegalArgumentException` for what is not an address, for invalid TLS files, and
+  /// for a token without TLS.
   public ClientLog connectTo(String bootstrap) {
     List<HostPort> addresses = HostPort.parseList(bootstrap);
-    return connectTo(() -> addresses);
+    return connectTo(RemoteSettings.of(this), () -> addresses);
   }
 
   /// As [#member], with these settings.
@@ -82,26 +93,40 @@ public record ClientSettings(
               + " floe-streams, or use ClientSettings.connect",
           e);
     }
-    return connectTo(new MemberListeners(system));
+    RemoteSettings remote = RemoteSettings.of(this);
+    if (tls == null && credentials == null) {
+      remote = remote.asMember(SecurityConfig.cluster(system.settings().config()));
+    }
+    return connectTo(remote, new MemberListeners(system));
   }
 
-  private ClientLog connectTo(Supplier<List<HostPort>> addresses) {
-    return new ClientLog(new RemoteLog(RemoteSettings.of(this), addresses, answerTimeout));
+  private ClientLog connectTo(RemoteSettings remote, Supplier<List<HostPort>> addresses) {
+    return new ClientLog(new RemoteLog(remote, addresses, answerTimeout));
   }
 
   public ClientSettings withClientName(String clientName) {
-    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout);
+    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
   }
 
   public ClientSettings withConnectTimeout(Duration connectTimeout) {
-    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout);
+    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
   }
 
   public ClientSettings withSilenceTimeout(Duration silenceTimeout) {
-    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout);
+    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
   }
 
   public ClientSettings withAnswerTimeout(Duration answerTimeout) {
-    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout);
+    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
+  }
+
+  /// Connects only over TLS.
+  public ClientSettings withTls(ClientTls tls) {
+    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
+  }
+
+  /// Connects only to listeners that take these credentials.
+  public ClientSettings withCredentials(Credentials credentials) {
+    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
   }
 }

@@ -51,4 +51,9 @@ final class ErrorFactory implements ClientErrors {
       @Nullable Throwable cause) {
     return new ProducerException(reason, topic, partition, message, cause);
   }
+
+  @Override
+  public ClientSecurityException security(ClientSecurityException.Reason reason, String message, @Nullable Throwable cause) {
+    return new ClientSecurityException(reason, message, cause);
+  }
 }

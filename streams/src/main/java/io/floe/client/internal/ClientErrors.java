@@ -1,5 +1,6 @@
 package io.floe.client.internal;
 
+import io.floe.client.ClientSecurityException;
 import io.floe.client.ConsumerException;
 import io.floe.client.ProducerException;
 import io.floe.client.TopicPartition;
@@ -39,6 +40,18 @@ public interface ClientErrors {
   default ProducerException notProduced(
       ProducerException.Reason reason, String topic, int partition, String message) {
     return notProduced(reason, topic, partition, message, null);
+  }
+
+  ClientSecurityException security(ClientSecurityException.Reason reason, String message, @Nullable Throwable cause);
+
+  /// The refusal behind a failure; null if it has another cause.
+  static @Nullable ClientSecurityException refusal(@Nullable Throwable failure) {
+    return failure != null && unwrap(failure) instanceof ClientSecurityException refusal ? refusal : null;
+  }
+
+  /// A refusal with the name of what was asked for, which the node does not repeat.
+  static ClientSecurityException about(String subject, ClientSecurityException refusal) {
+    return FACTORY.security(refusal.reason(), subject + ": " + refusal.getMessage(), refusal.getCause());
   }
 
   /// The failure of a completion stage, without its `CompletionException`.

@@ -1,5 +1,6 @@
 package io.floe.client.internal.connection;
 
+import io.floe.client.ClientSecurityException;
 import io.floe.api.log.AppendResult;
 
 /// The outcome of an append.
@@ -10,4 +11,7 @@ public sealed interface AppendOutcome {
 
   /// The batch failed validation and must not be retried.
   record Invalid(String message) implements AppendOutcome {}
+
+  /// The node refused the client or this append, which must not be retried.
+  record Denied(ClientSecurityException refusal) implements AppendOutcome {}
 }

@@ -239,7 +239,7 @@ public final class InNodeLog implements LogClient {
     }
     synchronized (reader) {
       if (others == null) {
-        connections = new Connections(RemoteSettings.defaults("node " + log.nodeId()), clusterId());
+        connections = new Connections(RemoteSettings.defaults("node " + log.nodeId()).asMember(node.clusterTls()), clusterId());
         others =
             new RemoteCalls(
                 connections,

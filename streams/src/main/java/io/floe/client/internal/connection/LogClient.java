@@ -1,5 +1,6 @@
 package io.floe.client.internal.connection;
 
+import java.util.Collection;
 import io.floe.api.Caller;
 import io.floe.api.group.Groups;
 import io.floe.client.StartAt;
@@ -13,8 +14,9 @@ import java.util.function.Consumer;
 ///
 /// Thread-safety: any thread; nothing blocks.
 public sealed interface LogClient extends AutoCloseable permits InNodeLog, RemoteLog {
-  /// A client has no credentials, whether its node is remote or in this process.
-  Caller CALLER = Caller.ANONYMOUS;
+  /// A stream in a node's process is trusted. A remote node ignores this, and takes the caller from
+  /// the connection's login.
+  Caller CALLER = Caller.MEMBER;
 
   /// The newest topic metadata that this client has.
   TopicsSnapshot topics();
@@ -22,6 +24,12 @@ public sealed interface LogClient extends AutoCloseable permits InNodeLog, Remot
   /// Completes when [#topics] includes everything that some node knew after this call began. Fails
   /// if no node responds in time.
   CompletionStage<Void> refreshed();
+
+  /// As [#refreshed()]. It also fails, with a `ClientSecurityException`, if one of these topics is
+  /// missing because this client may not see it.
+  default CompletionStage<Void> refreshed(Collection<String> topics) {
+    return refreshed();
+  }
 
   /// Errors: the stage fails if no node can allocate an id now.
   CompletionStage<Long> nextProducerId();

@@ -1,5 +1,10 @@
 package io.floe.client.internal.connection;
 
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import io.floe.client.ClientSecurityException;
 import io.floe.actors.node.HostPort;
 import io.floe.api.wire.Frame;
 import io.floe.api.wire.FrameReader;
@@ -27,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /// One TCP connection to one node. It connects in the background and sends requests in the order of
 /// the calls. It never reconnects: when it closes, every pending request fails with
-/// [ConnectionLostException].
+/// [ConnectionLostException], or with [ClientSecurityException] if TLS or a login was refused. A
+/// denied request fails with that too.
 ///
 /// Replies are read as soon as they arrive; a caller reserves memory before it requests much data.
 ///
@@ -35,6 +41,12 @@ import org.jspecify.annotations.Nullable;
 /// them must not block.
 final class NodeConnection {
   private static final int NO_CORRELATION = 0;
+  private static final Logger LOG = LoggerFactory.getLogger(NodeConnection.class);
+
+  /// The part of a session after which the client logs in again.
+  private static final double RENEWAL_POINT = 0.75;
+
+  private static final long TOKEN_RETRY_MILLIS = 1_000;
 
   private static final class Waiting {
     final CompletableFuture<Reply> future = new CompletableFuture<>();
@@ -56,6 +68,11 @@ final class NodeConnection {
   private int lastCorrelation;
   private boolean isOpen;
   private @Nullable String endCause;
+  private @Nullable ClientSecurityException refusal;
+
+  /// When to log in again; null while that is under way, or if it is not needed.
+  private volatile @Nullable Long renewalNanos;
+
   private volatile long lastReadNanos = System.nanoTime();
   private volatile long lastUsedNanos = System.nanoTime();
 
@@ -89,7 +106,9 @@ final class NodeConnection {
     Waiting pending = new Waiting();
     synchronized (waiting) {
       if (endCause == null) {
-        lastUsedNanos = System.nanoTime();
+        if (!(request instanceof Request.Ping || request instanceof Request.Authenticate)) {
+          lastUsedNanos = System.nanoTime();
+        }
         int correlation = nextCorrelation();
         waiting.put(correlation, pending);
         sent.accept(correlation);
@@ -97,9 +116,12 @@ final class NodeConnection {
         return pending.future;
       }
     }
-    pending.future.completeExceptionally(
-        new ConnectionLostException(address + ": " + endCause, false));
+    fail(pending);
     return pending.future;
+  }
+
+  private void fail(Waiting pending) {
+    pending.future.completeExceptionally(refusal == null ? new ConnectionLostException(address + ": " + endCause, pending.isSent) : refusal);
   }
 
   private int nextCorrelation() {
@@ -132,59 +154,72 @@ final class NodeConnection {
       synchronized (waiting) {
         isOpen = true;
       }
-      FrameWriter out = new FrameWriter(channel);
-      out.put(
-          RequestCodec.encode(
-              NO_CORRELATION,
-              new Request.Hello(Wire.VERSION_MIN, Wire.VERSION_MAX, settings.client())));
-      out.flush();
-      FrameReader in = new FrameReader(this::readSocket, settings.replyBytesMax(), bytes -> {});
-      int frameBytesMax = welcome(in.next()).frameBytesMax();
-      ClientThreads.start("floe-client-out-" + address, () -> write(out, frameBytesMax));
+      ClientHandshake.Result open = ClientHandshake.run(channel, address, settings, () -> lastReadNanos = System.nanoTime());
+      onWelcome.accept(open.welcome());
+      renewBefore(open.sessionMillis());
+      ClientThreads.start("floe-client-out-" + address, () -> write(open.out(), open.welcome()));
       ByteBuffer frame;
-      while ((frame = in.next()) != null) {
+      while ((frame = open.in().next()) != null) {
         received(ReplyCodec.decode(frame));
       }
+    } catch (ClientSecurityException e) {
+      end(e);
     } catch (IOException | RuntimeException e) {
       cause = e.getMessage() == null ? e.toString() : e.getMessage();
     }
     end(cause);
   }
 
-  private int readSocket(ByteBuffer into) throws IOException {
-    int read = channel.read(into);
-    lastReadNanos = System.nanoTime();
-    return read;
+  private void renewBefore(long sessionMillis) {
+    if (sessionMillis >= 0) {
+      renewAfter((long) (sessionMillis * RENEWAL_POINT));
+    }
   }
 
-  private Reply.Welcome welcome(@Nullable ByteBuffer frame) {
-    if (frame == null) {
-      throw new WireException("closed by the node before the handshake");
+  private void renewAfter(long millis) {
+    renewalNanos = System.nanoTime() + Math.min(TimeUnit.MILLISECONDS.toNanos(millis), Long.MAX_VALUE / 2);
+  }
+
+  /// Logs in again, between the other requests. If the session ends first, the node closes the
+  /// connection, and the callers retry on a new one.
+  private void renew() {
+    ClientLogin login;
+    try {
+      login = new ClientLogin(address, settings.credentials());
+    } catch (ClientSecurityException e) {
+      LOG.atWarn().addKeyValue("cause", e.getMessage()).log("the session was not extended yet");
+      renewAfter(TOKEN_RETRY_MILLIS);
+      return;
     }
-    Reply reply = ReplyCodec.decode(frame).reply();
-    if (reply instanceof Reply.Welcome welcome) {
-      onWelcome.accept(welcome);
-      return welcome;
-    } else if (reply instanceof Reply.Failed failed) {
-      throw new WireException(failed.message());
+    try {
+      renewBefore(login.run(step -> ask(step).join()));
+    } catch (ClientSecurityException e) {
+      end(e);
+    } catch (IOException | CompletionException e) {
+      end("the session was not extended");
     }
-    throw new WireException("unexpected handshake reply: " + reply);
   }
 
   private void received(ReplyCodec.Received received) {
+    if (received.reply() instanceof Reply.Denied denied && denied.reason() != Reply.Denial.ACCESS) {
+      throw ClientHandshake.refusal(address, denied);
+    }
     Waiting pending;
     synchronized (waiting) {
       pending = waiting.remove(received.correlation());
     }
-    if (pending != null) {
+    if (pending != null && received.reply() instanceof Reply.Denied denied) {
+      pending.future.completeExceptionally(ClientHandshake.refusal(address, denied));
+    } else if (pending != null) {
       pending.future.complete(received.reply());
     } else if (received.reply() instanceof Reply.Failed failed && failed.isFatal()) {
       throw new WireException(failed.message());
     }
-    // Otherwise the request was cancelled.
+    // Otherwise the request was cancelled, or a node that throttles shows that it is alive.
   }
 
-  private void write(FrameWriter out, int frameBytesMax) {
+  private void write(FrameWriter out, Reply.Welcome node) {
+ int frameBytesMax = node.frameBytesMax();
     try {
       while (true) {
         Outgoing next = outgoing.poll();
@@ -206,7 +241,10 @@ final class NodeConnection {
         }
         Frame frame = RequestCodec.encode(next.correlation(), next.request());
         int bytes = frame.sizeBytes() - Wire.LENGTH_BYTES;
-        if (bytes <= frameBytesMax) {
+        if (next.request() instanceof Request.CheckTopic && node.version() < Wire.SECURITY_SINCE) {
+          // An older node does not know the request, and hides nothing.
+          received(new ReplyCodec.Received(next.correlation(), new Reply.Pong()));
+        } else if (bytes <= frameBytesMax) {
           out.put(frame);
         } else {
           // The node would close the connection and fail all other requests on it.
@@ -232,7 +270,7 @@ final class NodeConnection {
 
   // ---- ends
 
-  /// Closes a dead or idle connection, and pings a quiet one.
+  /// Closes a dead or idle connection, pings a quiet one, and extends its session.
   ///
   /// @param idleNanos close it when nobody has used it for this long
   void checkTimeouts(long nowNanos, long idleNanos) {
@@ -249,24 +287,31 @@ final class NodeConnection {
     } else if (!hasPending && nowNanos - lastUsedNanos > idleNanos) {
       end("idle");
     } else if (silentNanos > settings.silenceTimeout().toNanos() / 3) {
-      ping();
+      var unused = ask(new Request.Ping());
+    }
+    Long renewal = renewalNanos;
+    if (renewal != null && nowNanos - renewal >= 0) {
+      renewalNanos = null;
+      ClientThreads.run(this::renew);
     }
   }
 
-  private void ping() {
-    long used = lastUsedNanos;
-    var unused = ask(new Request.Ping());
-    // A ping does not count as use.
-    lastUsedNanos = used;
+  void end(String cause) {
+    end(cause, null);
   }
 
-  void end(String cause) {
+  private void end(ClientSecurityException cause) {
+    end(String.valueOf(cause.getMessage()), cause);
+  }
+
+  private void end(String cause, @Nullable ClientSecurityException refused) {
     List<Waiting> left;
     synchronized (waiting) {
       if (endCause != null) {
         return;
       }
       endCause = cause;
+ refusal = refused;
       left = new ArrayList<>(waiting.values());
       waiting.clear();
     }
@@ -278,9 +323,6 @@ final class NodeConnection {
     // Wakes the writing thread.
     outgoing.add(new Outgoing(NO_CORRELATION, new Request.Cancel()));
     onEnd.run();
-    for (Waiting pending : left) {
-      pending.future.completeExceptionally(
-          new ConnectionLostException(address + ": " + cause, pending.isSent));
-    }
+    left.forEach(this::fail);
   }
 }

@@ -1,5 +1,6 @@
 package io.floe.client.internal.connection;
 
+import io.floe.client.ClientSecurityException;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.LogReadException;
 import io.floe.api.log.MetadataView;
@@ -72,6 +73,9 @@ public final class PartitionReader {
 
   /// Not worth one.
   public record Failed(ConsumerException failure) implements Outcome {}
+
+  /// The node refused the client or this read.
+  public record Denied(ClientSecurityException refusal) implements Outcome {}
 
   /// Called on a thread of `blocking`. A local read completes on that thread; a read that waits for
   /// a peer gives it back.

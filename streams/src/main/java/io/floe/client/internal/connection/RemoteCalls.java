@@ -1,5 +1,6 @@
 package io.floe.client.internal.connection;
 
+import io.floe.client.ClientSecurityException;
 import io.floe.actors.node.HostPort;
 import io.floe.api.log.AppendResult;
 import io.floe.api.wire.Reply;
@@ -66,6 +67,10 @@ final class RemoteCalls {
   }
 
   private AppendOutcome lost(Throwable failure) {
+    ClientSecurityException refusal = ClientErrors.refusal(failure);
+    if (refusal != null) {
+      return new AppendOutcome.Denied(refusal);
+    }
     misrouted.run();
     return ClientErrors.unwrap(failure) instanceof ConnectionLostException lost && !lost.isSent()
         ? refused(AppendResult.Reason.NOT_WRITER, String.valueOf(lost.getMessage()))
@@ -140,6 +145,10 @@ final class RemoteCalls {
         failure -> {
           if (ClientErrors.unwrap(failure) instanceof Error error) {
             throw error;
+          }
+          ClientSecurityException refusal = ClientErrors.refusal(failure);
+          if (refusal != null) {
+            return new PartitionReader.Denied(ClientErrors.about(assigned.name().toString(), refusal));
           }
           misrouted.run();
           return new PartitionReader.TryAgain(

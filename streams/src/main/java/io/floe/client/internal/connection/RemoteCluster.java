@@ -1,5 +1,8 @@
 package io.floe.client.internal.connection;
 
+import java.util.concurrent.Semaphore;
+import io.floe.client.internal.ClientErrors;
+import io.floe.client.ClientSecurityException;
 import io.floe.actors.node.HostPort;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
@@ -28,6 +31,9 @@ import org.slf4j.LoggerFactory;
 /// the view never goes back. If calls stay misrouted while the view does not change, the primary
 /// may be partitioned from the cluster. A further feed is then added, and the newest view wins.
 ///
+/// A refused handshake fails the pending refreshes. If no other node takes the client either, it
+/// connects again only when a stream asks for a refresh.
+///
 /// Thread-safety: any thread; nothing blocks.
 final class RemoteCluster implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteCluster.class);
@@ -50,6 +56,11 @@ final class RemoteCluster implements AutoCloseable {
   private long misroutedVersion = Long.MIN_VALUE;
   private long misroutedSinceNanos;
   private long lastMisroutedNanos;
+
+  /// Released when a refresh is wanted.
+  private final Semaphore demand = new Semaphore(0);
+
+  private volatile @Nullable ClientSecurityException refusal;
   private final Thread thread;
   private volatile boolean isClosed;
 
@@ -75,8 +86,13 @@ final class RemoteCluster implements AutoCloseable {
     return lastError;
   }
 
+  /// Why no connection is being attempted; null unless the nodes have refused this client.
+  @Nullable ClientSecurityException refusal() {
+    return refusal;
+  }
+
   /// Completes when [#view] includes everything that some node knew after this call began. Waits
-  /// while no node is reachable.
+  /// while no node is reachable, and fails if one refuses this client.
   CompletableFuture<Void> refreshed() {
     CompletableFuture<Void> refresh = new CompletableFuture<>();
     List<MetadataFeed> now;
@@ -86,6 +102,10 @@ final class RemoteCluster implements AutoCloseable {
         return refresh;
       }
       refreshes.add(refresh);
+      refusal = null;
+      if (demand.availablePermits() == 0) {
+        demand.release();
+      }
       now = List.copyOf(feeds.values());
     }
     now.forEach(each -> each.ask(false));
@@ -144,21 +164,48 @@ final class RemoteCluster implements AutoCloseable {
             "this member of the Pekko cluster sees no node with a native listener: it has not joined"
                 + " the nodes, or they were started with --native off";
       }
+      ClientSecurityException refused = null;
       for (HostPort address : candidates) {
         if (isClosed) {
           return;
         }
         NodeConnection connection = connections.to(address);
         if (connection != null) {
-          follow(connection);
+          MetadataFeed ended = follow(connection);
+          if (ended.refusal != null || ended.hasAnswered) {
+            refused = ended.refusal;
+          }
         }
       }
       try {
+        if (refused != null) {
+          awaitDemand(refused);
+        }
         Thread.sleep(RETRY_BACKOFF.toMillis());
       } catch (InterruptedException e) {
         return;
       }
     }
+  }
+
+  private void awaitDemand(ClientSecurityException refused) throws InterruptedException {
+    synchronized (refreshes) {
+      if (!refreshes.isEmpty()) {
+        return;
+      }
+      demand.drainPermits();
+      refusal = refused;
+    }
+    demand.acquire();
+  }
+
+  private void failRefreshes(RuntimeException cause) {
+    List<CompletableFuture<Void>> left;
+    synchronized (refreshes) {
+      left = List.copyOf(refreshes);
+      refreshes.clear();
+    }
+    left.forEach(refresh -> refresh.completeExceptionally(cause));
   }
 
   private Set<HostPort> candidates() {
@@ -173,7 +220,7 @@ final class RemoteCluster implements AutoCloseable {
   }
 
   /// Uses a connection as the primary feed until it closes.
-  private void follow(NodeConnection connection) {
+  private MetadataFeed follow(NodeConnection connection) {
     MetadataFeed next;
     synchronized (refreshes) {
       next = feeds.computeIfAbsent(connection, MetadataFeed::new);
@@ -188,6 +235,7 @@ final class RemoteCluster implements AutoCloseable {
     synchronized (refreshes) {
       primary = null;
     }
+    return next;
   }
 
   /// Returns false if a newer view is published already.
@@ -205,6 +253,8 @@ final class RemoteCluster implements AutoCloseable {
   private final class MetadataFeed {
     final NodeConnection connection;
     final CountDownLatch ended = new CountDownLatch(1);
+    volatile boolean hasAnswered;
+    volatile @Nullable ClientSecurityException refusal;
     private TopicsView received = TopicsView.EMPTY;
     private boolean isWaiting;
 
@@ -235,6 +285,11 @@ final class RemoteCluster implements AutoCloseable {
                       synchronized (refreshes) {
                         feeds.remove(connection);
                       }
+                      ClientSecurityException refused = ClientErrors.refusal(failure);
+                      if (refused != null && refusal == null) {
+                        refusal = refused;
+                        failRefreshes(refused);
+                      }
                       ended.countDown();
                     }
                   });
@@ -242,6 +297,7 @@ final class RemoteCluster implements AutoCloseable {
 
     private void onUpdate(
         Reply.Topics update, boolean wasWaiting, List<CompletableFuture<Void>> answered) {
+      hasAnswered = true;
       received = received.after(update);
       List<CompletableFuture<Void>> all = new ArrayList<>(due);
       all.addAll(answered);
@@ -269,18 +325,12 @@ final class RemoteCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    List<CompletableFuture<Void>> left;
     synchronized (refreshes) {
       isClosed = true;
-      left = List.copyOf(refreshes);
-      refreshes.clear();
     }
     thread.interrupt();
     connections.close();
-    left.forEach(
-        refresh ->
-            refresh.completeExceptionally(
-                new ConnectionLostException("the client is closed", false)));
+    failRefreshes(new ConnectionLostException("the client is closed", false));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.floe.client.internal.connection;
 
+import io.floe.client.internal.ClientErrors;
+import io.floe.client.ClientSecurityException;
 import io.floe.actors.node.HostPort;
 import io.floe.api.Caller;
 import io.floe.api.group.CommitResult;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /// A cluster's consumer groups over TCP. Requests go to the node that feeds the metadata, which
 /// forwards them to the coordinator. If that node finds no coordinator for some seconds, it may be
-/// partitioned from it, so the other nodes are tried in turn.
+/// partitioned from it, so the other nodes are tried in turn. A call also fails with [ClientSecurityException].
 ///
 /// Thread-safety: any thread; nothing blocks.
 final class RemoteGroups implements Groups {
@@ -107,6 +109,10 @@ final class RemoteGroups implements Groups {
 
     CompletableFuture<Reply> ask(Request request) {
       HostPort node = node();
+      ClientSecurityException refusal = cluster.refusal();
+      if (node == null && refusal != null) {
+        return CompletableFuture.failedFuture(refusal);
+      }
       long sentNanos = System.nanoTime();
       CompletableFuture<Reply> response =
           node == null
@@ -123,6 +129,10 @@ final class RemoteGroups implements Groups {
     private synchronized Reply lost(HostPort node, Throwable failure) {
       if (node.equals(alternative)) {
         alternative = null;
+      }
+      ClientSecurityException refusal = ClientErrors.refusal(failure);
+      if (refusal != null) {
+        throw ClientErrors.about("group " + groupId, refusal);
       }
       return unavailable(String.valueOf(failure.getMessage()));
     }

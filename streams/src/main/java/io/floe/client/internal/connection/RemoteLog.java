@@ -1,5 +1,7 @@
 package io.floe.client.internal.connection;
 
+import io.floe.client.internal.ClientErrors;
+import io.floe.client.ClientSecurityException;
 import io.floe.actors.node.HostPort;
 import io.floe.api.group.Groups;
 import io.floe.api.wire.Reply;
@@ -45,9 +47,15 @@ public final class RemoteLog implements LogClient {
     this.calls =
         new RemoteCalls(
             cluster.connections(),
-            id -> cluster.view().writer(id),
+            this::writer,
             id -> cluster.view().has(id),
             this::refreshSoon);
+  }
+
+  /// A partition that has left the view was deleted or hidden, and any node tells which.
+  private @Nullable HostPort writer(PartitionId id) {
+    TopicsView view = cluster.view();
+    return view.has(id) ? view.writer(id) : cluster.anyNode();
   }
 
   private record Snapshot(TopicsView view) implements TopicsSnapshot {
@@ -100,9 +108,28 @@ public final class RemoteLog implements LogClient {
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(
-                    new IllegalStateException(
+                    ClientErrors.refusal(failure) != null ? failure : new IllegalStateException(
                         "no node answered within " + answerTimeout + ": " + cluster.lastError(),
                         failure)));
+  }
+
+  @Override
+  public CompletionStage<Void> refreshed(Collection<String> topics) {
+    return refreshed().thenCompose(done -> CompletableFuture.allOf(topics.stream().filter(name -> topics().topic(name) == null).map(this::checkVisible).toArray(CompletableFuture<?>[]::new)));
+  }
+
+  private CompletableFuture<?> checkVisible(String topic) {
+    HostPort node = cluster.anyNode();
+    if (node == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return cluster.connections().ask(node, new Request.CheckTopic(topic)).handle((reply, failure) -> {
+      ClientSecurityException refusal = ClientErrors.refusal(failure);
+      if (refusal != null) {
+        throw ClientErrors.about(topic, refusal);
+      }
+      return reply;
+    });
   }
 
   /// Writer changes are pushed anyway; a refresh finds a missing address.
@@ -120,6 +147,10 @@ public final class RemoteLog implements LogClient {
   @Override
   public CompletionStage<Long> nextProducerId() {
     CompletableFuture<Long> result = new CompletableFuture<>();
+    if (cluster.refusal() != null) {
+      // The refusal was another stream's, and its cause may have been removed since.
+      var unused = cluster.refreshed();
+    }
     nextProducerId(result, System.nanoTime() + answerTimeout.toNanos());
     return result;
   }
@@ -128,13 +159,15 @@ public final class RemoteLog implements LogClient {
     HostPort node = cluster.anyNode();
     CompletableFuture<Reply> response =
         node == null
-            ? CompletableFuture.failedFuture(new IllegalStateException(cluster.lastError()))
+            ? CompletableFuture.failedFuture(Objects.<RuntimeException>requireNonNullElseGet(cluster.refusal(), () -> new IllegalStateException(cluster.lastError())))
             : cluster.connections().ask(node, new Request.ProducerId());
     var unused =
         response.whenComplete(
             (reply, failure) -> {
               if (reply instanceof Reply.ProducerId id) {
                 result.complete(id.id());
+              } else if (ClientErrors.refusal(failure) != null) {
+                result.completeExceptionally(failure);
               } else if (System.nanoTime() - deadlineNanos < 0) {
                 ClientThreads.runAfter(RETRY_BACKOFF, () -> nextProducerId(result, deadlineNanos));
               } else {

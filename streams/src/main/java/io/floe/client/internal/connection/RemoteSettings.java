@@ -1,5 +1,9 @@
 package io.floe.client.internal.connection;
 
+import io.floe.api.tls.TlsFiles;
+import io.floe.client.Credentials;
+import io.floe.client.ClientTls;
+import org.jspecify.annotations.Nullable;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.api.wire.Wire;
@@ -13,20 +17,36 @@ import java.time.Duration;
 /// @param silenceTimeout closes a connection that has pending requests and receives nothing for
 ///   this long
 /// @param replyBytesMax the largest frame accepted
+/// @param tls null for plaintext
+/// @param credentials null for none
 public record RemoteSettings(
-    String client, Duration connectTimeout, Duration silenceTimeout, int replyBytesMax) {
+    String client, Duration connectTimeout, Duration silenceTimeout, int replyBytesMax, @Nullable TlsConnector tls, @Nullable Credentials credentials) {
 
+  /// Errors: `IllegalArgumentException` for invalid TLS files, and for a token without TLS.
   public static RemoteSettings of(ClientSettings settings) {
+    ClientTls tls = settings.tls();
+    if (tls == null && settings.credentials() instanceof Credentials.Token) {
+      throw new IllegalArgumentException("client settings: a token is sent only over TLS");
+    }
     return new RemoteSettings(
         settings.clientName(),
         settings.connectTimeout(),
         settings.silenceTimeout(),
-        Wire.FRAME_BYTES_MAX_DEFAULT);
+        Wire.FRAME_BYTES_MAX_DEFAULT, tls == null ? null : TlsConnector.of(tls), settings.credentials());
+  }
+
+  /// These settings for a member of the cluster.
+  ///
+  /// @param cluster its node certificate; null if the nodes have none
+  public RemoteSettings asMember(@Nullable TlsFiles cluster) {
+    return new RemoteSettings(client, connectTimeout, silenceTimeout, replyBytesMax, cluster == null ? null : TlsConnector.member(cluster), null);
   }
 
   /// The settings of `reference.conf`, for connections between nodes.
   public static RemoteSettings defaults(String client) {
     Config defaults = ConfigFactory.defaultReference().getConfig(ClientSettings.CONFIG_PATH);
-    return of(ClientSettings.create(defaults).withClientName(client));
+    // System properties override the reference, and their credentials are the application's.
+    Config plain = defaults.withoutPath("tls").withoutPath("credentials");
+    return of(ClientSettings.create(plain).withClientName(client));
   }
 }

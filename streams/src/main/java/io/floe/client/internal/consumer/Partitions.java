@@ -1,5 +1,6 @@
 package io.floe.client.internal.consumer;
 
+import io.floe.client.ClientSecurityException;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.OffsetQuery;
@@ -66,11 +67,15 @@ final class Partitions {
   /// Resolves a subscription against fresh metadata. "Latest" becomes an offset at once, so records
   /// written before the first read are not skipped.
   ///
-  /// Errors: the stage fails with a [ConsumerException].
+  /// Errors: the stage fails with a [ConsumerException] or a [ClientSecurityException].
   static CompletionStage<Partitions> lookUp(LogClient log, Subscription subscription) {
-    return log.refreshed()
+    return log.refreshed(namedTopics(subscription))
         .<Partitions>handle(
             (done, failure) -> {
+              ClientSecurityException refusal = ClientErrors.refusal(failure);
+              if (refusal != null) {
+                throw refusal;
+              }
               if (failure != null) {
                 Throwable cause = ClientErrors.unwrap(failure);
                 throw ClientErrors.FACTORY.unavailable(
@@ -82,6 +87,15 @@ final class Partitions {
             })
         .thenCompose(Partitions::withCommitted)
         .thenCompose(Partitions::pinned);
+  }
+
+  private static Set<String> namedTopics(Subscription subscription) {
+    if (subscription instanceof Subscription.Topics whole) {
+      return whole.topics();
+    } else if (subscription instanceof Subscription.Assignment assignment) {
+      return assignment.partitions().keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
+    }
+    throw Exhaustive.unhandled(Subscription.class, subscription);
   }
 
   /// Errors: the stage fails with a `GroupException`.

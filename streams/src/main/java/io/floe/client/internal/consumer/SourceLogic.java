@@ -1,5 +1,6 @@
 package io.floe.client.internal.consumer;
 
+import io.floe.client.ClientSecurityException;
 import io.floe.client.ConsumerException;
 import io.floe.client.ConsumerSettings;
 import io.floe.client.OutOfRangePolicy;
@@ -61,7 +62,7 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
     /// Whether a read has succeeded, which proves that the offset existed in the log.
     boolean hasRead;
 
-    @Nullable ConsumerException failure;
+    @Nullable RuntimeException failure;
     LogClient.@Nullable Await wait;
     CompletableFuture<Void> read = CompletableFuture.completedFuture(null);
 
@@ -313,6 +314,8 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
       backOff(cursor, failed.message());
     } else if (outcome instanceof PartitionReader.Failed failed) {
       fail(cursor, failed.failure());
+    } else if (outcome instanceof PartitionReader.Denied denied) {
+      fail(cursor, denied.refusal());
     } else {
       throw Exhaustive.unhandled(PartitionReader.Outcome.class, outcome);
     }
@@ -386,7 +389,7 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
     }
   }
 
-  private void fail(Cursor cursor, ConsumerException failure) {
+  private void fail(Cursor cursor, RuntimeException failure) {
     cursor.failure = failure;
     enqueue(cursor);
   }
@@ -415,7 +418,7 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
           push(out, element);
         }
       }
-    } catch (ConsumerException e) {
+    } catch (ConsumerException | ClientSecurityException e) {
       failStage(e);
       return;
     }

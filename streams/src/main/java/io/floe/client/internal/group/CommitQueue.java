@@ -1,5 +1,7 @@
 package io.floe.client.internal.group;
 
+import io.floe.client.internal.ClientErrors;
+import java.util.Objects;
 import io.floe.api.group.CommitResult;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupError;
@@ -86,7 +88,7 @@ final class CommitQueue {
     synchronized (lock) {
       commits = takeQueued();
     }
-    fail(commits, GroupError.UNKNOWN_MEMBER, "the source has left the group");
+    fail(commits, new GroupException(GroupError.UNKNOWN_MEMBER, "the source has left the group"));
   }
 
   void sendNext() {
@@ -168,7 +170,7 @@ final class CommitQueue {
     if (refusal == null) {
       succeed(commits);
     } else {
-      fail(commits, refusal.error(), refusal.reason());
+      fail(commits, Objects.<RuntimeException>requireNonNullElse(ClientErrors.refusal(failure), refusal));
     }
     sendNext();
   }
@@ -187,8 +189,8 @@ final class CommitQueue {
     commits.forEach(commit -> commit.done().complete(Done.getInstance()));
   }
 
-  private static void fail(List<Commit> commits, GroupError error, String reason) {
+  private static void fail(List<Commit> commits, RuntimeException cause) {
     commits.forEach(
-        commit -> commit.done().completeExceptionally(new GroupException(error, reason)));
+        commit -> commit.done().completeExceptionally(cause));
   }
 }

@@ -1,5 +1,7 @@
 package io.floe.client.internal.group;
 
+import io.floe.client.internal.ClientErrors;
+import io.floe.client.ClientSecurityException;
 import io.floe.api.group.GroupError;
 import io.floe.api.group.GroupException;
 import io.floe.api.group.GroupMember;
@@ -65,6 +67,9 @@ final class GroupMembership {
 
   /// Identifies the one heartbeat timer that is still valid.
   private int heartbeatTimer;
+
+  /// Why the last heartbeat failed, if it was for security.
+  private volatile @Nullable ClientSecurityException denial;
 
   GroupMembership(
       Object lock,
@@ -192,7 +197,8 @@ final class GroupMembership {
       } else if (effect instanceof MemberCore.Lost lost) {
         revoke(lost.partitions(), true);
       } else if (effect instanceof MemberCore.Fail fail) {
-        listener.onFailed(new GroupException(fail.error(), fail.message()));
+        ClientSecurityException cause = denial;
+ listener.onFailed(cause == null ? new GroupException(fail.error(), fail.message()) : cause);
       } else if (effect instanceof MemberCore.Left) {
         listener.onLeft();
         ended.complete(Done.getInstance());
@@ -228,6 +234,7 @@ final class GroupMembership {
         return;
       }
       heartbeatTimer++;
+ denial = ClientErrors.refusal(failure);
       if (response == null) {
         GroupException refusal = GroupRequests.refusal(failure);
         effects = core.refused(refusal.error(), refusal.reason());

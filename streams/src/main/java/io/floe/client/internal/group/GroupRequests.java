@@ -1,5 +1,6 @@
 package io.floe.client.internal.group;
 
+import io.floe.client.ClientSecurityException;
 import io.floe.api.group.GroupError;
 import io.floe.api.group.GroupException;
 import io.floe.client.internal.ClientErrors;
@@ -12,12 +13,13 @@ final class GroupRequests {
 
   private GroupRequests() {}
 
-  /// The coordinator's refusal. Any other failure counts as an unavailable coordinator.
+  /// The coordinator's refusal. A refusal for security is not retried, and any other failure
+  /// counts as an unavailable coordinator.
   static GroupException refusal(@Nullable Throwable failure) {
     Throwable cause = ClientErrors.unwrap(failure);
     return cause instanceof GroupException refusal
         ? refusal
         : new GroupException(
-            GroupError.COORDINATOR_UNAVAILABLE, String.valueOf(cause.getMessage()));
+            cause instanceof ClientSecurityException ? GroupError.INVALID_REQUEST : GroupError.COORDINATOR_UNAVAILABLE, String.valueOf(cause.getMessage()));
   }
 }

@@ -1,5 +1,8 @@
 package io.floe.client.internal.producer;
 
+import java.util.HashSet;
+import java.util.Set;
+import io.floe.client.ClientSecurityException;
 import io.floe.api.log.AppendResult;
 import io.floe.client.Header;
 import io.floe.client.ProducerException;
@@ -83,6 +86,7 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
   private final AsyncCallback<Response> responses;
   private final AsyncCallback<ProducerIdResult> producerIdResults;
   private final AsyncCallback<Boolean> refreshed;
+  private final AsyncCallback<Throwable> denied;
 
   private final ArrayDeque<PendingEnvelope<K, V, P>> pending = new ArrayDeque<>();
   private final Map<PartitionId, BatchQueue> queues = new HashMap<>();
@@ -109,6 +113,7 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     this.responses = createAsyncCallback(this::onResponse);
     this.producerIdResults = createAsyncCallback(this::onProducerId);
     this.refreshed = createAsyncCallback(any -> takeHeld());
+ this.denied = createAsyncCallback(this::failStage);
     setHandlers(
         in,
         out,
@@ -120,7 +125,7 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
               takeOrFail(envelope);
             } else {
               held = envelope;
-              log.refreshed().whenComplete((done, failure) -> refreshed.invoke(true));
+              refreshFor(envelope);
             }
           }
 
@@ -164,6 +169,19 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     return true;
   }
 
+  private void refreshFor(Envelope<K, V, P> envelope) {
+    Set<String> topics = new HashSet<>();
+    new PendingEnvelope<>(envelope).records().forEach(record -> topics.add(record.topic()));
+    log.refreshed(topics).whenComplete((done, failure) -> {
+      ClientSecurityException refusal = ClientErrors.refusal(failure);
+      if (refusal == null) {
+        refreshed.invoke(true);
+      } else {
+        denied.invoke(refusal);
+      }
+    });
+  }
+
   private void takeHeld() {
     Envelope<K, V, P> envelope = held;
     held = null;
@@ -184,6 +202,11 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
 
   private void onProducerId(ProducerIdResult reply) {
     Long id = reply.id();
+    ClientSecurityException refusal = ClientErrors.refusal(reply.failure());
+    if (refusal != null) {
+      failStage(refusal);
+      return;
+    }
     if (id == null) {
       failStage(
           ClientErrors.FACTORY.notProduced(
@@ -431,6 +454,9 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
           ClientErrors.FACTORY.notProduced(
               Reason.INVALID_BATCH, queue.name.topic(), queue.name.partition(), invalid.message()));
       return;
+    } else if (appended instanceof AppendOutcome.Denied refused) {
+      failStage(ClientErrors.about(queue.name.toString(), refused.refusal()));
+      return;
     } else {
       throw Exhaustive.unhandled(AppendOutcome.class, appended);
     }
@@ -493,7 +519,8 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
       case OUT_OF_ORDER_SEQUENCE ->
           batch.isFirst && queue.unacked.peek() == batch ? Reason.OUT_OF_ORDER_SEQUENCE : null;
       case PRODUCER_FENCED -> Reason.PRODUCER_FENCED;
-      case NOT_AUTHORIZED -> Reason.UNKNOWN_PARTITION;
+      // A remote denial is an AppendOutcome.Denied, and a node trusts its own streams.
+      case NOT_AUTHORIZED -> Reason.INVALID_BATCH;
     };
   }
 

@@ -1,0 +1,47 @@
+package io.floe.client;
+
+import java.nio.file.Path;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/// How a client uses TLS, for [ClientSettings#withTls]. A node's certificate must always name the
+/// host that the client connects to.
+public sealed interface ClientTls {
+
+  /// Trusts the CAs in a PEM file.
+  static PemFiles trusting(Path caFile) {
+    return new PemFiles(caFile, null, null);
+  }
+
+  /// Trusts the JDK's CAs.
+  static PemFiles trustingJdk() {
+    return new PemFiles(null, null, null);
+  }
+
+  /// Uses the application's own key and trust managers.
+  static ClientTls of(SSLContext context) {
+    return new Context(context);
+  }
+
+  /// PEM files, which are read again for each new connection.
+  ///
+  /// @param caFile null for the JDK's CAs
+  /// @param certificateFile the client's chain, leaf first; null, like `keyFile`, for none
+  /// @param keyFile unencrypted PKCS#8
+  record PemFiles(@Nullable Path caFile, @Nullable Path certificateFile, @Nullable Path keyFile)
+      implements ClientTls {
+    public PemFiles {
+      if ((certificateFile == null) != (keyFile == null)) {
+        throw new IllegalArgumentException("certificate-file and key-file must be set together");
+      }
+    }
+
+    /// The same CAs, with a certificate to log in with.
+    public PemFiles withCertificate(Path certificateFile, Path keyFile) {
+      return new PemFiles(caFile, certificateFile, keyFile);
+    }
+  }
+
+  /// An initialized context.
+  record Context(SSLContext context) implements ClientTls {}
+}

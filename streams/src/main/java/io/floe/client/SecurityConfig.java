@@ -1,0 +1,93 @@
+package io.floe.client;
+
+import com.typesafe.config.Config;
+import io.floe.api.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Reads TLS and credentials from the configuration. A missing key is empty, because applications
+/// may pass sections of their own.
+///
+/// Errors: `IllegalArgumentException`, which quotes no secret.
+final class SecurityConfig {
+  private SecurityConfig() {}
+
+  /// @param remote has the layout of `floe.client.remote`
+  static @Nullable ClientTls tls(Config remote) {
+    ClientTls.PemFiles files =
+        new ClientTls.PemFiles(
+            path(remote, "tls.ca-file"),
+            path(remote, "tls.certificate-file"),
+            path(remote, "tls.key-file"));
+    boolean hasFiles = !files.equals(ClientTls.trustingJdk());
+    String enabled = text(remote, "tls.enabled");
+    if (enabled.isEmpty() || enabled.equals("auto")) {
+      return hasFiles ? files : null;
+    }
+    if (remote.getBoolean("tls.enabled")) {
+      return files;
+    }
+    if (hasFiles) {
+      throw new IllegalArgumentException("client settings: tls has files, but tls.enabled is off");
+    }
+    return null;
+  }
+
+  /// @param remote has the layout of `floe.client.remote`
+  static @Nullable Credentials credentials(Config remote) {
+    String user = text(remote, "credentials.user");
+    String password = text(remote, "credentials.password");
+    String mechanism = text(remote, "credentials.mechanism");
+    Path passwordFile = path(remote, "credentials.password-file");
+    Path tokenFile = path(remote, "credentials.token-file");
+    long secrets =
+        Stream.of(!password.isEmpty(), passwordFile != null, tokenFile != null)
+            .filter(isSet -> isSet)
+            .count();
+    if (secrets == 0 && user.isEmpty()) {
+      return null;
+    }
+    if (secrets != 1 || user.isEmpty() != (tokenFile != null)) {
+      throw new IllegalArgumentException(
+          "client settings: credentials needs either token-file, or user with one of password and"
+              + " password-file");
+    }
+    if (tokenFile != null) {
+      return Credentials.token(() -> firstLine(tokenFile).strip());
+    }
+    Credentials.Password login =
+        Credentials.password(user, passwordFile == null ? password : firstLine(passwordFile));
+    return mechanism.isEmpty() ? login : login.withMechanism(mechanism);
+  }
+
+  /// The node certificate of a member of the Pekko cluster; null if it has none.
+  static @Nullable TlsFiles cluster(Config whole) {
+    Path certificate = path(whole, "floe.security.cluster.certificate-file");
+    return certificate == null
+        ? null
+        : new TlsFiles(
+            certificate,
+            path(whole, "floe.security.cluster.key-file"),
+            path(whole, "floe.security.cluster.ca-file"));
+  }
+
+  private static String firstLine(Path file) {
+    try {
+      return Files.readString(file).lines().findFirst().orElse("");
+    } catch (IOException e) {
+      throw new IllegalArgumentException("credentials: cannot read " + file + ": " + e, e);
+    }
+  }
+
+  private static String text(Config config, String key) {
+    return config.hasPath(key) ? config.getString(key) : "";
+  }
+
+  private static @Nullable Path path(Config config, String key) {
+    String value = text(config, key);
+    return value.isEmpty() ? null : Path.of(value);
+  }
+}
