@@ -1,6 +1,5 @@
 package io.floe.client;
 
-import org.jspecify.annotations.Nullable;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.HostPort;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /// How to reach a cluster from outside of its nodes. Made from `floe.client.remote` in the
 /// configuration, changed by the `with…` methods. Immutable.
@@ -27,7 +27,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /// @param tls null for plaintext
 /// @param credentials null for none, or to log in with the certificate of `tls`
 public record ClientSettings(
-    String clientName, Duration connectTimeout, Duration silenceTimeout, Duration answerTimeout, @Nullable ClientTls tls, @Nullable Credentials credentials) {
+    String clientName,
+    Duration connectTimeout,
+    Duration silenceTimeout,
+    Duration answerTimeout,
+    @Nullable ClientTls tls,
+    @Nullable Credentials credentials) {
   /// Where the defaults are.
   public static final String CONFIG_PATH = "floe.client.remote";
 
@@ -40,7 +45,8 @@ public record ClientSettings(
   }
 
   /// Without TLS and credentials.
-  public ClientSettings(String clientName, Duration connectTimeout, Duration silenceTimeout, Duration answerTimeout) {
+  public ClientSettings(
+      String clientName, Duration connectTimeout, Duration silenceTimeout, Duration answerTimeout) {
     this(clientName, connectTimeout, silenceTimeout, answerTimeout, null, null);
   }
 
@@ -55,7 +61,9 @@ public record ClientSettings(
         config.getString("client-name"),
         config.getDuration("connect-timeout"),
         config.getDuration("silence-timeout"),
-        config.getDuration("answer-timeout"), SecurityConfig.tls(config), SecurityConfig.credentials(config));
+        config.getDuration("answer-timeout"),
+        SecurityConfig.tls(config),
+        SecurityConfig.credentials(config));
   }
 
   /// A cluster by the native listeners of some of its nodes, `HOST:PORT,HOST:PORT`, with the
@@ -76,8 +84,8 @@ public record ClientSettings(
 
   /// As [#connect], with these settings.
   ///
-  /// Errors: `IllegalArgumentException` for what is not an address, for invalid TLS files, and
-  /// for a token without TLS.
+  /// Errors: `IllegalArgumentException` for what is not an address, for invalid TLS files, and for
+  /// a token without TLS.
   public ClientLog connectTo(String bootstrap) {
     List<HostPort> addresses = HostPort.parseList(bootstrap);
     return connectTo(RemoteSettings.of(this), () -> addresses);
@@ -105,28 +113,34 @@ public record ClientSettings(
   }
 
   public ClientSettings withClientName(String clientName) {
-    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
+    return new ClientSettings(
+        clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
   }
 
   public ClientSettings withConnectTimeout(Duration connectTimeout) {
-    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
+    return new ClientSettings(
+        clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
   }
 
   public ClientSettings withSilenceTimeout(Duration silenceTimeout) {
-    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
+    return new ClientSettings(
+        clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
   }
 
   public ClientSettings withAnswerTimeout(Duration answerTimeout) {
-    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
+    return new ClientSettings(
+        clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
   }
 
   /// Connects only over TLS.
   public ClientSettings withTls(ClientTls tls) {
-    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
+    return new ClientSettings(
+        clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
   }
 
   /// Connects only to listeners that take these credentials.
   public ClientSettings withCredentials(Credentials credentials) {
-    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
+    return new ClientSettings(
+        clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
   }
 }

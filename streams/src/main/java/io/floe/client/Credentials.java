@@ -30,7 +30,9 @@ public sealed interface Credentials {
       }
       if (ScramMechanism.named(mechanism) == null) {
         throw new IllegalArgumentException(
-            "credentials: mechanism is '" + mechanism + "', must be SCRAM-SHA-512 or SCRAM-SHA-256");
+            "credentials: mechanism is '"
+                + mechanism
+                + "', must be SCRAM-SHA-512 or SCRAM-SHA-256");
       }
     }
 

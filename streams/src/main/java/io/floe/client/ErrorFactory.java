@@ -53,7 +53,8 @@ final class ErrorFactory implements ClientErrors {
   }
 
   @Override
-  public ClientSecurityException security(ClientSecurityException.Reason reason, String message, @Nullable Throwable cause) {
+  public ClientSecurityException security(
+      ClientSecurityException.Reason reason, String message, @Nullable Throwable cause) {
     return new ClientSecurityException(reason, message, cause);
   }
 }

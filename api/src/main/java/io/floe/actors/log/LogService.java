@@ -6,6 +6,8 @@ import io.floe.api.log.Log;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
+import io.floe.api.tls.TlsFiles;
+import org.jspecify.annotations.Nullable;
 
 /// A handle to the API of a node in this process. Applications only pass it on, to `ClientLog.of`
 /// or a settings factory; its methods are internal.
@@ -30,4 +32,10 @@ public interface LogService {
   /// The security services of this handle. The node's own handle is [Security#TRUSTED]; listeners
   /// get one that checks their callers.
   Security security();
+
+  /// The files with which this process proves to other nodes that it is one. Null if the nodes have
+  /// no certificates, and in the handle that listeners get.
+  default @Nullable TlsFiles clusterTls() {
+    return null;
+  }
 }

@@ -1,5 +1,8 @@
 package io.floe.gateway.walrus;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
 /// The lengths of frames: `u32` little-endian, then as many bytes.
 final class Frames {
   static final int LENGTH_BYTES = 4;
@@ -27,6 +30,15 @@ final class Frames {
       return Verdict.TAKE;
     }
     return length <= SKIPPED_BYTES_MAX ? Verdict.SKIP : Verdict.CLOSE;
+  }
+
+  /// The frame of a reply.
+  static ByteBuffer frame(ByteBuffer bytes) {
+    return ByteBuffer.allocate(LENGTH_BYTES + bytes.remaining())
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putInt(bytes.remaining())
+        .put(bytes.duplicate())
+        .flip();
   }
 
   static long length(byte[] bytes) {

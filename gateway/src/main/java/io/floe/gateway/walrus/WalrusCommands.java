@@ -1,5 +1,6 @@
 package io.floe.gateway.walrus;
 
+import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
@@ -9,7 +10,9 @@ import io.floe.api.log.Log;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.security.QuotaKind;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -32,11 +35,12 @@ final class WalrusCommands {
   private final ProducerSessions sessions;
   private final Counters counters;
   private final Connections connections;
+  private final CommandAccess access;
 
-  WalrusCommands(
-      Log log, Admin admin, WalrusSettings settings, WriterSide here, Counters counters) {
-    this.log = log;
-    this.admin = admin;
+  WalrusCommands(LogService node, WalrusSettings settings, WriterSide here, Counters counters) {
+    this.log = node.log();
+    this.admin = node.admin();
+    this.access = new CommandAccess(node.security());
     this.settings = settings;
     this.counters = counters;
     this.connections = here.connections();
@@ -54,20 +58,44 @@ final class WalrusCommands {
     sessions.sweep();
   }
 
-  /// Everything but `GET`.
-  Reply execute(Caller caller, WalrusCommand command) {
+  /// For how many milliseconds a command must wait for its caller's quota.
+  long pauseMillis(Caller caller, WalrusCommand command) {
+    return access.pauseMillis(caller, command);
+  }
+
+  /// Authorizes a command and carries it out.
+  ///
+  /// @param sequence of the connection's calls, larger each time it is asked
+  /// @param receipts the last record of each topic that the connection has received
+  Reply execute(
+      Caller caller,
+      WalrusCommand command,
+      Holder holder,
+      AtomicLong sequence,
+      Map<TopicId, Delivery> receipts) {
+    Reply denial = access.check(caller, command);
+    if (denial != null) {
+      return denial;
+    }
     Reply reply =
         switch (command) {
           case WalrusCommand.Register register -> register(caller, register.topic());
           case WalrusCommand.Put put -> put(caller, put.topic(), put.payload());
+          case WalrusCommand.Get get -> get(caller, get.topic(), holder, sequence, receipts);
           case WalrusCommand.State state -> state(state.topic());
           case WalrusCommand.Metrics metrics ->
               metrics.isOfFloe() ? Reply.text(counters.json()) : metrics(caller);
           case WalrusCommand.Fetch fetch -> fetch(caller, fetch);
           case WalrusCommand.Invalid invalid -> Reply.error(invalid.error());
-          case WalrusCommand.Get _ -> throw new IllegalArgumentException("GET needs a receipt");
         };
-    return reply;
+    denial = access.checkAgain(caller, command);
+    if (denial == null) {
+      return reply;
+    }
+    if (reply.delivery() != null) {
+      settle(holder, reply.delivery(), false);
+    }
+    return denial;
   }
 
   private long deadline() {
@@ -76,12 +104,6 @@ final class WalrusCommands {
 
   private @Nullable TopicRecord topic(String name) {
     return log.metadata().topic(name);
-  }
-
-  /// Id of a topic, or null when there is none of that name.
-  @Nullable TopicId topicId(String name) {
-    TopicRecord topic = topic(name);
-    return topic == null ? null : topic.id();
   }
 
   private static @Nullable Reply problem(String name, @Nullable TopicRecord topic) {
@@ -118,7 +140,10 @@ final class WalrusCommands {
         admin.createTopic(caller, spec, false).toCompletableFuture();
     try {
       return switch (created.get(settings.commandTimeout().toNanos(), TimeUnit.NANOSECONDS)) {
-        case AdminResult.Done _ -> Reply.ok();
+        case AdminResult.Done _ -> {
+          access.charge(caller, QuotaKind.PARTITION_MUTATIONS, 1);
+          yield Reply.ok();
+        }
         case AdminResult.Refused refused ->
             refused.reason() == AdminResult.Reason.TOPIC_EXISTS && topic(name) != null
                 ? Reply.ok()
@@ -140,12 +165,12 @@ final class WalrusCommands {
     if (problem != null || topic == null) {
       return problem == null ? Reply.error("unknown topic " + name) : problem;
     }
+    access.charge(caller, QuotaKind.PRODUCE_BYTES, payload.remaining());
     long deadlineNanos = deadline();
     ProducerSessions.Session session = sessions.borrow(caller, topic.id());
     ByteBuffer batch = session.batch(payload, System.currentTimeMillis());
     WriterRoute.Outcome outcome =
         route.ask(
-            caller,
             () -> new WriterRequest.Append(topic.id(), batch.duplicate()),
             session.isIdempotent(),
             deadlineNanos);
@@ -167,21 +192,22 @@ final class WalrusCommands {
   }
 
   /// Hands out the next record of a topic.
-  ///
-  /// @param sequence of the connection's calls, larger each time it is asked
-  /// @param last record of this topic that the connection has received, if there is one
-  Reply get(
-      Caller caller, String name, Holder holder, AtomicLong sequence, @Nullable Delivery last) {
+  private Reply get(
+      Caller caller,
+      String name,
+      Holder holder,
+      AtomicLong sequence,
+      Map<TopicId, Delivery> receipts) {
     TopicRecord topic = topic(name);
     Reply problem = problem(name, topic);
     if (problem != null || topic == null) {
       return problem == null ? Reply.error("unknown topic " + name) : problem;
     }
+    Delivery last = receipts.get(topic.id());
     long receipt = last == null ? WriterRequest.NO_RECEIPT : last.offset();
     long moves = last == null ? 0 : last.moves();
     WriterRoute.Outcome outcome =
         route.ask(
-            caller,
             () ->
                 new WriterRequest.Get(
                     topic.id(), holder, sequence.incrementAndGet(), receipt, moves),
@@ -190,6 +216,7 @@ final class WalrusCommands {
     return switch (outcome.reply()) {
       case WriterReply.Found record -> {
         counters.gets.increment();
+        access.charge(caller, QuotaKind.FETCH_BYTES, record.payload().remaining());
         yield Reply.payload(
             "", record.payload(), new Delivery(topic.id(), record.offset(), record.moves()));
       }
@@ -208,13 +235,12 @@ final class WalrusCommands {
 
   /// Tells the writer that a record has arrived, or will not. Blocks until it knows, or for as long
   /// as a command may take; whoever cannot be told finds out that the connection is gone.
-  void settle(Caller caller, Holder holder, Delivery delivery, boolean isReceived) {
+  void settle(Holder holder, Delivery delivery, boolean isReceived) {
     if (!isReceived) {
       counters.unreceived.increment();
     }
     var _ =
         route.ask(
-            caller,
             () ->
                 new WriterRequest.Settle(
                     delivery.topic(), holder, delivery.offset(), delivery.moves(), isReceived),
@@ -230,13 +256,14 @@ final class WalrusCommands {
     }
     WriterRoute.Outcome outcome =
         route.ask(
-            caller,
             () -> new WriterRequest.Fetch(topic.id(), fetch.segment(), fetch.offset()),
             true,
             deadline());
     return switch (outcome.reply()) {
-      case WriterReply.Found record ->
-          Reply.payload(record.offset() + 1 + " ", record.payload(), null);
+      case WriterReply.Found record -> {
+        access.charge(caller, QuotaKind.FETCH_BYTES, record.payload().remaining());
+        yield Reply.payload(record.offset() + 1 + " ", record.payload(), null);
+      }
       case WriterReply.Nothing _ -> Reply.empty();
       case WriterReply.Failed(String message) -> Reply.error(message);
       case WriterReply.NotNow(String message) ->

@@ -2,14 +2,18 @@ package io.floe.gateway.walrus;
 
 import io.floe.api.Caller;
 import io.floe.api.metrics.RequestMetrics;
+import io.floe.api.tls.TlsChannel;
 import io.floe.model.TopicId;
+import io.floe.security.listener.LoginAttempt;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.nio.channels.ByteChannel;
+import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -31,16 +35,20 @@ final class WalrusConnection implements Runnable {
   /// Topics whose last receipt is kept, to be sent again with the next `GET`.
   private static final int RECEIPTS_MAX = 64;
 
+  /// How soon a throttled connection notices that the listener closes.
+  private static final long PAUSE_STEP_MILLIS = 100;
+
   private final SocketChannel channel;
+
+  /// The socket itself, or TLS on it.
+  private final ByteChannel transport;
+
+  private final Caller caller;
   private final WalrusCommands commands;
   private final WalrusSettings settings;
   private final Counters counters;
   private final RequestMetrics metrics;
   private final Holder holder;
-
-  /// The protocol has no authentication.
-  private final Caller caller = Caller.ANONYMOUS;
-
   private final AtomicLong sequence = new AtomicLong();
   private final byte[] lengthBytes = new byte[Frames.LENGTH_BYTES];
   private final Map<TopicId, Delivery> receipts =
@@ -62,12 +70,15 @@ final class WalrusConnection implements Runnable {
   private volatile long writingSinceNanos;
 
   WalrusConnection(
-      SocketChannel channel,
+      LoginAttempt attempt,
+      Caller caller,
       WalrusCommands commands,
       WalrusSettings settings,
       Counters counters,
       RequestMetrics metrics) {
-    this.channel = channel;
+    this.channel = attempt.socket();
+    this.transport = attempt.channel();
+    this.caller = caller;
     this.commands = commands;
     this.settings = settings;
     this.counters = counters;
@@ -86,7 +97,7 @@ final class WalrusConnection implements Runnable {
       try {
         Delivery last = current;
         if (last != null) {
-          commands.settle(caller, holder, last, isReceived);
+          commands.settle(holder, last, isReceived);
         }
       } finally {
         abort();
@@ -111,7 +122,10 @@ final class WalrusConnection implements Runnable {
 
   /// @return whether the last reply has arrived
   private boolean serve(Socket socket) throws IOException {
-    InputStream in = socket.getInputStream();
+    InputStream in =
+        transport instanceof TlsChannel
+            ? Channels.newInputStream(transport)
+            : socket.getInputStream();
     while (!isClosing) {
       socket.setSoTimeout(millis(settings.idleTimeout()));
       int first = in.read();
@@ -134,7 +148,7 @@ final class WalrusConnection implements Runnable {
         }
         case CLOSE -> {
           refuse();
-          linger(socket, in);
+          linger(socket, socket.getInputStream());
           return true;
         }
       }
@@ -162,8 +176,8 @@ final class WalrusConnection implements Runnable {
     try {
       WalrusCommand command = CommandParser.parse(frame);
       api = api(command);
-      Reply reply =
-          command instanceof WalrusCommand.Get get ? get(get) : commands.execute(caller, command);
+      throttle(command);
+      Reply reply = commands.execute(caller, command, holder, sequence, receipts);
       count(api, isError(reply.bytes()), receivedNanos);
       return reply;
     } catch (RuntimeException | Error e) {
@@ -200,10 +214,20 @@ final class WalrusConnection implements Runnable {
         && bytes.get(at + 2) == 'R';
   }
 
-  private Reply get(WalrusCommand.Get get) {
-    TopicId topic = commands.topicId(get.topic());
-    return commands.get(
-        caller, get.topic(), holder, sequence, topic == null ? null : receipts.get(topic));
+  private void throttle(WalrusCommand command) throws IOException {
+    for (long pause; (pause = commands.pauseMillis(caller, command)) > 0; ) {
+      for (long left = pause; left > 0; left -= PAUSE_STEP_MILLIS) {
+        if (isClosing) {
+          throw new IOException("the listener closes");
+        }
+        try {
+          Thread.sleep(Math.min(left, PAUSE_STEP_MILLIS));
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+          throw new InterruptedIOException();
+        }
+      }
+    }
   }
 
   /// A whole frame came: the client has what was handed out before it.
@@ -217,9 +241,7 @@ final class WalrusConnection implements Runnable {
     // The next GET of this topic takes the receipt along; if there is none for long, or of another
     // topic, others must not wait for it.
     receipt =
-        Thread.ofVirtual()
-            .name("walrus-receipt")
-            .start(() -> commands.settle(caller, holder, last, true));
+        Thread.ofVirtual().name("walrus-receipt").start(() -> commands.settle(holder, last, true));
   }
 
   private void refuse() throws IOException {
@@ -230,17 +252,12 @@ final class WalrusConnection implements Runnable {
   }
 
   private void write(ByteBuffer bytes) throws IOException {
-    ByteBuffer frame =
-        ByteBuffer.allocate(Frames.LENGTH_BYTES + bytes.remaining())
-            .order(ByteOrder.LITTLE_ENDIAN)
-            .putInt(bytes.remaining())
-            .put(bytes.duplicate())
-            .flip();
+    ByteBuffer frame = Frames.frame(bytes);
     // Odd, so that it is never the 0 of "not writing".
     writingSinceNanos = System.nanoTime() | 1;
     try {
       while (frame.hasRemaining()) {
-        channel.write(frame);
+        transport.write(frame);
       }
     } finally {
       writingSinceNanos = 0;

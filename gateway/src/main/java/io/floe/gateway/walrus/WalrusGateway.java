@@ -1,9 +1,13 @@
 package io.floe.gateway.walrus;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.RequestMetrics;
+import io.floe.api.security.Login;
+import io.floe.security.listener.LoginAttempt;
+import io.floe.security.listener.LoginGate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -14,6 +18,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +40,7 @@ public final class WalrusGateway implements AutoCloseable {
   private final Counters counters = new Counters();
   private final RequestMetrics metrics = new RequestMetrics(LISTENER, "PUT", "GET");
   private final WalrusCommands commands;
+  private final LoginGate gate;
   private final Set<WalrusConnection> connections = ConcurrentHashMap.newKeySet();
   private final Thread acceptor;
   private final Thread sweeper;
@@ -46,7 +52,8 @@ public final class WalrusGateway implements AutoCloseable {
     this.listening = listening;
     this.address = (InetSocketAddress) listening.getLocalAddress();
     this.settings = settings;
-    this.commands = new WalrusCommands(node.log(), node.admin(), settings, here, counters);
+    this.commands = new WalrusCommands(node, settings, here, counters);
+    this.gate = LoginGate.start(LISTENER, settings.security(), node, address);
     this.acceptor =
         Thread.ofPlatform().daemon().name("floe-walrus-acceptor").unstarted(this::accept);
     this.sweeper = Thread.ofVirtual().name("floe-walrus-sweeper").unstarted(this::sweep);
@@ -99,14 +106,14 @@ public final class WalrusGateway implements AutoCloseable {
     return address;
   }
 
-  /// Connections that are open.
-  public int connections() {
-    return connections.size();
+  /// The connections that count toward `connections-max`.
+  public synchronized int connections() {
+    return connections.size() + gate.countedAttempts();
   }
 
   private void collect(MetricSink sink) {
     metrics.collect(sink);
-    sink.value(Metric.CONNECTIONS, connections.size(), LISTENER);
+    sink.value(Metric.CONNECTIONS, connections(), LISTENER);
     sink.value(
         Metric.CONNECTIONS_REJECTED_TOTAL,
         counters.refusedConnections.doubleValue(),
@@ -138,29 +145,55 @@ public final class WalrusGateway implements AutoCloseable {
   }
 
   private void adopt(SocketChannel channel) throws IOException {
-    if (connections.size() >= settings.connectionsMax()) {
+    if (connections() >= settings.connectionsMax()) {
       counters.refusedConnections.increment();
       channel.close();
       return;
     }
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+    LoginAttempt attempt = gate.admit(channel);
+    if (attempt != null) {
+      Thread.ofVirtual().name("walrus-connection").start(() -> serve(attempt));
+    }
+  }
+
+  private void serve(LoginAttempt attempt) {
+    WalrusConnection connection = null;
+    try (attempt) {
+      Login login = WalrusLogin.run(attempt, settings.security());
+      connection = login == null ? null : open(attempt, login);
+      if (connection != null) {
+        connection.run();
+      }
+    } catch (IOException e) {
+      LOG.atDebug()
+          .addKeyValue("cause", e.getMessage())
+          .log("a Walrus connection closed before its login");
+    } catch (RuntimeException | Error e) {
+      LOG.atError().setCause(e).log("a Walrus connection failed");
+    } finally {
+      if (connection != null) {
+        connections.remove(connection);
+      }
+    }
+  }
+
+  /// Null if there is no room for the connection, or if it came too late.
+  private synchronized @Nullable WalrusConnection open(LoginAttempt attempt, Login login) {
+    if (connections.size() >= settings.connectionsMax()) {
+      counters.refusedConnections.increment();
+      return null;
+    }
+    Caller caller = attempt.caller().withPrincipal(login.principal());
+    if (isClosing || !attempt.release(caller, login)) {
+      return null;
+    }
     counters.connections.increment();
     WalrusConnection connection =
-        new WalrusConnection(channel, commands, settings, counters, metrics);
+        new WalrusConnection(attempt, caller, commands, settings, counters, metrics);
     connections.add(connection);
-    Thread.ofVirtual()
-        .name("walrus-connection")
-        .start(
-            () -> {
-              try {
-                connection.run();
-              } catch (RuntimeException | Error e) {
-                LOG.atError().setCause(e).log("a Walrus connection failed");
-              } finally {
-                connections.remove(connection);
-              }
-            });
+    return connection;
   }
 
   private void sweep() {
@@ -168,6 +201,7 @@ public final class WalrusGateway implements AutoCloseable {
       try {
         commands.sweep();
         long now = System.nanoTime();
+        gate.sweep(now, settings.idleTimeout());
         connections.forEach(connection -> connection.sweep(now));
       } catch (RuntimeException | Error e) {
         LOG.atError().setCause(e).log("maintenance of Walrus connections failed");
@@ -189,13 +223,16 @@ public final class WalrusGateway implements AutoCloseable {
   /// connections. What was handed out without a receipt goes out again later.
   @Override
   public void close() {
-    isClosing = true;
+    synchronized (this) {
+      isClosing = true;
+    }
     try {
       listening.close();
     } catch (IOException e) {
       LOG.atWarn().addKeyValue("cause", e.getMessage()).log("the listener was not closed");
     }
     sweeper.interrupt();
+    gate.close();
     connections.forEach(WalrusConnection::beginClose);
     long deadlineNanos = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
     while (!connections.isEmpty() && System.nanoTime() - deadlineNanos < 0) {

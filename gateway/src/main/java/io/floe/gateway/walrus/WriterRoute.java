@@ -1,6 +1,5 @@
 package io.floe.gateway.walrus;
 
-import io.floe.api.Caller;
 import io.floe.api.log.MetadataView;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
@@ -57,12 +56,11 @@ final class WriterRoute {
   ///
   /// @param request made anew for each attempt
   /// @param isRepeatable whether it may be done twice: then an unknown outcome is not the last word
-  Outcome ask(
-      Caller caller, Supplier<WriterRequest> request, boolean isRepeatable, long deadlineNanos) {
+  Outcome ask(Supplier<WriterRequest> request, boolean isRepeatable, long deadlineNanos) {
     boolean isInDoubt = false;
     Duration pause = PAUSE_MIN;
     while (true) {
-      WriterReply reply = attempt(caller, request.get(), deadlineNanos);
+      WriterReply reply = attempt(request.get(), deadlineNanos);
       if (!(reply instanceof WriterReply.NotNow || reply instanceof WriterReply.Unknown)) {
         return new Outcome(reply, isInDoubt);
       }
@@ -78,14 +76,14 @@ final class WriterRoute {
     }
   }
 
-  private WriterReply attempt(Caller caller, WriterRequest request, long deadlineNanos) {
+  private WriterReply attempt(WriterRequest request, long deadlineNanos) {
     TopicRecord topic = log.metadata().topic(request.topic());
     if (topic == null) {
       return new WriterReply.Failed("the topic was deleted");
     }
     NodeId writer = topic.partitions().getFirst().last().writer().node();
     if (writer.equals(log.nodeId())) {
-      return here.handle(caller, request);
+      return here.handle(request);
     }
     Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
     try {

@@ -94,8 +94,7 @@ public final class WriterSide implements AutoCloseable {
 
   private WriterReply answer(ByteBuffer request) {
     try {
-      // A forwarded request does not say who sent it.
-      return handle(Caller.ANONYMOUS, WriterRequest.decode(request));
+      return handle(WriterRequest.decode(request));
     } catch (RuntimeException | Error e) {
       return new WriterReply.Unknown(e.toString());
     }
@@ -132,13 +131,14 @@ public final class WriterSide implements AutoCloseable {
     private volatile @Nullable TopicCursor cursor;
   }
 
-  /// Does what is asked, or says why not. Blocks.
-  WriterReply handle(Caller caller, WriterRequest request) {
+  /// Does what is asked, or says why not. Blocks. The node that received the command has authorized
+  /// it.
+  WriterReply handle(WriterRequest request) {
     TopicRecord topic = log.metadata().topic(request.topic());
     if (topic == null) {
       return new WriterReply.NotNow("the topic is not here (yet, or any more)");
     }
-    PartitionLog partition = log.partition(caller, partitionOf(topic.id()));
+    PartitionLog partition = log.partition(Caller.MEMBER, partitionOf(topic.id()));
     if (partition == null) {
       return new WriterReply.NotNow(notLeader(topic));
     }
@@ -253,9 +253,7 @@ public final class WriterSide implements AutoCloseable {
   ///
   /// @return whether it is there for good; if not, it may get there later
   public boolean move(TopicId topic, long offset, long deadlineNanos) {
-    return route
-            .ask(Caller.NODE, () -> new WriterRequest.Move(topic, offset), true, deadlineNanos)
-            .reply()
+    return route.ask(() -> new WriterRequest.Move(topic, offset), true, deadlineNanos).reply()
         instanceof WriterReply.Done;
   }
 

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: the connection's thread, on which its methods block; [#close] from any.
 public final class LoginAttempt implements AutoCloseable {
   /// The reason for the audit log and for the client.
-  public static final String PLAINTEXT = "this listener requires TLS, but the client sent plaintext";
+  public static final String PLAINTEXT =
+      "this listener requires TLS, but the client sent plaintext";
 
   private static final Duration LINGER = Duration.ofSeconds(1);
   private static final int CHUNK_BYTES = 4 << 10;

@@ -26,7 +26,7 @@ final class AppendHandler {
   AppendHandler(Session session, RequestAccess access, Log log, int batchBytesMax) {
     this.caller = session.caller();
     this.version = session.version();
- this.access = access;
+    this.access = access;
     this.log = log;
     this.admission = new Admission(batchBytesMax);
   }
@@ -77,17 +77,19 @@ final class AppendHandler {
       case AppendResult.Unknown unknown -> new Reply.AppendUnknown(unknown.message());
       case AppendResult.Refused refused -> {
         Reply.Refusal reason =
-              switch (refused.reason()) {
-                case OUT_OF_ORDER_SEQUENCE -> Reply.Refusal.OUT_OF_ORDER_SEQUENCE;
-                case PRODUCER_FENCED -> Reply.Refusal.PRODUCER_FENCED;
-                case NOT_WRITER -> Reply.Refusal.NOT_WRITER;
-                case UNKNOWN_PARTITION -> Reply.Refusal.UNKNOWN_PARTITION;
-                case OVERLOADED -> Reply.Refusal.OVERLOADED;
-                case NO_SPACE -> Reply.Refusal.NO_SPACE;
-                case STORE_FAILED -> Reply.Refusal.STORE_FAILED;
-                case NOT_AUTHORIZED -> null;
-              };
-        yield reason == null ? access.denied(produce, refused.message()) : new Reply.AppendRefused(reason, refused.message());
+            switch (refused.reason()) {
+              case OUT_OF_ORDER_SEQUENCE -> Reply.Refusal.OUT_OF_ORDER_SEQUENCE;
+              case PRODUCER_FENCED -> Reply.Refusal.PRODUCER_FENCED;
+              case NOT_WRITER -> Reply.Refusal.NOT_WRITER;
+              case UNKNOWN_PARTITION -> Reply.Refusal.UNKNOWN_PARTITION;
+              case OVERLOADED -> Reply.Refusal.OVERLOADED;
+              case NO_SPACE -> Reply.Refusal.NO_SPACE;
+              case STORE_FAILED -> Reply.Refusal.STORE_FAILED;
+              case NOT_AUTHORIZED -> null;
+            };
+        yield reason == null
+            ? access.denied(produce, refused.message())
+            : new Reply.AppendRefused(reason, refused.message());
       }
     };
   }

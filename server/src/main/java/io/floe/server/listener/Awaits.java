@@ -1,13 +1,13 @@
 package io.floe.server.listener;
 
-import io.floe.api.wire.Request;
-import java.util.function.Predicate;
-import java.util.function.BiConsumer;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.metrics.RequestMetrics;
+import io.floe.api.wire.Request;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The waits for more data of one connection, by correlation.
@@ -87,7 +87,12 @@ final class Awaits {
     synchronized (slots) {
       all = Map.copyOf(slots);
     }
-    all.forEach((correlation, slot) -> { if (!mayWait.test(slot.request)) { wake(correlation, slot); } });
+    all.forEach(
+        (correlation, slot) -> {
+          if (!mayWait.test(slot.request)) {
+            wake(correlation, slot);
+          }
+        });
   }
 
   /// The client does not wait any more. What was woken keeps its place until it is [#answered]: a

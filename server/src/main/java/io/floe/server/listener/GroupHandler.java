@@ -22,7 +22,7 @@ final class GroupHandler {
   private final Groups groups;
 
   GroupHandler(Caller caller, RequestAccess access, Groups groups) {
- this.access = access;
+    this.access = access;
     this.caller = caller;
     this.groups = groups;
   }
@@ -32,7 +32,8 @@ final class GroupHandler {
   }
 
   void committed(Request.Committed committed, Consumer<Reply> answer) {
-    answer(committed,
+    answer(
+        committed,
         groups.committed(caller, committed.query()),
         offsets -> new Reply.Committed(new TreeMap<>(offsets)),
         answer);
@@ -42,14 +43,16 @@ final class GroupHandler {
     answer(beat, groups.heartbeat(caller, beat.heartbeat()), Reply.Member::new, answer);
   }
 
-  private <T> void answer(Request request,
-      CompletionStage<T> stage, Function<T, Reply> reply, Consumer<Reply> answer) {
+  private <T> void answer(
+      Request request, CompletionStage<T> stage, Function<T, Reply> reply, Consumer<Reply> answer) {
     stage.thenApply(reply).exceptionally(failure -> refusal(request, failure)).thenAccept(answer);
   }
 
   private Reply refusal(Request request, @Nullable Throwable failure) {
- Reply denial = access.denied(request, failure);
- if (denial != null) { return denial; }
+    Reply denial = access.denied(request, failure);
+    if (denial != null) {
+      return denial;
+    }
     Throwable cause =
         failure instanceof CompletionException wrapped && wrapped.getCause() != null
             ? wrapped.getCause()

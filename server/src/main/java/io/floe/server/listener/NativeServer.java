@@ -1,17 +1,16 @@
 package io.floe.server.listener;
 
-import org.jspecify.annotations.Nullable;
-import io.floe.security.tls.ReloadingTls;
-import io.floe.security.settings.SecuritySettings;
-import io.floe.security.listener.LoginGate;
-import io.floe.security.listener.LoginAttempt;
-import io.floe.api.wire.Reply;
-import io.floe.api.tls.TlsFiles;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.RequestMetrics;
+import io.floe.api.tls.TlsFiles;
+import io.floe.api.wire.Reply;
+import io.floe.security.listener.LoginAttempt;
+import io.floe.security.listener.LoginGate;
+import io.floe.security.settings.SecuritySettings;
+import io.floe.security.tls.ReloadingTls;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ClosedChannelException;
@@ -22,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +60,12 @@ public final class NativeServer implements AutoCloseable {
   private long nextRefusalLogNanos = System.nanoTime();
   private volatile boolean isClosing;
 
-  private NativeServer(LogService node, NativeServerSettings settings, NativeListener listener, LoginGate gate, @Nullable ReloadingTls memberTls) {
+  private NativeServer(
+      LogService node,
+      NativeServerSettings settings,
+      NativeListener listener,
+      LoginGate gate,
+      @Nullable ReloadingTls memberTls) {
     this.gate = gate;
     this.memberTls = memberTls;
     this.node = node;
@@ -78,12 +83,16 @@ public final class NativeServer implements AutoCloseable {
   /// Errors: `IllegalArgumentException` for invalid certificate files.
   public static NativeServer start(
       LogService node, NativeServerSettings settings, NativeListener listener) {
-    LoginGate gate = LoginGate.start(RequestLabels.LISTENER, settings.security(), node, listener.bound());
+    LoginGate gate =
+        LoginGate.start(RequestLabels.LISTENER, settings.security(), node, listener.bound());
     SecuritySettings security = settings.security().node();
     TlsFiles cluster = security.cluster();
     ReloadingTls memberTls;
     try {
-      memberTls = cluster == null ? null : ReloadingTls.start("native-members", cluster, security.reloadInterval());
+      memberTls =
+          cluster == null
+              ? null
+              : ReloadingTls.start("native-members", cluster, security.reloadInterval());
     } catch (RuntimeException e) {
       gate.close();
       throw e;
@@ -159,7 +168,10 @@ public final class NativeServer implements AutoCloseable {
     if (attempt != null) {
       int number = nextNumber++;
       try {
-        Thread.ofPlatform().daemon().name("floe-native-" + number + "-login").start(() -> greet(number, attempt));
+        Thread.ofPlatform()
+            .daemon()
+            .name("floe-native-" + number + "-login")
+            .start(() -> greet(number, attempt));
       } catch (RuntimeException | Error e) {
         attempt.close();
         throw e;
@@ -169,26 +181,39 @@ public final class NativeServer implements AutoCloseable {
 
   private void greet(int number, LoginAttempt attempt) {
     try (attempt) {
-      Handshake handshake = new Handshake(attempt, gate, node.security(), memberTls, metrics, settings.frameBytesMax());
+      Handshake handshake =
+          new Handshake(
+              attempt, gate, node.security(), memberTls, metrics, settings.frameBytesMax());
       Session session = isClosing ? null : handshake.run();
       if (session != null && !serve(number, attempt, session, handshake.helloCorrelation())) {
         handshake.end(new Reply.Failed(true, "floe.native.connections-max connections are open"));
       }
     } catch (IOException e) {
-      LOG.atDebug().addKeyValue("cause", e.getMessage()).log("native connection closed before its login");
+      LOG.atDebug()
+          .addKeyValue("cause", e.getMessage())
+          .log("native connection closed before its login");
     } catch (RuntimeException | Error e) {
       LOG.atError().setCause(e).log("a native login failed");
     }
   }
 
   /// Returns false if there is no room for the connection.
-  private synchronized boolean serve(int number, LoginAttempt attempt, Session session, int helloCorrelation) throws IOException {
+  private synchronized boolean serve(
+      int number, LoginAttempt attempt, Session session, int helloCorrelation) throws IOException {
     if (isFull(connections.size())) {
       return false;
     }
     ServerConnection[] self = new ServerConnection[1];
     ServerConnection connection =
-        new ServerConnection(number, node, settings, attempt, session, requestMemory, metrics, () -> connections.remove(self[0]));
+        new ServerConnection(
+            number,
+            node,
+            settings,
+            attempt,
+            session,
+            requestMemory,
+            metrics,
+            () -> connections.remove(self[0]));
     self[0] = connection;
     if (attempt.release(session.caller(), session.login())) {
       connections.add(connection);
@@ -232,7 +257,7 @@ public final class NativeServer implements AutoCloseable {
         return;
       }
       long now = System.nanoTime();
- gate.sweep(now, settings.idleTimeout());
+      gate.sweep(now, settings.idleTimeout());
       for (ServerConnection connection : connections) {
         connection.run(
             () -> {
@@ -262,8 +287,10 @@ public final class NativeServer implements AutoCloseable {
       LOG.debug("close failed", e);
     }
     updating.interrupt();
- gate.close();
- if (memberTls != null) { memberTls.close(); }
+    gate.close();
+    if (memberTls != null) {
+      memberTls.close();
+    }
     Set<ServerConnection> left = Set.copyOf(connections);
     left.forEach(ServerConnection::drain);
     long deadlineNanos = System.nanoTime() + settings.shutdownTimeout().toNanos();

@@ -1,6 +1,5 @@
 package io.floe.server.listener;
 
-import io.floe.security.settings.ListenerSecurity;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.floe.api.spi.AdvertisedAddress;
@@ -26,8 +25,7 @@ public record NativeServerSettings(
     Duration receiveTimeout,
     Duration sendTimeout,
     Duration idleTimeout,
-    Duration shutdownTimeout,
-    ListenerSecurity security) {
+    Duration shutdownTimeout) {
   /// Where the settings are.
   public static final String CONFIG_PATH = "floe.native";
 
@@ -98,8 +96,7 @@ public record NativeServerSettings(
           config.getDuration("receive-timeout"),
           config.getDuration("send-timeout"),
           config.getDuration("idle-timeout"),
-          config.getDuration("shutdown-timeout"),
- ListenerSecurity.of(whole, CONFIG_PATH, ListenerSecurity.Protocol.NATIVE));
+          config.getDuration("shutdown-timeout"));
     } catch (ConfigException e) {
       throw new IllegalArgumentException(CONFIG_PATH + ": " + e.getMessage(), e);
     }

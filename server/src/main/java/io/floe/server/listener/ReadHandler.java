@@ -1,15 +1,13 @@
 package io.floe.server.listener;
 
-import io.floe.api.security.Quotas;
-import io.floe.api.tls.TlsChannel;
-import java.nio.ByteBuffer;
-import java.util.Objects;
 import io.floe.api.Caller;
 import io.floe.api.log.Log;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.LogReadException;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.metrics.RequestMetrics;
+import io.floe.api.security.Quotas;
+import io.floe.api.tls.TlsChannel;
 import io.floe.api.wire.FrameWriter;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.ReplyCodec;
@@ -17,9 +15,11 @@ import io.floe.api.wire.Request;
 import io.floe.model.LogSlice;
 import io.floe.model.PartitionId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -62,8 +62,8 @@ final class ReadHandler {
   /// @param onAnswered called after each response
   ReadHandler(
       Caller caller,
- RequestAccess access,
- Quotas quotas,
+      RequestAccess access,
+      Quotas quotas,
       Log log,
       int fetchBytesMax,
       WritableByteChannel channel,
@@ -77,8 +77,8 @@ final class ReadHandler {
     this.onAnswered = onAnswered;
     this.onLarge = onLarge;
     this.caller = caller;
- this.access = access;
- this.throttle = new FetchThrottle(caller, quotas, writer);
+    this.access = access;
+    this.throttle = new FetchThrottle(caller, quotas, writer);
     this.log = log;
     this.fetchBytesMax = fetchBytesMax;
     this.channel = channel;
@@ -141,7 +141,10 @@ final class ReadHandler {
       PartitionLog partition,
       CompletableFuture<LogRead> result)
       throws IOException {
-    Reply denial = result.isCompletedExceptionally() ? access.denied(fetch, result.exceptionNow()) : access.checkAgain(fetch);
+    Reply denial =
+        result.isCompletedExceptionally()
+            ? access.denied(fetch, result.exceptionNow())
+            : access.checkAgain(fetch);
     if (denial != null) {
       var _ = result.thenAccept(LogRead::discard);
       reply(correlation, RequestLabels.FETCH, receivedNanos, denial);
@@ -194,7 +197,7 @@ final class ReadHandler {
     try (LogSlice slice = found.slice()) {
       int size = slice.sizeBytes();
       partition.countDelivered(size);
- throttle.charge(size);
+      throttle.charge(size);
       out.put(
           ReplyCodec.batchesHead(correlation, partition.highWatermark(), found.nextOffset(), size));
       if (size <= COPIED_BYTES_MAX) {
@@ -217,7 +220,14 @@ final class ReadHandler {
 
   void locate(int correlation, long receivedNanos, Request.Locate locate) throws IOException {
     CompletableFuture<Reply> reply = located(locate);
-    answerWhen(reply, () -> reply(correlation, RequestLabels.LOCATE, receivedNanos, Objects.requireNonNullElseGet(access.checkAgain(locate), reply::join)));
+    answerWhen(
+        reply,
+        () ->
+            reply(
+                correlation,
+                RequestLabels.LOCATE,
+                receivedNanos,
+                Objects.requireNonNullElseGet(access.checkAgain(locate), reply::join)));
   }
 
   private CompletableFuture<Reply> located(Request.Locate locate) {

@@ -16,7 +16,8 @@ import io.floe.model.security.ResourceType;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/// The right that each request of one connection needs, which is that of the matching Kafka request.
+/// The right that each request of one connection needs, which is that of the matching Kafka
+/// request.
 ///
 /// Thread-safety: any thread.
 final class RequestAccess {

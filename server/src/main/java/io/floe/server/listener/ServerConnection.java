@@ -1,27 +1,25 @@
 package io.floe.server.listener;
 
-import java.nio.channels.ByteChannel;
-import io.floe.security.listener.LoginAttempt;
-import io.floe.model.security.QuotaKind;
-import io.floe.api.tls.TlsChannel;
-import io.floe.api.security.Quotas;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
-import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.metrics.RequestMetrics;
+import io.floe.api.security.Quotas;
+import io.floe.api.tls.TlsChannel;
 import io.floe.api.wire.FrameReader;
 import io.floe.api.wire.FrameWriter;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.ReplyCodec;
 import io.floe.api.wire.Request;
 import io.floe.api.wire.RequestCodec;
-import io.floe.api.wire.Wire;
 import io.floe.api.wire.WireException;
+import io.floe.model.security.QuotaKind;
+import io.floe.security.listener.LoginAttempt;
 import io.floe.server.listener.ReadHandler.Job;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -112,7 +110,7 @@ final class ServerConnection {
     this.quotas = node.security().quotas();
     this.settings = settings;
     this.socket = attempt.socket();
- this.channel = attempt.channel();
+    this.channel = attempt.channel();
     this.peer = String.valueOf(socket.getRemoteAddress());
     this.allBytes = allBytes;
     this.ownBytes = new ByteBound(settings.connectionBytesMax());
@@ -123,7 +121,10 @@ final class ServerConnection {
     this.out = new FrameWriter(channel);
     this.requests = new Semaphore(settings.requestsMax());
     this.reads =
-        new ReadHandler(caller, access, quotas,
+        new ReadHandler(
+            caller,
+            access,
+            quotas,
             log,
             settings.fetchBytesMax(),
             channel,
@@ -147,7 +148,10 @@ final class ServerConnection {
 
   /// Answers the hello, and begins to serve.
   void start(int helloCorrelation) {
-    send(helloCorrelation, new Reply.Welcome(session.version(), log.metadata().clusterId(), log.nodeId(), settings.frameBytesMax()));
+    send(
+        helloCorrelation,
+        new Reply.Welcome(
+            session.version(), log.metadata().clusterId(), log.nodeId(), settings.frameBytesMax()));
     reading.start();
     writing.start();
   }
@@ -271,16 +275,27 @@ final class ServerConnection {
           end(null);
         }
       }
-      case Request.Ping _, Request.CheckTopic _ -> reply(correlation, api, startNanos, new Reply.Pong());
+      case Request.Ping _, Request.CheckTopic _ ->
+          reply(correlation, api, startNanos, new Reply.Pong());
       case Request.Topics wanted -> {
-        if (!topics.ask(correlation, wanted.mayWait(), startNanos, piece -> reply(correlation, api, startNanos, piece))) {
+        if (!topics.ask(
+            correlation,
+            wanted.mayWait(),
+            startNanos,
+            piece -> reply(correlation, api, startNanos, piece))) {
           // As an await, it holds nothing.
           requests.release();
         }
       }
       case Request.ProducerId wanted ->
           log.nextProducerId(caller)
-              .whenComplete((id, failure) -> reply(correlation, api, startNanos, id == null ? noProducerId(wanted, failure) : new Reply.ProducerId(id)));
+              .whenComplete(
+                  (id, failure) ->
+                      reply(
+                          correlation,
+                          api,
+                          startNanos,
+                          id == null ? noProducerId(wanted, failure) : new Reply.ProducerId(id)));
       case Request.Produce produce -> {
         appends.append(
             produce,
@@ -310,7 +325,9 @@ final class ServerConnection {
 
   private Reply noProducerId(Request request, Throwable failure) {
     Reply denial = access.denied(request, failure);
-    return denial == null ? new Reply.Failed(false, "no producer id is available: " + failure) : denial;
+    return denial == null
+        ? new Reply.Failed(false, "no producer id is available: " + failure)
+        : denial;
   }
 
   private void locate(int correlation, long startNanos, Request.Locate locate) {
@@ -355,7 +372,7 @@ final class ServerConnection {
     jobs.add(
         () -> {
           Reply denial = access.checkAgain(await);
- out.put(ReplyCodec.encode(correlation, denial == null ? new Reply.Woken() : denial));
+          out.put(ReplyCodec.encode(correlation, denial == null ? new Reply.Woken() : denial));
           awaits.answered(correlation);
         });
   }
@@ -377,7 +394,10 @@ final class ServerConnection {
   private boolean closeIfSessionEnded() {
     String cause = session.endCause();
     if (cause != null) {
-      LOG.atInfo().addKeyValue("peer", peer).addKeyValue("cause", cause).log("native connection closed: its login has ended");
+      LOG.atInfo()
+          .addKeyValue("peer", peer)
+          .addKeyValue("cause", cause)
+          .log("native connection closed: its login has ended");
       close(cause);
     }
     return cause != null;
@@ -484,7 +504,7 @@ final class ServerConnection {
 
   /// Reads no more; answers what is in flight, then closes.
   void drain() {
- isDraining = true;
+    isDraining = true;
     try {
       socket.shutdownInput();
     } catch (IOException e) {

@@ -1,7 +1,5 @@
 package io.floe.server.listener;
 
-import java.util.function.Predicate;
-import java.util.Set;
 import io.floe.api.wire.Reply;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
@@ -11,6 +9,8 @@ import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// What a client has to hear of one version of the metadata after another.
@@ -44,13 +44,16 @@ record TopicChanges(List<Reply.Topic> changed, List<TopicId> gone) {
     return new TopicChanges(changed, gone);
   }
 
-  /// As [#between], for a client that may not see every topic. A topic that it may no longer see
-  /// is gone.
+  /// As [#between], for a client that may not see every topic. A topic that it may no longer see is
+  /// gone.
   ///
   /// @param shown the topics that the client knows; updated
   @SuppressWarnings("ReferenceEquality") // Unchanged ACLs are the same object.
   static TopicChanges visibleBetween(
-      @Nullable MetadataState before, MetadataState after, Predicate<String> isVisible, Set<TopicId> shown) {
+      @Nullable MetadataState before,
+      MetadataState after,
+      Predicate<String> isVisible,
+      Set<TopicId> shown) {
     TopicChanges all = between(before, after);
     List<Reply.Topic> changed = new ArrayList<>();
     List<TopicId> gone = new ArrayList<>();

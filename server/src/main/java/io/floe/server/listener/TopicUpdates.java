@@ -1,7 +1,5 @@
 package io.floe.server.listener;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.floe.actors.node.HostPort;
 import io.floe.api.log.MetadataView;
 import io.floe.api.wire.Reply;
@@ -10,7 +8,9 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Tells one connection what changes of the topics, in pieces of bounded size.
@@ -31,7 +31,7 @@ final class TopicUpdates {
   private List<Reply.Node> sentNodes = List.of();
 
   TopicUpdates(MetadataView log, RequestAccess access) {
- this.access = access;
+    this.access = access;
     this.log = log;
   }
 
@@ -41,7 +41,10 @@ final class TopicUpdates {
     MetadataState newest = log.metadata();
     boolean isFirst = sent == null;
     if (changed.isEmpty() && gone.isEmpty()) {
-      TopicChanges changes = access.isOn() ? TopicChanges.visibleBetween(sent, newest, access::isVisible, shown) : TopicChanges.between(sent, newest);
+      TopicChanges changes =
+          access.isOn()
+              ? TopicChanges.visibleBetween(sent, newest, access::isVisible, shown)
+              : TopicChanges.between(sent, newest);
       changed.addAll(changes.changed());
       gone.addAll(changes.gone());
       sent = newest;

@@ -42,16 +42,20 @@ public interface ClientErrors {
     return notProduced(reason, topic, partition, message, null);
   }
 
-  ClientSecurityException security(ClientSecurityException.Reason reason, String message, @Nullable Throwable cause);
+  ClientSecurityException security(
+      ClientSecurityException.Reason reason, String message, @Nullable Throwable cause);
 
   /// The refusal behind a failure; null if it has another cause.
   static @Nullable ClientSecurityException refusal(@Nullable Throwable failure) {
-    return failure != null && unwrap(failure) instanceof ClientSecurityException refusal ? refusal : null;
+    return failure != null && unwrap(failure) instanceof ClientSecurityException refusal
+        ? refusal
+        : null;
   }
 
   /// A refusal with the name of what was asked for, which the node does not repeat.
   static ClientSecurityException about(String subject, ClientSecurityException refusal) {
-    return FACTORY.security(refusal.reason(), subject + ": " + refusal.getMessage(), refusal.getCause());
+    return FACTORY.security(
+        refusal.reason(), subject + ": " + refusal.getMessage(), refusal.getCause());
   }
 
   /// The failure of a completion stage, without its `CompletionException`.

@@ -1,7 +1,7 @@
 package io.floe.client.internal.connection;
 
-import io.floe.client.ClientSecurityException;
 import io.floe.api.log.AppendResult;
+import io.floe.client.ClientSecurityException;
 
 /// The outcome of an append.
 public sealed interface AppendOutcome {

@@ -239,7 +239,10 @@ public final class InNodeLog implements LogClient {
     }
     synchronized (reader) {
       if (others == null) {
-        connections = new Connections(RemoteSettings.defaults("node " + log.nodeId()).asMember(node.clusterTls()), clusterId());
+        connections =
+            new Connections(
+                RemoteSettings.defaults("node " + log.nodeId()).asMember(node.clusterTls()),
+                clusterId());
         others =
             new RemoteCalls(
                 connections,

@@ -1,11 +1,11 @@
 package io.floe.client.internal.connection;
 
-import java.util.Collection;
 import io.floe.api.Caller;
 import io.floe.api.group.Groups;
 import io.floe.client.StartAt;
 import io.floe.model.PartitionId;
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -1,13 +1,7 @@
 package io.floe.client.internal.connection;
 
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.floe.client.ClientSecurityException;
 import io.floe.actors.node.HostPort;
 import io.floe.api.wire.Frame;
-import io.floe.api.wire.FrameReader;
 import io.floe.api.wire.FrameWriter;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.ReplyCodec;
@@ -15,6 +9,7 @@ import io.floe.api.wire.Request;
 import io.floe.api.wire.RequestCodec;
 import io.floe.api.wire.Wire;
 import io.floe.api.wire.WireException;
+import io.floe.client.ClientSecurityException;
 import io.floe.client.internal.ClientThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -26,9 +21,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One TCP connection to one node. It connects in the background and sends requests in the order of
 /// the calls. It never reconnects: when it closes, every pending request fails with
@@ -121,7 +120,10 @@ final class NodeConnection {
   }
 
   private void fail(Waiting pending) {
-    pending.future.completeExceptionally(refusal == null ? new ConnectionLostException(address + ": " + endCause, pending.isSent) : refusal);
+    pending.future.completeExceptionally(
+        refusal == null
+            ? new ConnectionLostException(address + ": " + endCause, pending.isSent)
+            : refusal);
   }
 
   private int nextCorrelation() {
@@ -154,7 +156,8 @@ final class NodeConnection {
       synchronized (waiting) {
         isOpen = true;
       }
-      ClientHandshake.Result open = ClientHandshake.run(channel, address, settings, () -> lastReadNanos = System.nanoTime());
+      ClientHandshake.Result open =
+          ClientHandshake.run(channel, address, settings, () -> lastReadNanos = System.nanoTime());
       onWelcome.accept(open.welcome());
       renewBefore(open.sessionMillis());
       ClientThreads.start("floe-client-out-" + address, () -> write(open.out(), open.welcome()));
@@ -177,7 +180,8 @@ final class NodeConnection {
   }
 
   private void renewAfter(long millis) {
-    renewalNanos = System.nanoTime() + Math.min(TimeUnit.MILLISECONDS.toNanos(millis), Long.MAX_VALUE / 2);
+    renewalNanos =
+        System.nanoTime() + Math.min(TimeUnit.MILLISECONDS.toNanos(millis), Long.MAX_VALUE / 2);
   }
 
   /// Logs in again, between the other requests. If the session ends first, the node closes the
@@ -219,7 +223,7 @@ final class NodeConnection {
   }
 
   private void write(FrameWriter out, Reply.Welcome node) {
- int frameBytesMax = node.frameBytesMax();
+    int frameBytesMax = node.frameBytesMax();
     try {
       while (true) {
         Outgoing next = outgoing.poll();
@@ -311,7 +315,7 @@ final class NodeConnection {
         return;
       }
       endCause = cause;
- refusal = refused;
+      refusal = refused;
       left = new ArrayList<>(waiting.values());
       waiting.clear();
     }

@@ -1,10 +1,10 @@
 package io.floe.client.internal.connection;
 
-import io.floe.client.ClientSecurityException;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.LogReadException;
 import io.floe.api.log.MetadataView;
 import io.floe.api.log.PartitionLog;
+import io.floe.client.ClientSecurityException;
 import io.floe.client.ConsumerException;
 import io.floe.client.StartAt;
 import io.floe.client.TopicPartition;

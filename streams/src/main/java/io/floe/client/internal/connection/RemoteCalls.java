@@ -1,10 +1,10 @@
 package io.floe.client.internal.connection;
 
-import io.floe.client.ClientSecurityException;
 import io.floe.actors.node.HostPort;
 import io.floe.api.log.AppendResult;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
+import io.floe.client.ClientSecurityException;
 import io.floe.client.StartAt;
 import io.floe.client.internal.ClientErrors;
 import io.floe.model.Exhaustive;
@@ -148,7 +148,8 @@ final class RemoteCalls {
           }
           ClientSecurityException refusal = ClientErrors.refusal(failure);
           if (refusal != null) {
-            return new PartitionReader.Denied(ClientErrors.about(assigned.name().toString(), refusal));
+            return new PartitionReader.Denied(
+                ClientErrors.about(assigned.name().toString(), refusal));
           }
           misrouted.run();
           return new PartitionReader.TryAgain(

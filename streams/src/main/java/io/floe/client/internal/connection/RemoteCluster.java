@@ -1,11 +1,10 @@
 package io.floe.client.internal.connection;
 
-import java.util.concurrent.Semaphore;
-import io.floe.client.internal.ClientErrors;
-import io.floe.client.ClientSecurityException;
 import io.floe.actors.node.HostPort;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
+import io.floe.client.ClientSecurityException;
+import io.floe.client.internal.ClientErrors;
 import io.floe.client.internal.ClientThreads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

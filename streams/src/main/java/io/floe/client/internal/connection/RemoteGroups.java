@@ -1,7 +1,5 @@
 package io.floe.client.internal.connection;
 
-import io.floe.client.internal.ClientErrors;
-import io.floe.client.ClientSecurityException;
 import io.floe.actors.node.HostPort;
 import io.floe.api.Caller;
 import io.floe.api.group.CommitResult;
@@ -16,6 +14,8 @@ import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
+import io.floe.client.ClientSecurityException;
+import io.floe.client.internal.ClientErrors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /// A cluster's consumer groups over TCP. Requests go to the node that feeds the metadata, which
 /// forwards them to the coordinator. If that node finds no coordinator for some seconds, it may be
-/// partitioned from it, so the other nodes are tried in turn. A call also fails with [ClientSecurityException].
+/// partitioned from it, so the other nodes are tried in turn. A call also fails with
+/// [ClientSecurityException].
 ///
 /// Thread-safety: any thread; nothing blocks.
 final class RemoteGroups implements Groups {

@@ -1,12 +1,12 @@
 package io.floe.client.internal.connection;
 
-import io.floe.client.internal.ClientErrors;
-import io.floe.client.ClientSecurityException;
 import io.floe.actors.node.HostPort;
 import io.floe.api.group.Groups;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
+import io.floe.client.ClientSecurityException;
 import io.floe.client.StartAt;
+import io.floe.client.internal.ClientErrors;
 import io.floe.client.internal.ClientThreads;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
@@ -46,10 +46,7 @@ public final class RemoteLog implements LogClient {
     this.groups = new RemoteGroups(cluster, COORDINATOR_TIMEOUT);
     this.calls =
         new RemoteCalls(
-            cluster.connections(),
-            this::writer,
-            id -> cluster.view().has(id),
-            this::refreshSoon);
+            cluster.connections(), this::writer, id -> cluster.view().has(id), this::refreshSoon);
   }
 
   /// A partition that has left the view was deleted or hidden, and any node tells which.
@@ -108,14 +105,23 @@ public final class RemoteLog implements LogClient {
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(
-                    ClientErrors.refusal(failure) != null ? failure : new IllegalStateException(
-                        "no node answered within " + answerTimeout + ": " + cluster.lastError(),
-                        failure)));
+                    ClientErrors.refusal(failure) != null
+                        ? failure
+                        : new IllegalStateException(
+                            "no node answered within " + answerTimeout + ": " + cluster.lastError(),
+                            failure)));
   }
 
   @Override
   public CompletionStage<Void> refreshed(Collection<String> topics) {
-    return refreshed().thenCompose(done -> CompletableFuture.allOf(topics.stream().filter(name -> topics().topic(name) == null).map(this::checkVisible).toArray(CompletableFuture<?>[]::new)));
+    return refreshed()
+        .thenCompose(
+            done ->
+                CompletableFuture.allOf(
+                    topics.stream()
+                        .filter(name -> topics().topic(name) == null)
+                        .map(this::checkVisible)
+                        .toArray(CompletableFuture<?>[]::new)));
   }
 
   private CompletableFuture<?> checkVisible(String topic) {
@@ -123,13 +129,17 @@ public final class RemoteLog implements LogClient {
     if (node == null) {
       return CompletableFuture.completedFuture(null);
     }
-    return cluster.connections().ask(node, new Request.CheckTopic(topic)).handle((reply, failure) -> {
-      ClientSecurityException refusal = ClientErrors.refusal(failure);
-      if (refusal != null) {
-        throw ClientErrors.about(topic, refusal);
-      }
-      return reply;
-    });
+    return cluster
+        .connections()
+        .ask(node, new Request.CheckTopic(topic))
+        .handle(
+            (reply, failure) -> {
+              ClientSecurityException refusal = ClientErrors.refusal(failure);
+              if (refusal != null) {
+                throw ClientErrors.about(topic, refusal);
+              }
+              return reply;
+            });
   }
 
   /// Writer changes are pushed anyway; a refresh finds a missing address.
@@ -159,7 +169,9 @@ public final class RemoteLog implements LogClient {
     HostPort node = cluster.anyNode();
     CompletableFuture<Reply> response =
         node == null
-            ? CompletableFuture.failedFuture(Objects.<RuntimeException>requireNonNullElseGet(cluster.refusal(), () -> new IllegalStateException(cluster.lastError())))
+            ? CompletableFuture.failedFuture(
+                Objects.<RuntimeException>requireNonNullElseGet(
+                    cluster.refusal(), () -> new IllegalStateException(cluster.lastError())))
             : cluster.connections().ask(node, new Request.ProducerId());
     var unused =
         response.whenComplete(

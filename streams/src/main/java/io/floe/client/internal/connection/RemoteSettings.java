@@ -1,14 +1,14 @@
 package io.floe.client.internal.connection;
 
-import io.floe.api.tls.TlsFiles;
-import io.floe.client.Credentials;
-import io.floe.client.ClientTls;
-import org.jspecify.annotations.Nullable;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.floe.api.tls.TlsFiles;
 import io.floe.api.wire.Wire;
 import io.floe.client.ClientSettings;
+import io.floe.client.ClientTls;
+import io.floe.client.Credentials;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// Connection settings.
 ///
@@ -20,7 +20,12 @@ import java.time.Duration;
 /// @param tls null for plaintext
 /// @param credentials null for none
 public record RemoteSettings(
-    String client, Duration connectTimeout, Duration silenceTimeout, int replyBytesMax, @Nullable TlsConnector tls, @Nullable Credentials credentials) {
+    String client,
+    Duration connectTimeout,
+    Duration silenceTimeout,
+    int replyBytesMax,
+    @Nullable TlsConnector tls,
+    @Nullable Credentials credentials) {
 
   /// Errors: `IllegalArgumentException` for invalid TLS files, and for a token without TLS.
   public static RemoteSettings of(ClientSettings settings) {
@@ -32,14 +37,22 @@ public record RemoteSettings(
         settings.clientName(),
         settings.connectTimeout(),
         settings.silenceTimeout(),
-        Wire.FRAME_BYTES_MAX_DEFAULT, tls == null ? null : TlsConnector.of(tls), settings.credentials());
+        Wire.FRAME_BYTES_MAX_DEFAULT,
+        tls == null ? null : TlsConnector.of(tls),
+        settings.credentials());
   }
 
   /// These settings for a member of the cluster.
   ///
   /// @param cluster its node certificate; null if the nodes have none
   public RemoteSettings asMember(@Nullable TlsFiles cluster) {
-    return new RemoteSettings(client, connectTimeout, silenceTimeout, replyBytesMax, cluster == null ? null : TlsConnector.member(cluster), null);
+    return new RemoteSettings(
+        client,
+        connectTimeout,
+        silenceTimeout,
+        replyBytesMax,
+        cluster == null ? null : TlsConnector.member(cluster),
+        null);
   }
 
   /// The settings of `reference.conf`, for connections between nodes.

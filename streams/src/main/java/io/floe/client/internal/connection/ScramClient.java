@@ -46,7 +46,8 @@ final class ScramClient {
     byte[] salted;
     try {
       challenge = ServerFirstMessage.parseFrom(serverFirst, nonce);
-      salted = salted(Base64.getDecoder().decode(challenge.getSalt()), challenge.getIterationCount());
+      salted =
+          salted(Base64.getDecoder().decode(challenge.getSalt()), challenge.getIterationCount());
     } catch (ScramParseException | IllegalArgumentException e) {
       throw new GeneralSecurityException("the node's SCRAM challenge is malformed", e);
     }

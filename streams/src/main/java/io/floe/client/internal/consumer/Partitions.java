@@ -1,9 +1,9 @@
 package io.floe.client.internal.consumer;
 
-import io.floe.client.ClientSecurityException;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.OffsetQuery;
+import io.floe.client.ClientSecurityException;
 import io.floe.client.StartAt;
 import io.floe.client.Subscription;
 import io.floe.client.TopicPartition;
@@ -93,7 +93,9 @@ final class Partitions {
     if (subscription instanceof Subscription.Topics whole) {
       return whole.topics();
     } else if (subscription instanceof Subscription.Assignment assignment) {
-      return assignment.partitions().keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
+      return assignment.partitions().keySet().stream()
+          .map(TopicPartition::topic)
+          .collect(Collectors.toSet());
     }
     throw Exhaustive.unhandled(Subscription.class, subscription);
   }

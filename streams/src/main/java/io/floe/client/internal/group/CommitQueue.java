@@ -1,7 +1,5 @@
 package io.floe.client.internal.group;
 
-import io.floe.client.internal.ClientErrors;
-import java.util.Objects;
 import io.floe.api.group.CommitResult;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupError;
@@ -9,12 +7,14 @@ import io.floe.api.group.GroupException;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.OffsetCommit;
 import io.floe.client.GroupOptions;
+import io.floe.client.internal.ClientErrors;
 import io.floe.client.internal.ClientThreads;
 import io.floe.client.internal.connection.LogClient;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -170,7 +170,9 @@ final class CommitQueue {
     if (refusal == null) {
       succeed(commits);
     } else {
-      fail(commits, Objects.<RuntimeException>requireNonNullElse(ClientErrors.refusal(failure), refusal));
+      fail(
+          commits,
+          Objects.<RuntimeException>requireNonNullElse(ClientErrors.refusal(failure), refusal));
     }
     sendNext();
   }
@@ -190,7 +192,6 @@ final class CommitQueue {
   }
 
   private static void fail(List<Commit> commits, RuntimeException cause) {
-    commits.forEach(
-        commit -> commit.done().completeExceptionally(cause));
+    commits.forEach(commit -> commit.done().completeExceptionally(cause));
   }
 }

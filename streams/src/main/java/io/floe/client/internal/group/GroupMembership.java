@@ -1,15 +1,15 @@
 package io.floe.client.internal.group;
 
-import io.floe.client.internal.ClientErrors;
-import io.floe.client.ClientSecurityException;
 import io.floe.api.group.GroupError;
 import io.floe.api.group.GroupException;
 import io.floe.api.group.GroupMember;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.Membership;
+import io.floe.client.ClientSecurityException;
 import io.floe.client.GroupOptions;
 import io.floe.client.Subscription;
 import io.floe.client.TopicPartition;
+import io.floe.client.internal.ClientErrors;
 import io.floe.client.internal.ClientThreads;
 import io.floe.client.internal.connection.LogClient;
 import io.floe.model.Exhaustive;
@@ -198,7 +198,7 @@ final class GroupMembership {
         revoke(lost.partitions(), true);
       } else if (effect instanceof MemberCore.Fail fail) {
         ClientSecurityException cause = denial;
- listener.onFailed(cause == null ? new GroupException(fail.error(), fail.message()) : cause);
+        listener.onFailed(cause == null ? new GroupException(fail.error(), fail.message()) : cause);
       } else if (effect instanceof MemberCore.Left) {
         listener.onLeft();
         ended.complete(Done.getInstance());
@@ -234,7 +234,7 @@ final class GroupMembership {
         return;
       }
       heartbeatTimer++;
- denial = ClientErrors.refusal(failure);
+      denial = ClientErrors.refusal(failure);
       if (response == null) {
         GroupException refusal = GroupRequests.refusal(failure);
         effects = core.refused(refusal.error(), refusal.reason());

@@ -1,8 +1,8 @@
 package io.floe.client.internal.group;
 
-import io.floe.client.ClientSecurityException;
 import io.floe.api.group.GroupError;
 import io.floe.api.group.GroupException;
+import io.floe.client.ClientSecurityException;
 import io.floe.client.internal.ClientErrors;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -13,13 +13,16 @@ final class GroupRequests {
 
   private GroupRequests() {}
 
-  /// The coordinator's refusal. A refusal for security is not retried, and any other failure
-  /// counts as an unavailable coordinator.
+  /// The coordinator's refusal. A refusal for security is not retried, and any other failure counts
+  /// as an unavailable coordinator.
   static GroupException refusal(@Nullable Throwable failure) {
     Throwable cause = ClientErrors.unwrap(failure);
     return cause instanceof GroupException refusal
         ? refusal
         : new GroupException(
-            cause instanceof ClientSecurityException ? GroupError.INVALID_REQUEST : GroupError.COORDINATOR_UNAVAILABLE, String.valueOf(cause.getMessage()));
+            cause instanceof ClientSecurityException
+                ? GroupError.INVALID_REQUEST
+                : GroupError.COORDINATOR_UNAVAILABLE,
+            String.valueOf(cause.getMessage()));
   }
 }

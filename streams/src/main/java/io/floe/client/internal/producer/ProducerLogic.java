@@ -1,9 +1,7 @@
 package io.floe.client.internal.producer;
 
-import java.util.HashSet;
-import java.util.Set;
-import io.floe.client.ClientSecurityException;
 import io.floe.api.log.AppendResult;
+import io.floe.client.ClientSecurityException;
 import io.floe.client.Header;
 import io.floe.client.ProducerException;
 import io.floe.client.ProducerException.Reason;
@@ -29,8 +27,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
@@ -113,7 +113,7 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     this.responses = createAsyncCallback(this::onResponse);
     this.producerIdResults = createAsyncCallback(this::onProducerId);
     this.refreshed = createAsyncCallback(any -> takeHeld());
- this.denied = createAsyncCallback(this::failStage);
+    this.denied = createAsyncCallback(this::failStage);
     setHandlers(
         in,
         out,
@@ -172,14 +172,16 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
   private void refreshFor(Envelope<K, V, P> envelope) {
     Set<String> topics = new HashSet<>();
     new PendingEnvelope<>(envelope).records().forEach(record -> topics.add(record.topic()));
-    log.refreshed(topics).whenComplete((done, failure) -> {
-      ClientSecurityException refusal = ClientErrors.refusal(failure);
-      if (refusal == null) {
-        refreshed.invoke(true);
-      } else {
-        denied.invoke(refusal);
-      }
-    });
+    log.refreshed(topics)
+        .whenComplete(
+            (done, failure) -> {
+              ClientSecurityException refusal = ClientErrors.refusal(failure);
+              if (refusal == null) {
+                refreshed.invoke(true);
+              } else {
+                denied.invoke(refusal);
+              }
+            });
   }
 
   private void takeHeld() {
