@@ -1,5 +1,6 @@
 package io.floe.client;
 
+import io.floe.security.settings.ListenerSecurity;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.log.LogService;
@@ -13,15 +14,20 @@ import java.time.Duration;
 public final class Remote {
   private Remote() {}
 
+  static Config config(String overrides) {
+    return ConfigFactory.parseString(overrides).withFallback(ConfigFactory.load()).resolve();
+  }
+
   static NativeServerSettings settings(String overrides) {
-    Config config =
-        ConfigFactory.parseString(overrides).withFallback(ConfigFactory.load()).resolve();
-    return NativeServerSettings.of(config);
+    return NativeServerSettings.of(config(overrides));
   }
 
   public static NativeServer serve(LogService log, String overrides) throws Exception {
-    NativeListener listener = NativeListener.bind(new HostPort("127.0.0.1", 0));
-    return NativeServer.start(log, settings(overrides), listener);
+    return serve(log, config(overrides));
+  }
+
+  static NativeServer serve(LogService log, Config config) throws Exception {
+    return NativeServer.start(log, NativeServerSettings.of(config), ListenerSecurity.of(config, NativeServerSettings.CONFIG_PATH, ListenerSecurity.Protocol.NATIVE), NativeListener.bind(new HostPort("127.0.0.1", 0)));
   }
 
   static ClientSettings client() {

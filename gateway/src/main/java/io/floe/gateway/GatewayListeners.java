@@ -60,6 +60,7 @@ public final class GatewayListeners implements Gateway {
     }
   }
 
+  private final Config config;
   private final GatewaySettings kafkaSettings;
   private final WalrusSettings walrusSettings;
   private final GroupSettings groupSettings;
@@ -71,6 +72,7 @@ public final class GatewayListeners implements Gateway {
   private @Nullable WalrusGateway walrus;
 
   private GatewayListeners(Config config, boolean hasKafkaListener) {
+    this.config = config;
     kafkaSettings = GatewaySettings.of(config, hasKafkaListener);
     walrusSettings = WalrusSettings.of(config);
     groupSettings = GroupSettings.of(config);
@@ -136,7 +138,7 @@ public final class GatewayListeners implements Gateway {
               node, kafkaSettings, coordinator, kafkaSockets.toArray(ListenSocket[]::new));
     }
     if (walrusSocket != null) {
-      walrus = WalrusGateway.start(node, walrusSettings, coordinator.cursors(), walrusSocket);
+      walrus = WalrusGateway.start(node, walrusSettings, WalrusGateway.security(config), coordinator.cursors(), walrusSocket);
     }
   }
 

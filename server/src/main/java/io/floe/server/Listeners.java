@@ -1,5 +1,6 @@
 package io.floe.server;
 
+import io.floe.security.settings.ListenerSecurity;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NativeRole;
@@ -88,7 +89,7 @@ public final class Listeners {
       gateway.serve(node);
     }
     if (nativeSocket != null) {
-      nativeServer = NativeServer.start(node, nativeSettings, nativeSocket);
+      nativeServer = NativeServer.start(node, nativeSettings, ListenerSecurity.of(settings.config(), NativeServerSettings.CONFIG_PATH, ListenerSecurity.Protocol.NATIVE), nativeSocket);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.floe.actors.node;
 
+import io.floe.security.settings.SecuritySettings;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
@@ -175,7 +176,7 @@ final class NodeComponents {
             plane.calls(),
             new Metrics(parts.metricsRefreshInterval()),
             replication.operations(context.getSystem().scheduler()),
-            id -> NativeRole.of(cluster, id));
+            id -> NativeRole.of(cluster, id), SecuritySettings.of(context.getSystem().settings().config()).cluster());
     spawnWatched(
         Retention.create(
             shared,

@@ -1,5 +1,6 @@
 package io.floe.actors.node;
 
+import io.floe.api.tls.TlsFiles;
 import io.floe.actors.admin.NodeAdmin;
 import io.floe.actors.admin.ReplicationOperations;
 import io.floe.actors.log.LogService;
@@ -57,6 +58,7 @@ final class NodeLog implements LogService, Log {
   private final PeerRpc peers;
   private final Metrics metrics;
   private final Function<NodeId, @Nullable HostPort> nativeAddresses;
+  private final @Nullable TlsFiles clusterTls;
 
   private volatile Groups groups = Groups.NONE;
   private volatile MetadataState metadata;
@@ -75,7 +77,8 @@ final class NodeLog implements LogService, Log {
       PeerRpc peers,
       Metrics metrics,
       ReplicationOperations replication,
-      Function<NodeId, @Nullable HostPort> nativeAddresses) {
+      Function<NodeId, @Nullable HostPort> nativeAddresses, @Nullable TlsFiles clusterTls) {
+ this.clusterTls = clusterTls;
     this.peers = peers;
     this.metrics = metrics;
     this.nodeId = nodeId;
@@ -190,6 +193,9 @@ final class NodeLog implements LogService, Log {
   public Security security() {
     return Security.TRUSTED;
   }
+
+  @Override
+  public @Nullable TlsFiles clusterTls() { return clusterTls; }
 
   @Override
   public PeerRpc peers() {

@@ -1,5 +1,7 @@
 package io.floe.gateway.walrus;
 
+import com.typesafe.config.Config;
+import io.floe.security.settings.ListenerSecurity;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.metrics.Metric;
@@ -47,13 +49,13 @@ public final class WalrusGateway implements AutoCloseable {
   private volatile boolean isClosing;
 
   private WalrusGateway(
-      ServerSocketChannel listening, LogService node, WalrusSettings settings, WriterSide here)
+      ServerSocketChannel listening, LogService node, WalrusSettings settings, ListenerSecurity security, WriterSide here)
       throws IOException {
     this.listening = listening;
     this.address = (InetSocketAddress) listening.getLocalAddress();
     this.settings = settings;
     this.commands = new WalrusCommands(node, settings, here, counters);
-    this.gate = LoginGate.start(LISTENER, settings.security(), node, address);
+    this.gate = LoginGate.start(LISTENER, security, node, address);
     this.acceptor =
         Thread.ofPlatform().daemon().name("floe-walrus-acceptor").unstarted(this::accept);
     this.sweeper = Thread.ofVirtual().name("floe-walrus-sweeper").unstarted(this::sweep);
@@ -63,13 +65,18 @@ public final class WalrusGateway implements AutoCloseable {
   ///
   /// @param here the same node's
   public static WalrusGateway start(
-      LogService node, WalrusSettings settings, WriterSide here, ServerSocketChannel listening)
+      LogService node, WalrusSettings settings, ListenerSecurity security, WriterSide here, ServerSocketChannel listening)
       throws IOException {
-    WalrusGateway gateway = new WalrusGateway(listening, node, settings, here);
+    WalrusGateway gateway = new WalrusGateway(listening, node, settings, security, here);
     node.metrics().register(gateway::collect);
     gateway.acceptor.start();
     gateway.sweeper.start();
     return gateway;
+  }
+
+  /// The block `floe.walrus.security`. Errors: `IllegalArgumentException`.
+  public static ListenerSecurity security(Config config) {
+    return ListenerSecurity.of(config, "floe.walrus", ListenerSecurity.Protocol.WALRUS);
   }
 
   /// Binds `floe.walrus.listen`.
@@ -161,7 +168,7 @@ public final class WalrusGateway implements AutoCloseable {
   private void serve(LoginAttempt attempt) {
     WalrusConnection connection = null;
     try (attempt) {
-      Login login = WalrusLogin.run(attempt, settings.security());
+      Login login = WalrusLogin.run(attempt, gate.settings());
       connection = login == null ? null : open(attempt, login);
       if (connection != null) {
         connection.run();

@@ -270,16 +270,16 @@ class WalrusCursorTest {
     WriterSide side = nodes.side(MemoryLog.NODE);
     TopicId topic = nodes.log.topic("t").id();
     Holder holder = new Holder(MemoryLog.NODE, new ProcessIncarnation(1), 99);
-    assertThat(side.handle(Caller.ANONYMOUS, new WriterRequest.Get(topic, holder, 1, -1, 0)))
+    assertThat(side.handle(new WriterRequest.Get(topic, holder, 1, -1, 0)))
         .isInstanceOfSatisfying(
             WriterReply.Found.class, found -> assertThat(found.offset()).isZero());
-    assertThat(side.handle(Caller.ANONYMOUS, new WriterRequest.Get(topic, holder, 3, 0, 0)))
+    assertThat(side.handle(new WriterRequest.Get(topic, holder, 3, 0, 0)))
         .isInstanceOfSatisfying(
             WriterReply.Found.class, found -> assertThat(found.offset()).isEqualTo(1));
     // An earlier try of the second call: the record of the third is not to come back for it.
-    assertThat(side.handle(Caller.ANONYMOUS, new WriterRequest.Get(topic, holder, 2, 0, 0)))
+    assertThat(side.handle(new WriterRequest.Get(topic, holder, 2, 0, 0)))
         .isInstanceOf(WriterReply.Failed.class);
-    assertThat(side.handle(Caller.ANONYMOUS, new WriterRequest.Get(topic, holder, 4, 1, 0)))
+    assertThat(side.handle(new WriterRequest.Get(topic, holder, 4, 1, 0)))
         .isInstanceOfSatisfying(
             WriterReply.Found.class, found -> assertThat(found.offset()).isEqualTo(2));
   }

@@ -1,5 +1,7 @@
 package io.floe.server.listener;
 
+import io.floe.security.settings.ListenerSecurity;
+import io.floe.security.tls.NodeCertificates;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.api.metrics.Metric;
@@ -81,18 +83,12 @@ public final class NativeServer implements AutoCloseable {
   /// Serves a bound listener, which the server then owns.
   ///
   /// Errors: `IllegalArgumentException` for invalid certificate files.
-  public static NativeServer start(
-      LogService node, NativeServerSettings settings, NativeListener listener) {
+  public static NativeServer start(LogService node, NativeServerSettings settings, ListenerSecurity security, NativeListener listener) {
     LoginGate gate =
-        LoginGate.start(RequestLabels.LISTENER, settings.security(), node, listener.bound());
-    SecuritySettings security = settings.security().node();
-    TlsFiles cluster = security.cluster();
-    ReloadingTls memberTls;
+        LoginGate.start(RequestLabels.LISTENER, security, node, listener.bound());
+SecuritySettings shared = security.node();    ReloadingTls memberTls;
     try {
-      memberTls =
-          cluster == null
-              ? null
-              : ReloadingTls.start("native-members", cluster, security.reloadInterval());
+memberTls = shared.cluster() == null ? null : NodeCertificates.watch("native-members", shared);
     } catch (RuntimeException e) {
       gate.close();
       throw e;
