@@ -22,7 +22,7 @@
 
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-api</artifactId></dependency>
-    <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-client</artifactId></dependency>
+    <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-common</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream-typed_${scala.suffix}</artifactId></dependency>
     <!-- Only for ClientSettings.member. -->
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-typed_${scala.suffix}</artifactId><optional>true</optional></dependency>

@@ -1,10 +1,10 @@
 package io.floe.client;
 
-import io.floe.security.settings.ListenerSecurity;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
+import io.floe.security.settings.ListenerSecurity;
 import io.floe.server.listener.NativeListener;
 import io.floe.server.listener.NativeServer;
 import io.floe.server.listener.NativeServerSettings;
@@ -27,7 +27,12 @@ public final class Remote {
   }
 
   static NativeServer serve(LogService log, Config config) throws Exception {
-    return NativeServer.start(log, NativeServerSettings.of(config), ListenerSecurity.of(config, NativeServerSettings.CONFIG_PATH, ListenerSecurity.Protocol.NATIVE), NativeListener.bind(new HostPort("127.0.0.1", 0)));
+    return NativeServer.start(
+        log,
+        NativeServerSettings.of(config),
+        ListenerSecurity.of(
+            config, NativeServerSettings.CONFIG_PATH, ListenerSecurity.Protocol.NATIVE),
+        NativeListener.bind(new HostPort("127.0.0.1", 0)));
   }
 
   static ClientSettings client() {

@@ -138,7 +138,13 @@ public final class GatewayListeners implements Gateway {
               node, kafkaSettings, coordinator, kafkaSockets.toArray(ListenSocket[]::new));
     }
     if (walrusSocket != null) {
-      walrus = WalrusGateway.start(node, walrusSettings, WalrusGateway.security(config), coordinator.cursors(), walrusSocket);
+      walrus =
+          WalrusGateway.start(
+              node,
+              walrusSettings,
+              WalrusGateway.security(config),
+              coordinator.cursors(),
+              walrusSocket);
     }
   }
 

@@ -1,6 +1,5 @@
 package io.floe.server;
 
-import io.floe.security.settings.ListenerSecurity;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NativeRole;
@@ -10,6 +9,7 @@ import io.floe.api.spi.Gateway;
 import io.floe.api.spi.GatewayProvider;
 import io.floe.api.spi.ListenException;
 import io.floe.model.metadata.KafkaEndpoint;
+import io.floe.security.settings.ListenerSecurity;
 import io.floe.server.listener.NativeListener;
 import io.floe.server.listener.NativeServer;
 import io.floe.server.listener.NativeServerSettings;
@@ -89,7 +89,15 @@ public final class Listeners {
       gateway.serve(node);
     }
     if (nativeSocket != null) {
-      nativeServer = NativeServer.start(node, nativeSettings, ListenerSecurity.of(settings.config(), NativeServerSettings.CONFIG_PATH, ListenerSecurity.Protocol.NATIVE), nativeSocket);
+      nativeServer =
+          NativeServer.start(
+              node,
+              nativeSettings,
+              ListenerSecurity.of(
+                  settings.config(),
+                  NativeServerSettings.CONFIG_PATH,
+                  ListenerSecurity.Protocol.NATIVE),
+              nativeSocket);
     }
   }
 

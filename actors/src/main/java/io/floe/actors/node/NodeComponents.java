@@ -1,6 +1,5 @@
 package io.floe.actors.node;
 
-import io.floe.security.settings.SecuritySettings;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
@@ -30,6 +29,7 @@ import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.WriterId;
+import io.floe.security.settings.SecuritySettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -176,7 +176,8 @@ final class NodeComponents {
             plane.calls(),
             new Metrics(parts.metricsRefreshInterval()),
             replication.operations(context.getSystem().scheduler()),
-            id -> NativeRole.of(cluster, id), SecuritySettings.of(context.getSystem().settings().config()).cluster());
+            id -> NativeRole.of(cluster, id),
+            SecuritySettings.of(context.getSystem().settings().config()).cluster());
     spawnWatched(
         Retention.create(
             shared,

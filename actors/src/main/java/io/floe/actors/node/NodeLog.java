@@ -1,6 +1,5 @@
 package io.floe.actors.node;
 
-import io.floe.api.tls.TlsFiles;
 import io.floe.actors.admin.NodeAdmin;
 import io.floe.actors.admin.ReplicationOperations;
 import io.floe.actors.log.LogService;
@@ -16,6 +15,7 @@ import io.floe.api.log.PartitionReplica;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
+import io.floe.api.tls.TlsFiles;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.LivenessView;
@@ -77,8 +77,9 @@ final class NodeLog implements LogService, Log {
       PeerRpc peers,
       Metrics metrics,
       ReplicationOperations replication,
-      Function<NodeId, @Nullable HostPort> nativeAddresses, @Nullable TlsFiles clusterTls) {
- this.clusterTls = clusterTls;
+      Function<NodeId, @Nullable HostPort> nativeAddresses,
+      @Nullable TlsFiles clusterTls) {
+    this.clusterTls = clusterTls;
     this.peers = peers;
     this.metrics = metrics;
     this.nodeId = nodeId;
@@ -195,7 +196,9 @@ final class NodeLog implements LogService, Log {
   }
 
   @Override
-  public @Nullable TlsFiles clusterTls() { return clusterTls; }
+  public @Nullable TlsFiles clusterTls() {
+    return clusterTls;
+  }
 
   @Override
   public PeerRpc peers() {

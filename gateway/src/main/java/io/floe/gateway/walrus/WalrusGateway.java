@@ -1,7 +1,6 @@
 package io.floe.gateway.walrus;
 
 import com.typesafe.config.Config;
-import io.floe.security.settings.ListenerSecurity;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.metrics.Metric;
@@ -10,6 +9,7 @@ import io.floe.api.metrics.RequestMetrics;
 import io.floe.api.security.Login;
 import io.floe.security.listener.LoginAttempt;
 import io.floe.security.listener.LoginGate;
+import io.floe.security.settings.ListenerSecurity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -49,7 +49,11 @@ public final class WalrusGateway implements AutoCloseable {
   private volatile boolean isClosing;
 
   private WalrusGateway(
-      ServerSocketChannel listening, LogService node, WalrusSettings settings, ListenerSecurity security, WriterSide here)
+      ServerSocketChannel listening,
+      LogService node,
+      WalrusSettings settings,
+      ListenerSecurity security,
+      WriterSide here)
       throws IOException {
     this.listening = listening;
     this.address = (InetSocketAddress) listening.getLocalAddress();
@@ -65,7 +69,11 @@ public final class WalrusGateway implements AutoCloseable {
   ///
   /// @param here the same node's
   public static WalrusGateway start(
-      LogService node, WalrusSettings settings, ListenerSecurity security, WriterSide here, ServerSocketChannel listening)
+      LogService node,
+      WalrusSettings settings,
+      ListenerSecurity security,
+      WriterSide here,
+      ServerSocketChannel listening)
       throws IOException {
     WalrusGateway gateway = new WalrusGateway(listening, node, settings, security, here);
     node.metrics().register(gateway::collect);

@@ -17,7 +17,7 @@ final class WalrusLogin {
   static @Nullable Login run(LoginAttempt attempt, ListenerSecurity listener) throws IOException {
     attempt.throttle();
     if (listener.tls() != null) {
-      byte[] first = attempt.read(Frames.LENGTH_BYTES).array();
+      byte[] first = attempt.read(Frames.LENGTH_BYTES);
       if (!TlsChannel.isHandshake(first)) {
         return refuse(attempt, LoginAttempt.PLAINTEXT);
       }

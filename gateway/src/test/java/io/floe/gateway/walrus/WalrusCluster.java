@@ -50,7 +50,11 @@ final class WalrusCluster implements AutoCloseable {
       if (listening == null) {
         listening =
             WalrusGateway.start(
-                node.log(), settings, WalrusGateway.security(ConfigFactory.defaultReference()), groups.cursors(), WalrusGateway.bind(settings));
+                node.log(),
+                settings,
+                WalrusGateway.security(ConfigFactory.defaultReference()),
+                groups.cursors(),
+                WalrusGateway.bind(settings));
         gateway = listening;
       }
       return listening;

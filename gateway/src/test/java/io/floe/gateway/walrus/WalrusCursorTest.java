@@ -3,7 +3,6 @@ package io.floe.gateway.walrus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.api.Caller;
 import io.floe.api.log.LogRead;
 import io.floe.gateway.MemoryLog;
 import io.floe.model.NodeId;

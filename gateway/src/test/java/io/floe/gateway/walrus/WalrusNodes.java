@@ -75,7 +75,11 @@ final class WalrusNodes implements AutoCloseable {
     gateways.put(
         node,
         WalrusGateway.start(
-            faults.decorate(new View(node)), settings, WalrusGateway.security(ConfigFactory.defaultReference()), side(node), WalrusGateway.bind(settings)));
+            faults.decorate(new View(node)),
+            settings,
+            WalrusGateway.security(ConfigFactory.defaultReference()),
+            side(node),
+            WalrusGateway.bind(settings)));
   }
 
   /// A second node, which writes nothing.

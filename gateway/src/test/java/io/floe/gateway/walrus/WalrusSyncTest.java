@@ -26,7 +26,12 @@ final class WalrusSyncTest {
         WriterSide writer =
             WriterSide.start(node.log().log(), node.log().peers(), new MemoryCursors());
         WalrusGateway gateway =
-            WalrusGateway.start(node.log(), settings, WalrusGateway.security(ConfigFactory.defaultReference()), writer, WalrusGateway.bind(settings));
+            WalrusGateway.start(
+                node.log(),
+                settings,
+                WalrusGateway.security(ConfigFactory.defaultReference()),
+                writer,
+                WalrusGateway.bind(settings));
         WalrusClient client = new WalrusClient(gateway.boundAddress());
         WalrusClient other = new WalrusClient(gateway.boundAddress())) {
       assertThat(client.ask("REGISTER t")).isEqualTo("OK");

@@ -80,7 +80,7 @@ public final class LoginAttempt implements AutoCloseable {
   }
 
   /// Reads exactly `count` bytes, and takes memory only as they arrive.
-  public ByteBuffer read(int count) throws IOException {
+  public byte[] read(int count) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(Math.min(count, CHUNK_BYTES));
     while (bytes.position() < count) {
       if (!bytes.hasRemaining()) {
@@ -91,7 +91,7 @@ public final class LoginAttempt implements AutoCloseable {
       }
       isUnderWay = true;
     }
-    return bytes.flip();
+    return bytes.array();
   }
 
   public void write(ByteBuffer bytes) throws IOException {

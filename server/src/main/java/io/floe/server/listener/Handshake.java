@@ -98,18 +98,19 @@ final class Handshake {
   }
 
   private @Nullable Login login() throws IOException {
-    ByteBuffer first = attempt.read(Wire.LENGTH_BYTES);
-    if (first.getInt(0) == Wire.MEMBER_PREAMBLE) {
+    byte[] first = attempt.read(Wire.LENGTH_BYTES);
+    int length = ByteBuffer.wrap(first).getInt();
+    if (length == Wire.MEMBER_PREAMBLE) {
       return member();
     }
-    if (TlsChannel.isHandshake(first.array())) {
+    if (TlsChannel.isHandshake(first)) {
       if (listener.tls() == null) {
         return deny(Reply.Denial.TLS, Login.CERTIFICATE, "this listener does not use TLS");
       }
-      attempt.startTls(first.array());
+      attempt.startTls(first);
       return hello(receive()) ? client() : null;
     }
-    if (!hello(receive(first.getInt(0)))) {
+    if (!hello(receive(length))) {
       return null;
     }
     return listener.tls() == null
@@ -225,12 +226,12 @@ final class Handshake {
   }
 
   private RequestCodec.Received receive() throws IOException {
-    return receive(attempt.read(Wire.LENGTH_BYTES).getInt());
+    return receive(ByteBuffer.wrap(attempt.read(Wire.LENGTH_BYTES)).getInt());
   }
 
   private RequestCodec.Received receive(int bytes) throws IOException {
     FrameReader.checkLength(bytes, frameBytesMax);
-    return RequestCodec.decode(attempt.read(bytes));
+    return RequestCodec.decode(ByteBuffer.wrap(attempt.read(bytes)));
   }
 
   private void send(int correlation, Reply reply) throws IOException {

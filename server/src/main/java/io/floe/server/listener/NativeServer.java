@@ -1,17 +1,16 @@
 package io.floe.server.listener;
 
-import io.floe.security.settings.ListenerSecurity;
-import io.floe.security.tls.NodeCertificates;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.RequestMetrics;
-import io.floe.api.tls.TlsFiles;
 import io.floe.api.wire.Reply;
 import io.floe.security.listener.LoginAttempt;
 import io.floe.security.listener.LoginGate;
+import io.floe.security.settings.ListenerSecurity;
 import io.floe.security.settings.SecuritySettings;
+import io.floe.security.tls.NodeCertificates;
 import io.floe.security.tls.ReloadingTls;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
@@ -83,12 +82,17 @@ public final class NativeServer implements AutoCloseable {
   /// Serves a bound listener, which the server then owns.
   ///
   /// Errors: `IllegalArgumentException` for invalid certificate files.
-  public static NativeServer start(LogService node, NativeServerSettings settings, ListenerSecurity security, NativeListener listener) {
-    LoginGate gate =
-        LoginGate.start(RequestLabels.LISTENER, security, node, listener.bound());
-SecuritySettings shared = security.node();    ReloadingTls memberTls;
+  public static NativeServer start(
+      LogService node,
+      NativeServerSettings settings,
+      ListenerSecurity security,
+      NativeListener listener) {
+    LoginGate gate = LoginGate.start(RequestLabels.LISTENER, security, node, listener.bound());
+    SecuritySettings shared = security.node();
+    ReloadingTls memberTls;
     try {
-memberTls = shared.cluster() == null ? null : NodeCertificates.watch("native-members", shared);
+      memberTls =
+          shared.cluster() == null ? null : NodeCertificates.watch("native-members", shared);
     } catch (RuntimeException e) {
       gate.close();
       throw e;

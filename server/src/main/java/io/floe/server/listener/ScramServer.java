@@ -1,5 +1,8 @@
 package io.floe.server.listener;
 
+import static com.ongres.scram.common.ScramMechanism.SCRAM_SHA_256;
+import static com.ongres.scram.common.ScramMechanism.SCRAM_SHA_512;
+
 import com.ongres.scram.common.ScramFunctions;
 import io.floe.api.security.AuthenticationException;
 import io.floe.api.security.Authenticator;
@@ -77,7 +80,11 @@ final class ScramServer {
     if (!last.group(2).equals(nonce) || proof.length != credential.storedKey().length) {
       throw malformed();
     }
-    var hash = com.ongres.scram.common.ScramMechanism.byName(credential.mechanism().saslName());
+    var hash =
+        switch (credential.mechanism()) {
+          case SHA_256 -> SCRAM_SHA_256;
+          case SHA_512 -> SCRAM_SHA_512;
+        };
     String transcript = clientFirstBare + "," + serverFirst() + "," + last.group(1);
     if (!ScramFunctions.verifyClientProof(hash, proof, credential.storedKey(), transcript)) {
       throw new AuthenticationException(
