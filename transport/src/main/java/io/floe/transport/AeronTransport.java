@@ -116,6 +116,14 @@ final class AeronTransport implements Transport {
   }
 
   @Override
+  public void useKeys(Authentication authentication) {
+    if (authentication.mode() != settings.authentication().mode()) {
+      throw new IllegalArgumentException("a running transport cannot change its mode");
+    }
+    agent.execute(() -> agent.useKeys(authentication));
+  }
+
+  @Override
   public Offer offer(NodeId node, StreamKind stream, ByteBuffer header, ByteBuffer... parts) {
     if (isClosed || agent.isFailed()) {
       return Offer.CLOSED;

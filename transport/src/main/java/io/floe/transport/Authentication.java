@@ -1,7 +1,7 @@
 package io.floe.transport;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.List;
 
 /// How frames prove where they come from.
 ///
@@ -28,14 +28,15 @@ public final class Authentication {
   /// Fewest bytes of a key.
   public static final int KEY_BYTES_MIN = 16;
 
-  private static final Authentication NONE = new Authentication(Mode.NONE, new byte[0]);
+  /// Session ids are derived in every mode; without a real key they prove nothing.
+  private static final Authentication NONE = new Authentication(Mode.NONE, List.of(new byte[1]));
 
   private final Mode mode;
-  private final byte[] key;
+  private final List<byte[]> keys;
 
-  private Authentication(Mode mode, byte[] key) {
+  private Authentication(Mode mode, List<byte[]> keys) {
     this.mode = mode;
-    this.key = key;
+    this.keys = keys;
   }
 
   public static Authentication none() {
@@ -47,7 +48,7 @@ public final class Authentication {
   /// @param key remaining bytes; at least [#KEY_BYTES_MIN], random, the same on all nodes
   /// @throws IllegalArgumentException if the key is too short
   public static Authentication hmacSha256(ByteBuffer key) {
-    return new Authentication(Mode.HMAC_SHA256, checked(key));
+    return new Authentication(Mode.HMAC_SHA256, List.of(checked(key)));
   }
 
   /// Authenticated and secret.
@@ -55,16 +56,27 @@ public final class Authentication {
   /// @param key remaining bytes; at least [#KEY_BYTES_MIN], random, the same on all nodes
   /// @throws IllegalArgumentException if the key is too short
   public static Authentication aesGcm(ByteBuffer key) {
-    return new Authentication(Mode.AES_GCM, checked(key));
+    return new Authentication(Mode.AES_GCM, List.of(checked(key)));
+  }
+
+  /// Signs handshakes with the same key, and accepts those of a second one too. Nodes can so change
+  /// their key one at a time.
+  ///
+  /// @throws IllegalArgumentException if the key is too short, or the mode has no keys
+  public Authentication alsoAccepting(ByteBuffer second) {
+    if (mode == Mode.NONE) {
+      throw new IllegalArgumentException("the mode NONE has no keys");
+    }
+    return new Authentication(mode, List.of(keys.getFirst(), checked(second)));
   }
 
   public Mode mode() {
     return mode;
   }
 
-  /// A copy.
-  byte[] key() {
-    return Arrays.copyOf(key, key.length);
+  /// The signing key first. Nobody may change the arrays.
+  List<byte[]> keys() {
+    return keys;
   }
 
   private static byte[] checked(ByteBuffer key) {

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.List;
 import javax.crypto.KDF;
 import javax.crypto.spec.HKDFParameterSpec;
 
@@ -20,12 +21,29 @@ final class Keys {
   private final Authentication.Mode mode;
   private final byte[] key;
   private final byte[] clusterId;
+  private final FrameAuthenticator handshake;
 
-  Keys(Authentication authentication, String clusterId) {
-    this.mode = authentication.mode();
-    // The session id is derived in every mode; without a key it proves nothing.
-    this.key = mode == Authentication.Mode.NONE ? new byte[1] : authentication.key();
+  private Keys(Authentication.Mode mode, byte[] key, String clusterId) {
+    this.mode = mode;
+    this.key = key;
     this.clusterId = ascii(clusterId);
+    // Handshakes are not secret: GCM has no nonce yet that is sure to be new.
+    this.handshake =
+        mode == Authentication.Mode.NONE
+            ? new FrameAuthenticator.None()
+            : new FrameAuthenticator.Hmac(
+                derive(HANDSHAKE_SALT, this.clusterId, FrameAuthenticator.KEY_BYTES));
+  }
+
+  /// One for each cluster key, in their order.
+  static List<Keys> all(Authentication authentication, String clusterId) {
+    return authentication.keys().stream()
+        .map(key -> new Keys(authentication.mode(), key, clusterId))
+        .toList();
+  }
+
+  boolean hasSameKey(Keys other) {
+    return MessageDigest.isEqual(key, other.key);
   }
 
   /// First 8 bytes of the SHA-256 of the cluster id, little-endian.
@@ -34,11 +52,7 @@ final class Keys {
   }
 
   FrameAuthenticator handshake() {
-    // Handshakes are not secret: GCM has no nonce yet that is sure to be new.
-    return mode == Authentication.Mode.NONE
-        ? new FrameAuthenticator.None()
-        : new FrameAuthenticator.Hmac(
-            derive(HANDSHAKE_SALT, clusterId, FrameAuthenticator.KEY_BYTES));
+    return handshake;
   }
 
   /// What both ends of a session derive alike.

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A lane without a receiver, an image that is gone, silence, a frame that is not authentic or out
 /// of sequence, a farewell, a fresh handshake of a peer that began anew, another address, a driver
-/// that broke. Whichever end finds out greets, and the other one follows.
+/// that broke, the removal of its key. Whichever end finds out greets, and the other one follows.
 ///
 /// The publications outlive sessions: frames of an old session that are still in them are dropped
 /// by the receiver, by the session's id.
@@ -64,8 +64,7 @@ final class Peer {
   record Shared(
       TransportSettings settings,
       TransportListener listener,
-      Keys keys,
-      FrameAuthenticator handshakeAuthenticator,
+      KeyRing keys,
       long cluster,
       SecureRandom random,
       SessionNumbers numbers,
@@ -401,7 +400,7 @@ final class Peer {
             shared.settings().clusterId());
     if (send[Lane.CONTROL].outside(
         FrameHeader.HANDSHAKE,
-        shared.handshakeAuthenticator(),
+        shared.keys().signing().handshake(),
         0,
         ByteBuffer.wrap(handshake.encode()))) {
       handshakeSentNanos = now;
@@ -413,7 +412,9 @@ final class Peer {
   }
 
   /// A handshake that is authentic and for this node.
-  void onHandshake(Handshake handshake) {
+  ///
+  /// @param signer the key that signed it
+  void onHandshake(Handshake handshake, Keys signer) {
     newestIncarnation = Math.max(newestIncarnation, handshake.incarnation());
     publications.onHandshake();
     if (current != null && (current.id() == handshake.session() || current.isMadeBy(handshake))) {
@@ -436,10 +437,12 @@ final class Peer {
     }
     over("the peer restarted");
     peerStampNanos = 0;
+    // During a rotation the ends sign with different keys. Both take that of the lower node id.
+    boolean isLower = shared.settings().node().value() < node.value();
     forming =
         new Session(
             this,
-            shared.keys(),
+            isLower ? shared.keys().signing() : signer,
             new Keys.End(
                 shared.settings().node().value(),
                 shared.settings().incarnation().value(),
@@ -449,6 +452,16 @@ final class Peer {
             Math.min(shared.settings().messageBytesMax(), handshake.messageBytesMax()),
             System.nanoTime());
     mustAnswer = true;
+  }
+
+  /// The key ring has changed.
+  void onKeysChanged() {
+    if (current != null && !shared.keys().has(current.keys())) {
+      over("its key was removed from this node");
+    }
+    giveUpForming("the keys changed");
+    // A nonce is signed with one key only, so that the ends cannot disagree on a session's key.
+    ownNonce = newNonce();
   }
 
   void onOpen(Session session, int lane, Inbound inbound) {

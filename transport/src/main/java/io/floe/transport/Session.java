@@ -19,6 +19,7 @@ final class Session {
   }
 
   private final Peer peer;
+  private final Keys keys;
   private final ByteBuffer ownNonce;
   private final ByteBuffer peerNonce;
   private final long peerIncarnation;
@@ -47,6 +48,7 @@ final class Session {
       int messageBytesMax,
       long nowNanos) {
     this.peer = peer;
+    this.keys = keys;
     this.ownNonce = own.nonce();
     this.peerNonce = handshake.nonce();
     this.peerIncarnation = handshake.incarnation();
@@ -67,6 +69,11 @@ final class Session {
 
   Peer peer() {
     return peer;
+  }
+
+  /// Of the cluster key that this session is derived from.
+  Keys keys() {
+    return keys;
   }
 
   long id() {

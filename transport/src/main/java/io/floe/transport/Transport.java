@@ -40,6 +40,11 @@ public interface Transport extends AutoCloseable {
   /// process. Nothing happens if it is no peer.
   void forget(NodeId node);
 
+  /// Replaces the keys. A session whose key is not among the new ones is lost and begins again.
+  ///
+  /// @throws IllegalArgumentException if the mode is not that of the settings
+  void useKeys(Authentication authentication);
+
   /// Sends one message: the remaining bytes of the header and of each part, one after the other.
   /// Positions and limits are not changed; the bytes are read before this returns and not after.
   ///

@@ -118,13 +118,11 @@ final class TransportAgent implements Agent, Inbound.Receiver {
     this.address = settings.bind();
     this.idle = new WakeableIdle(settings, this::wakeDriver);
     this.cluster = Keys.clusterHash(settings.clusterId());
-    Keys keys = new Keys(settings.authentication(), settings.clusterId());
     this.shared =
         new Peer.Shared(
             settings,
             listener,
-            keys,
-            keys.handshake(),
+            new KeyRing(settings.authentication(), settings.clusterId()),
             cluster,
             new SecureRandom(),
             new Peer.SessionNumbers(),
@@ -291,6 +289,11 @@ final class TransportAgent implements Agent, Inbound.Receiver {
     if (!peer.isForgotten() && !peer.address().equals(to)) {
       peer.move(plane, to);
     }
+  }
+
+  void useKeys(Authentication authentication) {
+    shared.keys().replace(authentication);
+    peers.values().forEach(Peer::onKeysChanged);
   }
 
   void forget(Peer peer) {
@@ -532,8 +535,8 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   @Override
   public void onHandshake(FrameHeader header, byte[] payload, int length, byte[] tag) {
     int sender = header.sender();
-    if (shared.handshakeAuthenticator() instanceof FrameAuthenticator.Hmac hmac
-        && !hmac.matches(header.bytes(), payload, 0, length, tag)) {
+    Keys signer = shared.keys().signerOf(header, payload, length, tag);
+    if (signer == null) {
       framesRefused.incrementAndGet();
       refuse(
           sender,
@@ -592,7 +595,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
       return;
     }
     reports.removeIf(report -> report.node() == sender);
-    peer.onHandshake(handshake);
+    peer.onHandshake(handshake, signer);
   }
 
   @Override

@@ -163,7 +163,7 @@ class FramesTest {
   void keysDifferByEndNonceNodeIncarnationLaneDirectionClusterModeAndKey() {
     Set<String> ids = new HashSet<>();
     Set<String> tags = new HashSet<>();
-    Keys keys = new Keys(Authentication.hmacSha256(ByteBuffer.wrap(KEY)), "cluster");
+    Keys keys = keys(Authentication.hmacSha256(ByteBuffer.wrap(KEY)), "cluster");
     Keys.End one = end(1, 1, 1);
     Keys.End other = end(2, 1, 2);
     // Both ends derive the same.
@@ -178,10 +178,10 @@ class FramesTest {
       keys.session(one, end(3, 1, 2)),
       // The nonces changed hands.
       keys.session(end(1, 1, 2), end(2, 1, 1)),
-      new Keys(Authentication.hmacSha256(ByteBuffer.wrap(KEY)), "other").session(one, other),
-      new Keys(Authentication.hmacSha256(ByteBuffer.wrap(filled(32, 1))), "cluster")
+      keys(Authentication.hmacSha256(ByteBuffer.wrap(KEY)), "other").session(one, other),
+      keys(Authentication.hmacSha256(ByteBuffer.wrap(filled(32, 1))), "cluster")
           .session(one, other),
-      new Keys(Authentication.aesGcm(ByteBuffer.wrap(KEY)), "cluster").session(one, other),
+      keys(Authentication.aesGcm(ByteBuffer.wrap(KEY)), "cluster").session(one, other),
     };
     for (Keys.Session session : sessions) {
       ids.add(Long.toHexString(session.id()));
@@ -194,6 +194,10 @@ class FramesTest {
     }
     assertThat(tags).hasSize(2 * Lane.COUNT);
     assertThatThrownBy(() -> keys.session(one, one)).isInstanceOf(IllegalArgumentException.class);
+  }
+
+  private static Keys keys(Authentication authentication, String cluster) {
+    return Keys.all(authentication, cluster).getFirst();
   }
 
   private static Keys.End end(int node, long incarnation, int nonce) {

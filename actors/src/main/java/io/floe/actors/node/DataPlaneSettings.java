@@ -7,18 +7,16 @@ import io.floe.model.ProcessIncarnation;
 import io.floe.transport.Authentication;
 import io.floe.transport.DataAddress;
 import io.floe.transport.TransportSettings;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// The settings under `floe.replication`.
 ///
+/// @param keys null without authentication
 /// @param directory of the media driver; null: the transport chooses
 record DataPlaneSettings(
-    Authentication authentication,
+    @Nullable DataKeyFile keys,
     @Nullable Path directory,
     TransportSizes sizes,
     Duration peerTimeout,
@@ -37,7 +35,7 @@ record DataPlaneSettings(
   static DataPlaneSettings of(Config config) {
     String directory = config.getString("directory");
     return new DataPlaneSettings(
-        authentication(config.getString("authentication"), config.getString("key-file")),
+        keys(config.getString("authentication"), config.getString("key-file")),
         directory.isEmpty() ? null : Path.of(directory),
         TransportSizes.of(config),
         config.getDuration("peer-timeout"),
@@ -53,24 +51,17 @@ record DataPlaneSettings(
         scrubInterval, scrubBytesPerSecond, repairBytesPerSecond, dataDir.resolve(SCRUB_FILE));
   }
 
-  private static Authentication authentication(String name, String keyFile) {
+  private static @Nullable DataKeyFile keys(String name, String keyFile) {
     if (name.equals("none")) {
-      return Authentication.none();
+      return null;
     }
     if (keyFile.isEmpty()) {
       throw new IllegalArgumentException(
           "floe.replication.authentication = " + name + " needs floe.replication.key-file");
     }
-    ByteBuffer key;
-    try {
-      key = ByteBuffer.wrap(Files.readAllBytes(Path.of(keyFile)));
-    } catch (IOException e) {
-      throw new IllegalArgumentException(
-          "floe.replication.key-file " + keyFile + " cannot be read: " + e.getMessage(), e);
-    }
     return switch (name) {
-      case "hmac-sha256" -> Authentication.hmacSha256(key);
-      case "aes-gcm" -> Authentication.aesGcm(key);
+      case "hmac-sha256" -> new DataKeyFile(Path.of(keyFile), Authentication::hmacSha256);
+      case "aes-gcm" -> new DataKeyFile(Path.of(keyFile), Authentication::aesGcm);
       default ->
           throw new IllegalArgumentException(
               "floe.replication.authentication is \""
@@ -85,7 +76,7 @@ record DataPlaneSettings(
     return sizes
         .applyTo(TransportSettings.builder(node, clusterId, process, address))
         .peersExpected(peers)
-        .authentication(authentication)
+        .authentication(keys == null ? Authentication.none() : keys.atStart())
         .directory(directory)
         .peerTimeout(peerTimeout)
         .idlePauseMax(idlePauseMax)

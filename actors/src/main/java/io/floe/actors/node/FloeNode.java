@@ -14,6 +14,7 @@ import io.floe.model.NodeId;
 import io.floe.model.TemporaryDirectories;
 import io.floe.model.batch.NativeCodecs;
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.security.settings.SecuritySettings;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
@@ -187,13 +188,17 @@ public final class FloeNode implements AutoCloseable {
     Duration startTimeout = floe.getDuration("node.start-timeout");
     Duration drainTimeout = floe.getDuration("node.drain-timeout");
     PartitionDirectory directory = new PartitionDirectory();
-    PlaneInUse plane = new PlaneInUse();
     DataPlaneSettings dataPlane;
+    SecuritySettings security;
+    ClusterTls tls;
     try {
+      security = SecuritySettings.of(floe.atKey("floe"));
       dataPlane = DataPlaneSettings.of(floe.getConfig("replication"));
+      tls = security.cluster() == null ? null : new ClusterTls(security);
     } catch (IllegalArgumentException e) {
       throw new NodeStartException("the configuration is wrong: " + e.getMessage(), e);
     }
+    PlaneInUse plane = new PlaneInUse(dataPlane.keys(), security.reloadInterval());
     AtomicBoolean isClosed = new AtomicBoolean();
     CompletableFuture<LogService> ready = new CompletableFuture<>();
     CompletableFuture<Throwable> failed = new CompletableFuture<>();
@@ -225,10 +230,15 @@ public final class FloeNode implements AutoCloseable {
             failed);
     ActorSystem<NodeGuardian.Command> system;
     try {
+      Config config = systemConfig(settings, identity);
       system =
-          ActorSystem.create(
-              NodeGuardian.create(parts), SYSTEM_NAME, systemConfig(settings, identity));
+          tls == null
+              ? ActorSystem.create(NodeGuardian.create(parts), SYSTEM_NAME, config)
+              : ActorSystem.create(NodeGuardian.create(parts), SYSTEM_NAME, tls.setup(config));
     } catch (Exception e) {
+      if (tls != null) {
+        tls.close();
+      }
       // Scala throws checked ones, too: a timeout of the network's start, say.
       throw new NodeStartException(
           "the actor system did not start on cluster address "
@@ -264,7 +274,13 @@ public final class FloeNode implements AutoCloseable {
         // Pekko would admit its node all the same, and the members would count it.
         var _ = identity.whenConfirmed().thenRun(() -> join(cluster, settings.seeds()));
       }
+      if (!settings.isAlone()) {
+        SeedProbe.start(system, settings.seeds(), tls, ready);
+      }
       service = ready.get(startTimeout.toMillis(), TimeUnit.MILLISECONDS);
+      if (tls != null) {
+        service.metrics().register(tls.metrics());
+      }
       return new FloeNode(
           identity, settings, lock, store, system, service, failed, isClosed, plane, drainTimeout);
     } catch (ExecutionException e) {

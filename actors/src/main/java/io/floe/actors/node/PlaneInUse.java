@@ -1,6 +1,7 @@
 package io.floe.actors.node;
 
 import io.floe.actors.replication.DataPlane;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +12,20 @@ import org.jspecify.annotations.Nullable;
 final class PlaneInUse {
   private final AtomicReference<@Nullable DataPlane> plane = new AtomicReference<>();
   private volatile boolean isClosed;
+  private final @Nullable DataKeyFile keys;
+  private final Duration reloadInterval;
+
+  /// The plane follows the file `keys`, if there is one.
+  PlaneInUse(@Nullable DataKeyFile keys, Duration reloadInterval) {
+    this.keys = keys;
+    this.reloadInterval = reloadInterval;
+  }
 
   void opened(DataPlane started) {
     plane.set(started);
+    if (keys != null) {
+      keys.follow(reloadInterval, started::useKeys);
+    }
     if (isClosed) {
       close();
     }
@@ -26,6 +38,9 @@ final class PlaneInUse {
 
   void close() {
     isClosed = true;
+    if (keys != null) {
+      keys.close();
+    }
     DataPlane running = plane.getAndSet(null);
     if (running != null) {
       running.close();

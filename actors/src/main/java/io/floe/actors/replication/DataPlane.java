@@ -9,6 +9,7 @@ import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
+import io.floe.transport.Authentication;
 import io.floe.transport.DataAddress;
 import io.floe.transport.HandshakeRefusal;
 import io.floe.transport.Offer;
@@ -146,6 +147,10 @@ public final class DataPlane implements AutoCloseable {
   /// Calls between the edges of nodes.
   public PeerRpc calls() {
     return calls;
+  }
+
+  public void useKeys(Authentication authentication) {
+    transport().useKeys(authentication);
   }
 
   public TransportStatistics statistics() {

@@ -8,6 +8,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,7 +18,7 @@ class PlaneInUseTest {
   /// Nobody else would close it, and the next life of the node could not take its port.
   @Test
   void closesWhatIsOpenedAfterTheEndOfTheNode() throws Exception {
-    PlaneInUse plane = new PlaneInUse();
+    PlaneInUse plane = new PlaneInUse(null, Duration.ZERO);
     plane.close();
     DataPlane late = ReplicationRig.plane(dir);
     int port = late.address().port();

@@ -1,8 +1,9 @@
 package io.floe.security.tls;
 
-import io.floe.api.tls.Pem;
-import io.floe.api.tls.TlsFileException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safety: [#close] on any thread. The task runs on the reloader's own.
 public final class Reloader implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
+  private static final int BYTES_MAX = 4 << 20;
 
   private final String what;
   private final List<Path> files;
@@ -29,8 +31,6 @@ public final class Reloader implements AutoCloseable {
   private @Nullable String lastFailure;
 
   /// Notes the present contents. Call it before the first load, so that no change is missed.
-  ///
-  /// Errors: [TlsFileException].
   ///
   /// @param what the files are, for the log
   public Reloader(String what, List<Path> files) {
@@ -77,7 +77,15 @@ public final class Reloader implements AutoCloseable {
   }
 
   private List<ByteBuffer> contents() {
-    return files.stream().map(Pem::read).map(ByteBuffer::wrap).toList();
+    return files.stream().map(Reloader::contents).toList();
+  }
+
+  private static ByteBuffer contents(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      return ByteBuffer.wrap(in.readNBytes(BYTES_MAX));
+    } catch (IOException e) {
+      return ByteBuffer.allocate(0); // The task meets the same failure, and explains it.
+    }
   }
 
   @Override
