@@ -1,0 +1,197 @@
+package io.floe.server;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.floe.actors.node.FreePorts;
+import io.floe.actors.node.HostPort;
+import io.floe.actors.node.NodeConfig;
+import io.floe.api.Caller;
+import io.floe.api.admin.TopicSpec;
+import io.floe.api.log.AppendResult;
+import io.floe.api.log.Log;
+import io.floe.api.log.LogRead;
+import io.floe.api.log.PartitionLog;
+import io.floe.model.PartitionId;
+import io.floe.model.batch.BatchBuilder;
+import io.floe.model.batch.BatchReader;
+import io.floe.model.batch.BatchValidation;
+import io.floe.model.batch.Compression;
+import io.floe.model.batch.RecordCursor;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Nodes in this process that reach each other only through [Tap]s.
+final class TappedCluster implements AutoCloseable {
+  static final String HOST = "127.0.0.1";
+
+  /// [FreePorts] holds the UDP port of each number on [#HOST].
+  private static final String DATA_HOST = "127.0.0.2";
+
+  final List<Server> nodes = new CopyOnWriteArrayList<>();
+  final List<HostPort> seeds = new ArrayList<>();
+  private final List<Tap> clusterTaps = new ArrayList<>();
+  private final List<Tap> dataTaps = new ArrayList<>();
+
+  /// Returns when all nodes know each other.
+  ///
+  /// @param settings of the node with an id
+  TappedCluster(Path directory, int size, IntFunction<Config> settings) throws Exception {
+    List<HostPort> cluster = FreePorts.addresses(size);
+    List<HostPort> data = new ArrayList<>();
+    for (int i = 0; i < size; i++) {
+      clusterTaps.add(Tap.tcp(cluster.get(i).port()));
+      data.add(new HostPort(DATA_HOST, cluster.get(i).port()));
+      dataTaps.add(Tap.udp(new InetSocketAddress(DATA_HOST, data.get(i).port())));
+      seeds.add(new HostPort(HOST, clusterTaps.get(i).port()));
+    }
+    try (ExecutorService starters = Executors.newCachedThreadPool()) {
+      List<Future<Boolean>> starts = new ArrayList<>();
+      for (int i = 0; i < size; i++) {
+        Config advertised =
+            ConfigFactory.parseMap(
+                Map.of(
+                    "floe.cluster.advertised-port",
+                    clusterTaps.get(i).port(),
+                    "floe.replication.advertised-host",
+                    HOST,
+                    "floe.replication.advertised-port",
+                    dataTaps.get(i).port()));
+        ServerSettings node =
+            new ServerSettings(
+                directory.resolve("node-" + (i + 1)),
+                i + 1,
+                cluster.get(i),
+                seeds,
+                false,
+                data.get(i),
+                false,
+                NodeConfig.of(advertised.withFallback(settings.apply(i + 1))));
+        starts.add(starters.submit(() -> nodes.add(Server.start(node))));
+      }
+      for (Future<Boolean> start : starts) {
+        start.get();
+      }
+    }
+    await(
+        "all nodes",
+        () ->
+            nodes.stream()
+                .allMatch(
+                    node ->
+                        node.node().isMember()
+                            && node.api().log().metadata().nodes().size() == size));
+  }
+
+  static void await(String what, BooleanSupplier condition) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(120);
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new AssertionError("timed out waiting for " + what);
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+    }
+  }
+
+  /// Has a replica on every node, and a leader on each.
+  List<PartitionId> createTopic(String name) {
+    int size = nodes.size();
+    Log log = nodes.getFirst().api().log();
+    await(
+        "the topic " + name,
+        () -> {
+          // The outcome is unknown while the nodes elect a leader.
+          nodes
+              .getFirst()
+              .api()
+              .admin()
+              .createTopic(Caller.MEMBER, TopicSpec.of(name, size, size, Map.of()), false)
+              .handle((_, _) -> true)
+              .toCompletableFuture()
+              .join();
+          return log.metadata().topic(name) != null;
+        });
+    List<PartitionId> partitions = new ArrayList<>();
+    for (int i = 0; i < size; i++) {
+      partitions.add(new PartitionId(log.metadata().topic(name).id(), i));
+    }
+    return partitions;
+  }
+
+  private @Nullable PartitionLog leader(PartitionId partition) {
+    return nodes.stream()
+        .map(node -> node.api().log().partition(Caller.MEMBER, partition))
+        .filter(Objects::nonNull)
+        .findAny()
+        .orElse(null);
+  }
+
+  /// The record's offset; -1 if it was not acknowledged.
+  long append(PartitionId partition, String value) {
+    PartitionLog leader = leader(partition);
+    if (leader == null) {
+      return -1;
+    }
+    ByteBuffer batch =
+        new BatchBuilder(Compression.NONE, 1)
+            .append(System.currentTimeMillis(), null, StandardCharsets.UTF_8.encode(value))
+            .build();
+    var valid =
+        (BatchValidation.Valid)
+            BatchValidation.check(batch, 0, 1 << 20, BatchValidation.Origin.CLIENT);
+    CompletableFuture<AppendResult> result = new CompletableFuture<>();
+    leader.append(batch, valid.info(), result::complete);
+    return result.join() instanceof AppendResult.Acked acked ? acked.baseOffset() : -1;
+  }
+
+  /// Null if the record cannot be read at the moment.
+  @Nullable String read(PartitionId partition, long offset) {
+    PartitionLog leader = leader(partition);
+    if (leader == null || !(leader.read(offset, 1).join() instanceof LogRead.Batches batches)) {
+      return null;
+    }
+    try (var slice = batches.slice()) {
+      ByteBuffer bytes = slice.asBuffer();
+      RecordCursor record = new BatchReader(1 << 20).open(bytes, bytes.position());
+      return record.next() ? StandardCharsets.UTF_8.decode(record.value()).toString() : null;
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  String clusterTraffic() {
+    return clusterTaps.stream().map(Tap::recorded).collect(Collectors.joining());
+  }
+
+  String dataTraffic() {
+    return dataTaps.stream().map(Tap::recorded).collect(Collectors.joining());
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (ExecutorService closers = Executors.newCachedThreadPool()) {
+      nodes.forEach(node -> closers.execute(node::close));
+    }
+    for (int i = 0; i < clusterTaps.size(); i++) {
+      clusterTaps.get(i).close();
+      dataTaps.get(i).close();
+    }
+  }
+}
