@@ -13,6 +13,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import javax.net.ssl.SSLException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -41,7 +42,12 @@ public final class RawClient implements AutoCloseable {
 
   /// Connects with a receive buffer of this size, 0 for the system's default.
   public RawClient(int port, int receiveBufferBytes) throws IOException {
-    socket = new Socket();
+    this(new Socket(), port, receiveBufferBytes);
+  }
+
+  /// Connects a socket of any kind, such as one for TLS.
+  RawClient(Socket socket, int port, int receiveBufferBytes) throws IOException {
+    this.socket = socket;
     if (receiveBufferBytes > 0) {
       socket.setReceiveBufferSize(receiveBufferBytes);
     }
@@ -111,7 +117,7 @@ public final class RawClient implements AutoCloseable {
   public boolean isClosedByPeer() throws IOException {
     try {
       return in.read() == -1;
-    } catch (EOFException | SocketException e) {
+    } catch (EOFException | SocketException | SSLException e) {
       return true;
     }
   }
