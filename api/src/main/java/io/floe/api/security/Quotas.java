@@ -14,4 +14,9 @@ public interface Quotas {
   /// Charges a caller, and returns for how many milliseconds it must now pause; 0 within its quota.
   /// An amount of 0 only asks. [QuotaKind#CONNECTIONS] is charged to the caller's host.
   long charge(Caller caller, QuotaKind kind, long amount);
+
+  /// The caller's quota per second; infinite if it has none.
+  default double rate(Caller caller, QuotaKind kind) {
+    return Double.POSITIVE_INFINITY;
+  }
 }

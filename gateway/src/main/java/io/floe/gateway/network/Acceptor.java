@@ -1,6 +1,5 @@
 package io.floe.gateway.network;
 
-import io.floe.api.Caller;
 import io.floe.api.security.Quotas;
 import io.floe.gateway.network.ConnectionCount.Refusal;
 import io.floe.model.security.QuotaKind;
@@ -85,7 +84,12 @@ final class Acceptor {
 
   private boolean adopt(SocketChannel socket, NetworkThread thread) {
     InetAddress address = socket.socket().getInetAddress();
-    Session session = admit(address);
+    long pauseMillis =
+        listener
+            .security()
+            .quotas()
+            .charge(Session.anonymous(listener, address), QuotaKind.CONNECTIONS, 1);
+    Session session = admit(address, pauseMillis);
     if (session == null) {
       NetworkThread.closeQuietly(socket);
       return false;
@@ -103,16 +107,13 @@ final class Acceptor {
       NetworkThread.closeQuietly(socket);
       return false;
     }
-    thread.adopt(socket, session);
+    thread.adopt(socket, session, pauseMillis);
     return true;
   }
 
   /// The session of a new connection, which is then counted; null if it is refused.
-  private @Nullable Session admit(InetAddress address) {
-    Caller client = Session.anonymous(listener, address);
-    Quotas quotas = listener.security().quotas();
-    // A refused connection is not charged, or a client that retries quickly would never get in.
-    if (quotas.charge(client, QuotaKind.CONNECTIONS, 0) > 0) {
+  private @Nullable Session admit(InetAddress address, long pauseMillis) {
+    if (pauseMillis > Quotas.CONNECTION_PAUSE_MILLIS_MAX) {
       counts.refused(listener.name(), Refusal.RATE);
       logRefusal(address, "the address is over its quota connection_creation_rate");
       return null;
@@ -132,7 +133,6 @@ final class Acceptor {
               + " (floe.security.authentication.pending-max, pending-per-address-max)");
       return null;
     }
-    quotas.charge(client, QuotaKind.CONNECTIONS, 1);
     return session;
   }
 

@@ -31,6 +31,7 @@ public final class Connection {
   private static final AtomicLong OPENED = new AtomicLong();
 
   private final long number = OPENED.incrementAndGet();
+  private final long openedNanos = System.nanoTime();
   private final String id;
   private final Session session;
   private final ConnectionMemory memory;
@@ -333,6 +334,11 @@ public final class Connection {
     return partialPace.behindSeconds(receiving.bytesRead(), nowNanos) > timeoutSeconds
         ? "sends a request too slowly"
         : null;
+  }
+
+  boolean isLoginOverdue(long nowNanos) {
+    return session.login() == null
+        && nowNanos - openedNanos >= session.listener().loginLimits().timeout().toNanos();
   }
 
   /// Whether the idle timeout has passed. The time of a throttle does not count.

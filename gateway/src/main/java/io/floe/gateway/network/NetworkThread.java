@@ -5,9 +5,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.channels.SocketChannel;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.KafkaChannel;
@@ -36,7 +39,7 @@ final class NetworkThread implements Runnable {
 
   private static final long FAILURE_PAUSE_NANOS = 100_000_000;
 
-  private record Accepted(SocketChannel socket, Session session) {}
+  private record Accepted(SocketChannel socket, Session session, long pauseMillis) {}
 
   private final int index;
   private final Selector selector;
@@ -48,6 +51,7 @@ final class NetworkThread implements Runnable {
   private final Map<String, Connection> connections = new HashMap<>();
   private final ConcurrentLinkedQueue<Accepted> adopted = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<Connection> woken = new ConcurrentLinkedQueue<>();
+  private final Set<Accepted> paused = new HashSet<>();
   private final Timers timers = new Timers();
   private final Thread thread;
 
@@ -101,8 +105,10 @@ final class NetworkThread implements Runnable {
   }
 
   /// Takes over an accepted socket that was counted.
-  void adopt(SocketChannel socket, Session session) {
-    adopted.add(new Accepted(socket, session));
+  ///
+  /// @param pauseMillis how long it must wait for its address's connection quota
+  void adopt(SocketChannel socket, Session session, long pauseMillis) {
+    adopted.add(new Accepted(socket, session, pauseMillis));
     selector.wakeup();
   }
 
@@ -201,8 +207,22 @@ final class NetworkThread implements Runnable {
   private void registerAdopted() {
     Accepted accepted;
     while ((accepted = adopted.poll()) != null) {
-      register(accepted.socket(), accepted.session());
+      if (accepted.pauseMillis() == 0) {
+        register(accepted.socket(), accepted.session());
+      } else {
+        registerLater(accepted);
+      }
     }
+  }
+
+  private void registerLater(Accepted accepted) {
+    paused.add(accepted);
+    timers.add(
+        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(accepted.pauseMillis()),
+        () -> {
+          paused.remove(accepted);
+          register(accepted.socket(), accepted.session());
+        });
   }
 
   private void register(SocketChannel socket, Session session) {
@@ -289,7 +309,7 @@ final class NetworkThread implements Runnable {
           connection.sweep(now, channel == null ? null : channel.currentReceive(), isMemoryShort);
       if (reason != null) {
         close(connection, reason);
-      } else if (session.isLoginOverdue(now)) {
+      } else if (connection.isLoginOverdue(now)) {
         session.fail(
             null,
             Login.NONE,
@@ -306,6 +326,7 @@ final class NetworkThread implements Runnable {
     for (String id : List.copyOf(connections.keySet())) {
       forget(id);
     }
+    adopted.addAll(paused);
     Accepted accepted;
     while ((accepted = adopted.poll()) != null) {
       SocketChannel socket = accepted.socket();

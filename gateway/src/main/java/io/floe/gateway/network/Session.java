@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: confined to the connection's network thread, but for [#listener].
 public final class Session {
   private final Listener listener;
-  private final long loginDeadlineNanos;
   private final @Nullable PendingLogin pending;
 
   private Caller caller;
@@ -35,7 +34,6 @@ public final class Session {
     this.listener = listener;
     this.caller = anonymous;
     this.pending = pending;
-    loginDeadlineNanos = System.nanoTime() + listener.loginLimits().timeout().toNanos();
   }
 
   /// A client of the listener before its login.
@@ -139,10 +137,6 @@ public final class Session {
         fail(null, Login.CERTIFICATE, String.valueOf(e.getMessage()));
       }
     }
-  }
-
-  boolean isLoginOverdue(long nowNanos) {
-    return login == null && nowNanos - loginDeadlineNanos >= 0;
   }
 
   /// Whether the client must authenticate again before its next request.

@@ -28,7 +28,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -42,6 +44,11 @@ import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.apache.kafka.common.security.scram.internals.ScramMessages.ClientFinalMessage;
+import org.apache.kafka.common.security.scram.internals.ScramMessages.ClientFirstMessage;
+import org.apache.kafka.common.security.scram.internals.ScramMessages.ServerFirstMessage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -224,6 +231,44 @@ final class LoginTest {
         byte[] token = each.token().getBytes(UTF_8);
         assertRefused(client, authenticate(client, each.mechanism(), token), each.why());
       }
+    }
+  }
+
+  /// Sends a valid proof of the password over a nonce that is made from the server's.
+  private static SaslAuthenticateResponseData prove(
+      RawClient client, String user, UnaryOperator<String> nonce) throws Exception {
+    ClientFirstMessage first = new ClientFirstMessage(user, "mine", Map.of());
+    ServerFirstMessage server =
+        new ServerFirstMessage(authenticate(client, "SCRAM-SHA-256", first.toBytes()).authBytes());
+    ClientFinalMessage last =
+        new ClientFinalMessage("n,,".getBytes(UTF_8), nonce.apply(server.nonce()));
+    ScramFormatter formatter = new ScramFormatter(ScramMechanism.SCRAM_SHA_256);
+    byte[] salted = formatter.saltedPassword(PASSWORD, server.salt(), server.iterations());
+    last.proof(formatter.clientProof(salted, first, server, last));
+    return client.call(
+        ApiKeys.SASL_AUTHENTICATE,
+        2,
+        new SaslAuthenticateRequestData().setAuthBytes(last.toBytes()));
+  }
+
+  @Test
+  void checksTheScramNonceAndProof() throws Exception {
+    try (RawClient exact = node.connect(SASL);
+        RawClient oldLibrdkafka = node.connect(SASL);
+        RawClient other = node.connect(SASL);
+        RawClient unknown = node.connect(SASL);
+        RawClient deleted = node.connect(SASL)) {
+      assertThat(prove(exact, USER, nonce -> nonce).errorCode()).isZero();
+      assertThat(prove(oldLibrdkafka, USER, nonce -> "mine" + nonce).errorCode()).isZero();
+      assertRefused(other, prove(other, USER, nonce -> "x" + nonce), "nonce");
+      assertRefused(unknown, prove(unknown, "nobody", nonce -> nonce), "password is wrong");
+      node.createUser("brief");
+      UnaryOperator<String> deleting =
+          nonce -> {
+            node.deleteUser("brief");
+            return nonce;
+          };
+      assertRefused(deleted, prove(deleted, "brief", deleting), "password is wrong");
     }
   }
 

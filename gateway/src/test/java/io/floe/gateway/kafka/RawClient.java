@@ -135,6 +135,10 @@ public final class RawClient implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    if (!socket.isClosed()) {
+      // With a timeout, a TLS socket would wait that long for the other end to close.
+      socket.setSoTimeout(0);
+    }
     socket.close();
   }
 

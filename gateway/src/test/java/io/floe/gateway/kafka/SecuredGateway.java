@@ -33,8 +33,12 @@ import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.gateway.settings.GatewaySettings;
 import io.floe.gateway.settings.ListenerSettings;
+import io.floe.model.ProcessIncarnation;
+import io.floe.model.StoreIncarnation;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.security.QuotaEntity;
+import io.floe.model.security.QuotaKind;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ScramCredential;
 import io.floe.model.security.ScramMechanism;
@@ -99,6 +103,7 @@ final class SecuredGateway implements AutoCloseable {
   private final Map<String, Integer> ports = new HashMap<>();
   private final SecuredNode node;
   private final SSLContext clientTls;
+  private int registrations;
 
   /// @param settings as in a configuration file
   SecuredGateway(Path directory, String settings) throws IOException, JOSEException {
@@ -191,8 +196,14 @@ final class SecuredGateway implements AutoCloseable {
   void advertise(Map<String, Integer> advertised) {
     Map<String, Integer> all = new HashMap<>(ports);
     all.putAll(advertised);
-    log.register(MemoryLog.NODE, "127.0.0.1", Objects.requireNonNull(all.remove(SASL_TLS)));
-    NodeRecord record = Objects.requireNonNull(log.metadata().node(MemoryLog.NODE));
+    NodeRecord record =
+        new NodeRecord(
+            MemoryLog.NODE,
+            new StoreIncarnation(1),
+            new ProcessIncarnation(++registrations),
+            "127.0.0.1",
+            Objects.requireNonNull(all.remove(SASL_TLS)),
+            null);
     log.apply(
         new MetadataCommand.RegisterNode(
             record.withNamedListeners(
@@ -217,6 +228,16 @@ final class SecuredGateway implements AutoCloseable {
   /// Its password is [#PASSWORD].
   void createUser(String name) {
     alter(new UserChange(name, Precondition.NONE, CREDENTIALS, Set.of()));
+  }
+
+  /// Sets a quota for the node's own [Quotas].
+  void limit(String user, QuotaKind kind, double rate) {
+    log.admin()
+        .security()
+        .alterQuotas(
+            Caller.NODE, new QuotaEntity(user, null, null), Map.of(kind, rate), Set.of(), false)
+        .toCompletableFuture()
+        .join();
   }
 
   void deleteUser(String name) {

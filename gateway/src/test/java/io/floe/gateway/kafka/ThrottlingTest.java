@@ -171,12 +171,13 @@ final class ThrottlingTest {
   }
 
   @Test
-  void closesNewConnectionsOverTheRateWithoutChargingThem() throws Exception {
-    limit(QuotaKind.CONNECTIONS, 1, PAUSE_MILLIS);
+  void delaysAndThenClosesNewConnectionsOverTheRate() throws Exception {
+    limit(QuotaKind.CONNECTIONS, 0, 20);
     call(ApiKeys.API_VERSIONS, 4, Requests.apiVersions());
+    limit(QuotaKind.CONNECTIONS, 0, PAUSE_MILLIS);
     try (RawClient refused = node.connect(FIXED)) {
       assertThat(refused.isClosedByPeer()).isTrue();
     }
-    assertThat(charged).containsExactly(1L);
+    assertThat(charged).containsExactly(1L, 1L);
   }
 }

@@ -11,12 +11,14 @@ import io.floe.model.security.QuotaEntity;
 import io.floe.model.security.QuotaKind;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Charges callers to token buckets, with Kafka's precedence of quota entities.
 ///
@@ -65,18 +67,37 @@ public final class NodeQuotas implements Quotas, MetricSource {
   @Override
   public long charge(Caller caller, QuotaKind kind, long amount) {
     Map<QuotaEntity, ? extends Map<QuotaKind, Double>> all = quotas.get();
+    QuotaEntity entity = applicable(all, caller, kind);
+    return entity == null
+        ? 0
+        : charge(key(kind, entity, user(caller), caller), rate(all, entity, kind), amount);
+  }
+
+  @Override
+  public double rate(Caller caller, QuotaKind kind) {
+    Map<QuotaEntity, ? extends Map<QuotaKind, Double>> all = quotas.get();
+    QuotaEntity entity = applicable(all, caller, kind);
+    return entity == null ? Double.POSITIVE_INFINITY : rate(all, entity, kind);
+  }
+
+  private static double rate(
+      Map<QuotaEntity, ? extends Map<QuotaKind, Double>> all, QuotaEntity entity, QuotaKind kind) {
+    return Objects.requireNonNull(Objects.requireNonNull(all.get(entity)).get(kind));
+  }
+
+  /// The entity whose quota applies to the caller, or null.
+  private static @Nullable QuotaEntity applicable(
+      Map<QuotaEntity, ? extends Map<QuotaKind, Double>> all, Caller caller, QuotaKind kind) {
     if (all.isEmpty() || caller.isTrusted()) {
-      return 0;
+      return null;
     }
-    String user = user(caller);
-    for (QuotaEntity entity : entities(kind, user, caller)) {
+    for (QuotaEntity entity : entities(kind, user(caller), caller)) {
       Map<QuotaKind, Double> values = all.get(entity);
-      Double rate = values == null ? null : values.get(kind);
-      if (rate != null) {
-        return charge(key(kind, entity, user, caller), rate, amount);
+      if (values != null && values.containsKey(kind)) {
+        return entity;
       }
     }
-    return 0;
+    return null;
   }
 
   private static String user(Caller caller) {

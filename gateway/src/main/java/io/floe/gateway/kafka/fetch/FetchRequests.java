@@ -9,6 +9,7 @@ import io.floe.gateway.kafka.session.SessionFetch;
 import io.floe.gateway.network.ResponseMemory;
 import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.security.Acl;
+import io.floe.model.security.QuotaKind;
 import java.security.SecureRandom;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -104,7 +105,16 @@ public final class FetchRequests {
       call.answer(FetchResponseBuilder.sessionError(error));
       return;
     }
-    int bytesMax = Math.clamp(call.request().data().maxBytes(), 0, settings.fetchBytesMax());
+    // A response of more than a second of the quota would be followed by a long pause.
+    double quota =
+        call.exchange()
+            .session()
+            .listener()
+            .security()
+            .quotas()
+            .rate(call.caller(), QuotaKind.FETCH_BYTES);
+    int limit = (int) Math.min(settings.fetchBytesMax(), Math.ceil(quota));
+    int bytesMax = Math.clamp(call.request().data().maxBytes(), 0, limit);
     FetchReader reader = new FetchReader(call, session, bytesMax, targets, memory, readers);
     DelayedFetch fetch =
         new DelayedFetch(call, session.parts(), bytesMax, targets, readers, delayed, reader::start);
