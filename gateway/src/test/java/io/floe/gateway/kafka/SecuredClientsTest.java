@@ -57,7 +57,9 @@ final class SecuredClientsTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    node = new SecuredGateway(directory, "floe.gateway.send-buffer = 8KiB");
+    node =
+        new SecuredGateway(
+            directory, "floe.gateway { send-buffer = 8KiB, listeners.outside.listen-port = 0 }");
   }
 
   @AfterAll
@@ -134,7 +136,7 @@ final class SecuredClientsTest {
   void noRecordOrPasswordIsVisibleInTlsTraffic() throws Exception {
     String plaintext = trafficOf(SASL, "SCRAM-SHA-512");
     assertThat(List.of(MARKER, PASSWORD)).filteredOn(plaintext::contains).containsExactly(MARKER);
-    String encrypted = trafficOf(SASL_TLS, "PLAIN");
+    String encrypted = trafficOf("OUTSIDE", "PLAIN");
     assertThat(encrypted.length()).isGreaterThan(1_000_000);
     assertThat(List.of(MARKER, PASSWORD)).noneMatch(encrypted::contains);
   }

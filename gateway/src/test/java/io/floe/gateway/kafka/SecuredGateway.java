@@ -33,8 +33,6 @@ import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.gateway.settings.GatewaySettings;
 import io.floe.gateway.settings.ListenerSettings;
-import io.floe.model.ProcessIncarnation;
-import io.floe.model.StoreIncarnation;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.security.QuotaEntity;
@@ -103,7 +101,6 @@ final class SecuredGateway implements AutoCloseable {
   private final Map<String, Integer> ports = new HashMap<>();
   private final SecuredNode node;
   private final SSLContext clientTls;
-  private int registrations;
 
   /// @param settings as in a configuration file
   SecuredGateway(Path directory, String settings) throws IOException, JOSEException {
@@ -192,18 +189,12 @@ final class SecuredGateway implements AutoCloseable {
             (_, method, arguments) -> method.invoke(current.get(), arguments)));
   }
 
-  /// Tells clients these ports, by listener.
+  /// Tells clients these ports of named listeners.
   void advertise(Map<String, Integer> advertised) {
     Map<String, Integer> all = new HashMap<>(ports);
     all.putAll(advertised);
-    NodeRecord record =
-        new NodeRecord(
-            MemoryLog.NODE,
-            new StoreIncarnation(1),
-            new ProcessIncarnation(++registrations),
-            "127.0.0.1",
-            Objects.requireNonNull(all.remove(SASL_TLS)),
-            null);
+    log.register(MemoryLog.NODE, "127.0.0.1", Objects.requireNonNull(all.remove(SASL_TLS)));
+    NodeRecord record = Objects.requireNonNull(log.metadata().node(MemoryLog.NODE));
     log.apply(
         new MetadataCommand.RegisterNode(
             record.withNamedListeners(
