@@ -24,6 +24,12 @@ final class KafkaBroker implements AutoCloseable {
   /// Formats the directory and returns when the broker answers. Its output goes to `kafka.log`
   /// there.
   static KafkaBroker start(Path directory) throws IOException, InterruptedException {
+    return start(directory, "", "");
+  }
+
+  /// Starts a broker with more listeners, each after a comma, and more lines of settings.
+  static KafkaBroker start(Path directory, String listeners, String settings)
+      throws IOException, InterruptedException {
     int port = FreePorts.next();
     Path config =
         Files.writeString(
@@ -32,14 +38,15 @@ final class KafkaBroker implements AutoCloseable {
             process.roles=broker,controller
             node.id=1
             controller.quorum.voters=1@127.0.0.1:%2$d
-            listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
+            listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d%4$s
             controller.listener.names=CONTROLLER
             log.dirs=%3$s
             log.cleaner.dedupe.buffer.size=4194304
             offsets.topic.replication.factor=1
             offsets.topic.num.partitions=1
+            %5$s
             """
-                .formatted(port, FreePorts.next(), directory.resolve("data")));
+                .formatted(port, FreePorts.next(), directory.resolve("data"), listeners, settings));
     String clusterId = Uuid.randomUuid().toString();
     Commands.kafkaTool(
             "", "kafka.tools.StorageTool", "format", "-t", clusterId, "-c", config.toString())

@@ -3,12 +3,7 @@ package io.floe.multijvm;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.node.HostPort;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,17 +22,12 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.requests.RequestUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -137,7 +127,7 @@ final class TopicSettingsAsKafkaMultiJvmTest {
   private static final class Session implements AutoCloseable {
     final List<String> seen = new ArrayList<>();
     private final Admin admin;
-    private final Socket socket;
+    private final KafkaConnection connection;
 
     /// The log append time that the broker has reported, by base offset.
     private final Map<Long, Long> appendTimes = new HashMap<>();
@@ -145,9 +135,7 @@ final class TopicSettingsAsKafkaMultiJvmTest {
     private int topics;
 
     Session(String bootstrap) throws IOException {
-      HostPort address = HostPort.parse(bootstrap);
-      socket = new Socket(address.host(), address.port());
-      socket.setSoTimeout(60_000);
+      connection = new KafkaConnection(bootstrap);
       admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
     }
 
@@ -246,7 +234,7 @@ final class TopicSettingsAsKafkaMultiJvmTest {
               new ProduceRequestData.TopicProduceData()
                   .setName(name())
                   .setPartitionData(List.of(part)));
-      var response = (ProduceResponseData) call(ApiKeys.PRODUCE, request);
+      var response = (ProduceResponseData) connection.call(request, 12);
       return response.responses().iterator().next().partitionResponses().getFirst();
     }
 
@@ -254,28 +242,15 @@ final class TopicSettingsAsKafkaMultiJvmTest {
       var part = new FetchRequestData.FetchPartition().setPartitionMaxBytes(1 << 20);
       var topic = new FetchRequestData.FetchTopic().setTopic(name()).setPartitions(List.of(part));
       var response =
-          (FetchResponseData) call(ApiKeys.FETCH, new FetchRequestData().setTopics(List.of(topic)));
+          (FetchResponseData) connection.call(new FetchRequestData().setTopics(List.of(topic)), 12);
       return response.responses().getFirst().partitions().getFirst();
     }
 
     /// In version 12, the last one in which Produce and Fetch name their topics.
-    private ApiMessage call(ApiKeys api, ApiMessage request) throws IOException {
-      short version = 12;
-      RequestHeader header = new RequestHeader(api, version, "test", 1);
-      ByteBuffer bytes =
-          RequestUtils.serialize(header.data(), header.headerVersion(), request, version);
-      DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-      out.writeInt(bytes.remaining());
-      out.write(bytes.array(), bytes.arrayOffset(), bytes.remaining());
-      DataInputStream in = new DataInputStream(socket.getInputStream());
-      return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(in.readInt())), header)
-          .data();
-    }
-
     @Override
     public void close() throws IOException {
       admin.close();
-      socket.close();
+      connection.close();
     }
   }
 }

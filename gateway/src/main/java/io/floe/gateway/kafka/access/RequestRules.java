@@ -76,8 +76,8 @@ final class RequestRules {
   private static final Rule PRODUCE = OPEN.eachTopic(topic(WRITE));
   private static final Rule FETCH = OPEN.eachTopic(topic(READ));
 
-  /// Kafka lets CLUSTER_ACTION stand for READ. Nodes do not replicate through Fetch here, so a
-  /// client gains nothing by claiming to be a broker.
+  /// Kafka lets CLUSTER_ACTION stand for rights on topics, for its brokers. Nodes do not replicate
+  /// through this protocol, so here a client gains nothing by claiming to be a broker.
   private static final Rule BROKER_FETCH = OPEN.eachTopic(topic(READ).andOnCluster(CLUSTER_ACTION));
 
   private static final Check PRODUCER_ID =
@@ -100,9 +100,7 @@ final class RequestRules {
               ? PRODUCE
               : needs(onTransaction(r.transactionalId())).eachTopic(topic(WRITE));
       case FetchRequest r -> r.isFromFollower() ? BROKER_FETCH : FETCH;
-      case ListOffsetsRequest _ -> OPEN.eachTopic(topic(DESCRIBE));
-      case OffsetsForLeaderEpochRequest _ ->
-          OPEN.eachTopic(topic(DESCRIBE).orOnCluster(CLUSTER_ACTION));
+      case ListOffsetsRequest _, OffsetsForLeaderEpochRequest _ -> OPEN.eachTopic(topic(DESCRIBE));
       case DeleteRecordsRequest _ -> OPEN.eachTopic(topic(DELETE));
       case InitProducerIdRequest r ->
           needs(

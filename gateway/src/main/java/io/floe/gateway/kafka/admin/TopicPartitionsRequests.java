@@ -70,6 +70,14 @@ public final class TopicPartitionsRequests {
         page.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(0));
         break;
       }
+      if (!wanted.topics().isEmpty() && !call.rights().mayUseTopic(name)) {
+        page.topics()
+            .add(
+                new DescribeTopicPartitionsResponseTopic()
+                    .setName(name)
+                    .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
+        continue;
+      }
       boolean isResumed = cursor != null && name.equals(cursor.topicName());
       room -= add(call, page, state, name, isResumed ? cursor.partitionIndex() : 0, room);
       if (page.nextCursor() != null) {
@@ -91,10 +99,7 @@ public final class TopicPartitionsRequests {
     DescribeTopicPartitionsResponseTopic described =
         new DescribeTopicPartitionsResponseTopic().setName(name);
     page.topics().add(described);
-    if (!call.rights().mayUseTopic(name)) {
-      described.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
-      return 0;
-    }
+
     if (topic == null) {
       Errors error =
           TopicNames.problem(name) == null

@@ -216,9 +216,6 @@ final class DelayedFetch {
     // Nothing is readable, so this does not touch the disk.
     CompletableFuture<LogRead> read = log.read(offset, 0);
     var _ = read.thenAccept(LogRead::discard);
-    return !read.isDone()
-        || read.isCompletedExceptionally()
-        || !(read.join() instanceof LogRead.AtEnd(long end))
-        || end > offset;
+    return !read.isDone() || !(read.join() instanceof LogRead.AtEnd(long end)) || end > offset;
   }
 }

@@ -4,7 +4,6 @@ import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.gateway.kafka.fetch.FetchTargets.Target;
 import io.floe.gateway.kafka.protocol.Call;
-import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.session.FetchPart;
 import io.floe.gateway.kafka.session.SessionFetch;
 import io.floe.gateway.network.ResponseMemory;
@@ -13,9 +12,7 @@ import io.floe.model.security.QuotaKind;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.slf4j.Logger;
@@ -128,15 +125,14 @@ final class FetchReader {
     }
     CompletableFuture<LogRead> read = log.read(part.offset(), Math.max(0, limit));
     if (read.isDone()) {
-      add(part, log, read);
+      add(part, log, read.join());
       return true;
     }
     call.whenComplete(
-        read.handleAsync(
-            (_, _) -> {
-              add(part, log, read);
+        read.thenAcceptAsync(
+            result -> {
+              add(part, log, result);
               readParts();
-              return true;
             },
             executor),
         (_, failure) -> {
@@ -147,14 +143,14 @@ final class FetchReader {
     return false;
   }
 
-  /// The ACLs may have changed between the lookup and the read.
-  private void add(FetchPart part, PartitionLog log, CompletableFuture<LogRead> read) {
-    ApiError denial =
-        read.state() == Future.State.FAILED ? KafkaErrors.denial(read.exceptionNow()) : null;
-    if (denial == null) {
-      response.add(part, log, read.join());
+  /// A read also fails if the right to it was revoked after the lookup.
+  private void add(FetchPart part, PartitionLog log, LogRead read) {
+    if (read instanceof LogRead.Failed
+        && targets.of(call, part) instanceof Target.Refused refused
+        && refused.error() == Errors.TOPIC_AUTHORIZATION_FAILED) {
+      response.addError(part, refused);
     } else {
-      response.addError(part, new Target.Refused(denial.error(), null));
+      response.add(part, log, read);
     }
   }
 

@@ -84,10 +84,12 @@ public final class GroupAdminRequests {
         groups.service().describeGroups(call.context(), named.allowed()),
         found -> {
           if (call.request().data().includeAuthorizedOperations()) {
-            found.forEach(
-                group ->
-                    group.setAuthorizedOperations(
-                        AuthorizedOperations.onGroup(call.rights(), group.groupId())));
+            found.stream()
+                .filter(group -> group.errorCode() == 0)
+                .forEach(
+                    group ->
+                        group.setAuthorizedOperations(
+                            AuthorizedOperations.onGroup(call.rights(), group.groupId())));
           }
           return new DescribeGroupsResponse(
               new DescribeGroupsResponseData()
@@ -124,7 +126,7 @@ public final class GroupAdminRequests {
       member.setSubscribedTopicNames(
           member.subscribedTopicNames().stream().filter(rights::seesTopic).toList());
     }
-    return call.request().data().includeAuthorizedOperations()
+    return call.request().data().includeAuthorizedOperations() && group.errorCode() == 0
         ? group.setAuthorizedOperations(AuthorizedOperations.onGroup(rights, group.groupId()))
         : group;
   }
@@ -156,7 +158,7 @@ public final class GroupAdminRequests {
     if (!GroupTopics.of(group).stream().allMatch(rights::mayUseTopic)) {
       return streamsError(group.groupId(), TOPIC_DENIED).setErrorMessage(HIDDEN_TOPICS);
     }
-    return call.request().data().includeAuthorizedOperations()
+    return call.request().data().includeAuthorizedOperations() && group.errorCode() == 0
         ? group.setAuthorizedOperations(AuthorizedOperations.onGroup(rights, group.groupId()))
         : group;
   }

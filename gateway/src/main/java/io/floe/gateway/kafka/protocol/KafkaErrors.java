@@ -37,10 +37,12 @@ public final class KafkaErrors {
 
   /// Null unless a stage of the node API failed because the caller lacks a right.
   public static @Nullable ApiError denial(@Nullable Throwable failure) {
-    return failure != null
-            && Errors.maybeUnwrapException(failure) instanceof AccessDeniedException denial
-        ? of(denial)
-        : null;
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof AccessDeniedException denial) {
+        return of(denial);
+      }
+    }
+    return null;
   }
 
   /// Producers take a duplicate sequence for success without an offset.
