@@ -59,6 +59,7 @@
     <!-- Modules that are not shipped set this to true. -->
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- JVMs that run the test classes of a module at the same time. -->
+    <floe.javac.fork>true</floe.javac.fork>
     <floe.test.forks>1</floe.test.forks>
     <!-- Test classes that run at the same time in each of those JVMs: for modules whose tests mostly wait. -->
     <floe.test.threads>1</floe.test.threads>
@@ -256,8 +257,8 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.0</version>
         <configuration>
-          <!-- Forked with -J flags: .mvn/jvm.config does not reach a forked javac, and in-process fails on JDK 25. -->
-          <fork>true</fork>
+          <!-- Error Prone needs the -J flags below. `floe test` gives them to Maven's own JVM, and does not fork. -->
+          <fork>${floe.javac.fork}</fork>
           <showWarnings>true</showWarnings>
           <parameters>true</parameters>
           <!-- Error Prone checks all code. NullAway checks main code only. -->

@@ -22,6 +22,19 @@ Examples:
 END
 }
 
+# Runs Maven with the compiler in its own JVM, which takes a quarter less time than a new compiler
+# for each module. Error Prone needs the compiler's internals.
+run_maven_with_compiler() {
+  local package flags=()
+  for package in api file main model parser processing tree util; do
+    flags+=("--add-exports=jdk.compiler/com.sun.tools.javac.$package=ALL-UNNAMED")
+  done
+  for package in code comp; do
+    flags+=("--add-opens=jdk.compiler/com.sun.tools.javac.$package=ALL-UNNAMED")
+  done
+  MAVEN_OPTS="${flags[*]} ${MAVEN_OPTS:--XX:+UseSerialGC}" run_maven -Dfloe.javac.fork=false "$@"
+}
+
 command_test() {
   local began=$SECONDS status=0 option options=()
   for option in "$@"; do
@@ -52,7 +65,8 @@ command_test() {
   export FLOE_NO_BUILD=1
   [[ $is_whole == 0 ]] || start_console_check
   set +e
-  run_maven verify "$@" 2>&1 9>&- | tee "$WORK_DIR/test.log" | grep --line-buffered -E "$test_lines"
+  run_maven_with_compiler verify "$@" 2>&1 9>&- |
+    tee "$WORK_DIR/test.log" | grep --line-buffered -E "$test_lines"
   status=${PIPESTATUS[0]}
   set -e
   await_console_check || status=1
