@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class RollingUpgradeMultiJvmTest {
   private static final String LEVEL_2_SETTING = "message.timestamp.type=LogAppendTime";
   private static final String TOO_OLD =
-      "the cluster is at feature level 2, but this release of Floe supports only level 1";
+      "the cluster is at feature level 3, but this release of Floe supports only level 1";
   private static final int PROGRESS = 60;
 
   /// Frequent snapshots, so that a node that is rolled back reads one of today's code.
@@ -83,13 +83,13 @@ final class RollingUpgradeMultiJvmTest {
       assertThat(refusalOfTheNodes(cluster)).contains("node 2 supports only feature level 1");
       replace(cluster, load, 2, today);
 
-      assertThat(floe(cluster, "doctor").out()).contains("every node supports level 2");
+      assertThat(floe(cluster, "doctor").out()).contains("every node supports level 3");
       Commands.Result finalized = floe(cluster, "cluster", "upgrade", "finalize", "--yes").ok();
       assertThat(finalized.err()).contains("LogAppendTime", "cannot be undone");
-      assertThat(finalized.out()).contains("now at feature level 2");
+      assertThat(finalized.out()).contains("now at feature level 3");
       createLevel2Topic(cluster).ok();
       assertThat(floe(cluster, "cluster", "upgrade", "finalize", "--json").ok().out())
-          .contains("\"previousLevel\":2,\"level\":2");
+          .contains("\"previousLevel\":3,\"level\":3");
       floe(cluster, "topic", "delete", "stamped").ok();
       load.awaitAcknowledged(PROGRESS, READY_LIMIT);
 
@@ -125,7 +125,7 @@ final class RollingUpgradeMultiJvmTest {
     cluster.form(2);
     floe(cluster, "topic", "create", "plain").ok();
     assertThat(floe(cluster, "cluster", "upgrade", "status", "--json").ok().out())
-        .contains("\"level\":1,\"targetLevel\":2,\"canFinalize\":false");
+        .contains("\"level\":1,\"targetLevel\":3,\"canFinalize\":false");
 
     // The old node refuses forwarded requests, which must harm neither node.
     String http = cluster.node(1).awaitReady(READY_LIMIT).http();

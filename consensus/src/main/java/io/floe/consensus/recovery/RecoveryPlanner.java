@@ -22,6 +22,7 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.security.SecurityState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -233,6 +234,11 @@ public final class RecoveryPlanner {
     warnings.add(
         "Committed consumer offsets are records of the internal topic. Where they are lost, a"
             + " group resumes from an earlier commit or by auto.offset.reset.");
+    if (!state.security().equals(SecurityState.EMPTY)) {
+      warnings.add(
+          "Users, passwords, ACLs and quotas are those of the surviving entry. Deleted users,"
+              + " earlier passwords and revoked rights may be back: review them.");
+    }
     if (state.topics().stream().anyMatch(topic -> topic.replicationFactor() > state.takerCount())) {
       warnings.add(
           "Until more nodes join, new records are acknowledged with at most "

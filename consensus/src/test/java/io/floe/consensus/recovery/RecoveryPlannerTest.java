@@ -36,6 +36,9 @@ import io.floe.model.metadata.RecoveryReport.Risk;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
+import io.floe.model.security.Acl;
+import io.floe.model.security.AclOperation;
+import io.floe.model.security.Resource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -249,6 +252,8 @@ class RecoveryPlannerTest {
             state,
             new MetadataCommand.AssignReplicas(TOPIC, new TreeMap<>(Map.of(0, preferred)), null));
     state = after(state, new MetadataCommand.AlterGroupConfigs("billing", retention));
+    Acl acl = Acl.allow("User:a", AclOperation.READ, Resource.group("billing"));
+    state = after(state, new MetadataCommand.CreateAcls(List.of(acl)));
 
     RecoveryPlan plan = RecoveryCodec.decodePlan(RecoveryCodec.encode(plan(null, survivor(1))));
 
@@ -257,6 +262,8 @@ class RecoveryPlannerTest {
     assertThat(recovered.nodes()).containsExactly(node(1, 2, listeners));
     assertThat(partition(plan).assignment().preferred()).isEqualTo(preferred);
     assertThat(recovered.groupConfigs("billing")).containsEntry("retention.ms", "5000");
+    assertThat(recovered.security().acls()).containsExactly(acl);
+    assertThat(plan.report().warnings()).anyMatch(text -> text.contains("revoked rights"));
     assertThat(ClusterId.succeeds(recovered.clusterId(), CLUSTER)).isTrue();
     assertThat(plan.report().lostNodes()).extracting(NodeId::value).containsExactly(2, 3, 4, 5);
   }

@@ -12,7 +12,8 @@ public enum UpgradeBug {
   ADMITS_WHILE_A_RAISE_IS_PENDING,
   TAKES_SILENCE_FOR_SUPPORT,
   IGNORES_THE_PROCESS_INCARNATION,
-  APPENDS_BEHIND_A_REGISTRATION;
+  APPENDS_BEHIND_A_REGISTRATION,
+  PROPOSES_ABOVE_THE_LEVEL;
 
   static QuorumRules rules(@Nullable UpgradeBug bug) {
     return new QuorumRules() {

@@ -2,6 +2,7 @@ package io.floe.simulation.upgrade;
 
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.CommandCodec;
+import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.raft.core.Entry;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;
@@ -19,7 +20,7 @@ import java.util.function.Supplier;
 ///
 /// - U1: the first new entry is appended only if every node ran the new release within the last
 ///   four seconds; when the cluster is founded, only if every seed has run it.
-/// - U2: a new entry that is applied leaves the cluster at the new level, so a cluster at the first
+/// - U2: a new entry that is applied leaves the cluster at the new level, so a cluster at a lower
 ///   level can be rolled back.
 /// - U3: behind a new entry, no member is added that has never run the new release.
 /// - U4: a node stops only if it runs the old release.
@@ -29,18 +30,34 @@ final class UpgradeInvariants {
 
   private final World<UpgradeEvent> world;
   private final List<UpgradeNode> nodes;
+  private final FeatureLevel oldLevel;
 
-  UpgradeInvariants(World<UpgradeEvent> world, List<UpgradeNode> nodes) {
+  /// @param oldLevel the highest that the old release supports
+  UpgradeInvariants(World<UpgradeEvent> world, List<UpgradeNode> nodes, FeatureLevel oldLevel) {
+    this.oldLevel = oldLevel;
     this.world = world;
     this.nodes = nodes;
   }
 
   /// Whether the old release cannot read the entry.
-  static boolean isNew(Entry entry) {
+  boolean isNew(Entry entry) {
     return entry.kind() == Entry.Kind.COMMAND
         && SessionCommand.decode(entry.payload()) instanceof SessionCommand.Execute execute
-        && CommandCodec.levelOf(CommandCodec.decode(execute.command().bytes()))
-            != FeatureLevel.INITIAL;
+        && !oldLevel.isAtLeast(levelOf(CommandCodec.decode(execute.command().bytes())));
+  }
+
+  /// A release cannot read the number of a level that it lacks either.
+  private static FeatureLevel levelOf(MetadataCommand command) {
+    return switch (command) {
+      case MetadataCommand.FoundCluster found -> found.level();
+      case MetadataCommand.RaiseFeatureLevel raise -> raise.level();
+      default -> CommandCodec.levelOf(command);
+    };
+  }
+
+  /// Whether the old release cannot read the state.
+  boolean isNew(MetadataState state) {
+    return !oldLevel.isAtLeast(state.featureLevel());
   }
 
   void foundedAtNewLevel(int seedCount) {
@@ -54,7 +71,7 @@ final class UpgradeInvariants {
   /// @param applied the leader's metadata
   /// @param before its membership before this step
   void appended(RaftCore leader, Entry entry, MetadataState applied, Membership before) {
-    boolean isBehindNew = applied.featureLevel() != FeatureLevel.INITIAL;
+    boolean isBehindNew = isNew(applied);
     for (long index = leader.baseIndex() + 1; index < entry.index(); index++) {
       isBehindNew |= isNew(leader.entry(index));
     }
@@ -82,7 +99,7 @@ final class UpgradeInvariants {
 
   void applied(Entry entry, MetadataState after) {
     check(
-        after.featureLevel() != FeatureLevel.INITIAL || !isNew(entry),
+        isNew(after) || !isNew(entry),
         "U2",
         () -> entry + " ends the right to roll back without raising the level");
   }

@@ -2,6 +2,8 @@ package io.floe.simulation.upgrade;
 
 import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.quorum.Bootstrap;
 import io.floe.consensus.metadata.quorum.LevelChanges;
 import io.floe.consensus.metadata.quorum.LevelRange;
@@ -136,12 +138,11 @@ final class UpgradeNode {
     }
   }
 
-  /// Proposes a command that both releases know, so that the log grows and is compacted.
+  /// Proposes a command, so that the log grows and is compacted.
   void work() {
     Running running = process;
     if (running != null && running.isServing) {
-      running.run(
-          () -> running.submit(new MetadataCommand.AllocateProducerIds(id.node(), 1), () -> {}));
+      running.run(running::work);
     }
   }
 
@@ -170,8 +171,8 @@ final class UpgradeNode {
               UpgradeSimulation.SEEDS,
               false,
               UpgradeSimulation.SEEDS.size(),
-              isNew ? LevelRange.THIS_RELEASE : LevelRange.FIRST_RELEASE,
-              isNew ? cluster.foundingLevel : FeatureLevel.INITIAL);
+              isNew ? LevelRange.THIS_RELEASE : new LevelRange(1, cluster.oldLevel.number()),
+              isNew ? cluster.foundingLevel : cluster.oldLevel);
       starts++;
       member =
           new QuorumMember<>(
@@ -210,7 +211,7 @@ final class UpgradeNode {
     }
 
     void receive(QuorumMessage message) {
-      if (isNew) {
+      if (isNew || cluster.oldLevel != FeatureLevel.INITIAL) {
         member.receive(message, world.nowNanos());
         return;
       }
@@ -234,6 +235,21 @@ final class UpgradeNode {
                 world.nowNanos());
         default -> member.receive(message, world.nowNanos());
       }
+    }
+
+    /// The new release changes users, ACLs or quotas if the level allows, as `RaftActor` checks.
+    void work() {
+      MetadataCommand command = new MetadataCommand.AllocateProducerIds(id.node(), 1);
+      if (isNew && cluster.workload.nextBoolean()) {
+        MetadataCommand change = SecurityCommands.draw(cluster.workload);
+        if (MetadataMachine.levelProblem(metadata(), change) == null
+            || cluster.bug == UpgradeBug.PROPOSES_ABOVE_THE_LEVEL) {
+          command = change;
+        } else {
+          world.count(UpgradeEvent.SECURITY_REFUSED_FOR_THE_LEVEL);
+        }
+      }
+      submit(command, () -> {});
     }
 
     void submit(MetadataCommand command, Runnable onApplied) {
@@ -309,7 +325,7 @@ final class UpgradeNode {
       if (snapshot.lastIndex() > 0) {
         world.count(UpgradeEvent.SNAPSHOT_RESTORED);
       }
-      if (!isNew && metadata().featureLevel() != FeatureLevel.INITIAL) {
+      if (!isNew && cluster.invariants.isNew(metadata())) {
         stop(UpgradeEvent.OLD_NODE_STOPPED_AT_A_SNAPSHOT, "a snapshot");
       }
     }
@@ -320,9 +336,12 @@ final class UpgradeNode {
       }
       ReplicatedMetadata.Applied applied = metadata.apply(entry);
       cluster.invariants.applied(entry, metadata());
-      if (!isNew && UpgradeInvariants.isNew(entry)) {
+      if (!isNew && cluster.invariants.isNew(entry)) {
         stop(UpgradeEvent.OLD_NODE_STOPPED_AT_AN_ENTRY, "entry " + entry);
         return;
+      }
+      if (applied.events().stream().anyMatch(MetadataEvent.SecurityEvent.class::isInstance)) {
+        world.count(UpgradeEvent.SECURITY_CHANGED);
       }
       Runnable caller = member.proposals().applied(applied.command(), applied.result());
       if (caller != null) {
@@ -344,12 +363,10 @@ final class UpgradeNode {
     public void startLog(List<DurableEvent> events) {
       DurableState log = new DurableState();
       events.forEach(log::apply);
-      if (log.entries().stream().anyMatch(UpgradeInvariants::isNew)) {
+      if (log.entries().stream().anyMatch(cluster.invariants::isNew)) {
         world.count(UpgradeEvent.FOUNDED_AT_THE_HIGHEST_LEVEL);
         cluster.invariants.foundedAtNewLevel(UpgradeSimulation.SEEDS.size());
-      } else if (!log.entries().isEmpty()
-          && isNew
-          && cluster.foundingLevel != FeatureLevel.INITIAL) {
+      } else if (!log.entries().isEmpty() && isNew && cluster.foundingLevel != cluster.oldLevel) {
         world.count(UpgradeEvent.FOUNDED_LOWER_FOR_AN_OLD_SEED);
       }
       write(0, events);
@@ -358,7 +375,7 @@ final class UpgradeNode {
     @Override
     public void failed(String reason) {
       UpgradeInvariants.check(
-          !isNew && reason.contains("feature level 2"),
+          !isNew && reason.contains("feature level " + FeatureLevel.HIGHEST.number()),
           "U4",
           () -> UpgradeNode.this + ": " + reason);
       stop(UpgradeEvent.OLD_NODE_REFUSED_BY_A_MEMBER, reason);

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A cluster of three seeds and a node that joins later, with a careless operator: nodes are
 /// upgraded, rolled back, killed, paused and cut off while the level is being finalized. Messages
-/// are lost, late and duplicated. [UpgradeInvariants] lists what must hold.
+/// are lost, late and duplicated. The old release supports level 1 or 2, by the seed.
+/// [UpgradeInvariants] lists what must hold.
 ///
 /// Thread-safety: none. Errors: `BrokenInvariant`.
 public final class UpgradeSimulation {
@@ -30,6 +31,12 @@ public final class UpgradeSimulation {
   final World<UpgradeEvent> world;
   final UpgradeInvariants invariants;
   final QuorumRules rules;
+  final @Nullable UpgradeBug bug;
+
+  /// Apart from the world's draws, so that a change of the workload keeps a seed's faults.
+  final SplittableRandom workload;
+
+  final FeatureLevel oldLevel;
   final FeatureLevel foundingLevel;
   final long syncNanosMax;
   private final List<UpgradeNode> nodes = new ArrayList<>();
@@ -39,9 +46,12 @@ public final class UpgradeSimulation {
   private UpgradeSimulation(long seed, @Nullable UpgradeBug bug, @Nullable Consumer<String> story) {
     // The first draws of neighbouring seeds are alike.
     world = new World<>(new SplittableRandom(seed).nextLong(), UpgradeEvent.class, story);
-    invariants = new UpgradeInvariants(world, nodes);
+    this.bug = bug;
+    workload = new SplittableRandom(~seed);
+    oldLevel = seed % 5 == 0 ? FeatureLevel.TOPIC_SETTINGS : FeatureLevel.INITIAL;
+    invariants = new UpgradeInvariants(world, nodes, oldLevel);
     rules = UpgradeBug.rules(bug);
-    foundingLevel = world.below(3) == 0 ? FeatureLevel.INITIAL : FeatureLevel.HIGHEST;
+    foundingLevel = world.below(3) == 0 ? oldLevel : FeatureLevel.HIGHEST;
     syncNanosMax = (world.below(3) == 0 ? 5 : 200) * World.MILLISECOND;
     dropOneIn = world.below(2) == 0 ? 15 : 200;
     for (int number = 1; number <= NODES; number++) {
@@ -171,15 +181,19 @@ public final class UpgradeSimulation {
   }
 
   private boolean isFinalized() {
-    long version = -1;
+    MetadataState other = null;
     for (UpgradeNode node : nodes) {
       MetadataState state = node.servedMetadata();
       if (state == null
           || state.featureLevel() != FeatureLevel.HIGHEST
-          || (version >= 0 && state.version() != version)) {
+          || (other != null && state.version() != other.version())) {
         return false;
       }
-      version = state.version();
+      UpgradeInvariants.check(
+          other == null || state.security().equals(other.security()),
+          "U5",
+          () -> node + " has other users, ACLs or quotas");
+      other = state;
     }
     return true;
   }

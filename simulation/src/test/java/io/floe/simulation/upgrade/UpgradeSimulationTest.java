@@ -20,7 +20,12 @@ class UpgradeSimulationTest {
     if (seed != null) {
       UpgradeSimulation.run(seed, null, System.out::println);
     }
-    assertThat(run(15)).contains(UpgradeEvent.RAISE_APPENDED, UpgradeEvent.FINALIZE_REFUSED);
+    assertThat(run(15))
+        .contains(
+            UpgradeEvent.RAISE_APPENDED,
+            UpgradeEvent.SECURITY_CHANGED,
+            UpgradeEvent.SECURITY_REFUSED_FOR_THE_LEVEL,
+            UpgradeEvent.FINALIZE_REFUSED);
   }
 
   @Test
@@ -46,7 +51,7 @@ class UpgradeSimulationTest {
   void catchesAPlantedBug(UpgradeBug bug) {
     String invariant =
         switch (bug) {
-          case FOUNDS_ABOVE_A_SEED, TAKES_SILENCE_FOR_SUPPORT -> "U1";
+          case FOUNDS_ABOVE_A_SEED, TAKES_SILENCE_FOR_SUPPORT, PROPOSES_ABOVE_THE_LEVEL -> "U1";
           case IGNORES_THE_PROCESS_INCARNATION, APPENDS_BEHIND_A_REGISTRATION -> "U2";
           case ADMITS_AN_OLD_NODE, ADMITS_WHILE_A_RAISE_IS_PENDING -> "U3";
         };

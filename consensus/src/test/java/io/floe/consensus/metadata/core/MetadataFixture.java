@@ -13,7 +13,10 @@ import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.security.ScramCredential;
+import io.floe.model.security.ScramMechanism;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -42,6 +45,13 @@ final class MetadataFixture {
         "host-" + id,
         9092 + id,
         null);
+  }
+
+  /// A valid credential whose bytes are all `fill`.
+  static ScramCredential credential(ScramMechanism mechanism, int fill) {
+    byte[] key = new byte[mechanism.bits() / Byte.SIZE];
+    Arrays.fill(key, (byte) fill);
+    return new ScramCredential(mechanism, 4096, new byte[] {(byte) fill}, key, key);
   }
 
   static TopicId topicId(int number) {

@@ -42,13 +42,19 @@ class MetadataSeededTest {
       }
     }
     // A history that never does something proves nothing about it.
-    assertThat(eventKinds).hasSize(MetadataEvent.class.getPermittedSubclasses().length);
+    assertThat(eventKinds)
+        .hasSize(
+            MetadataEvent.class.getPermittedSubclasses().length
+                - 1
+                + MetadataEvent.SecurityEvent.class.getPermittedSubclasses().length);
     assertThat(refusals)
         .contains(
             Refusal.Reason.CONFLICT,
             Refusal.Reason.UNKNOWN_NODE,
             Refusal.Reason.UNKNOWN_TOPIC,
             Refusal.Reason.TOPIC_EXISTS,
+            Refusal.Reason.UNKNOWN_USER,
+            Refusal.Reason.USER_EXISTS,
             Refusal.Reason.INVALID_NAME);
   }
 
@@ -93,6 +99,7 @@ class MetadataSeededTest {
     MetadataState restored = assembler.done();
     assertThat(stored(restored)).isEqualTo(stored(state));
     assertThat(List.copyOf(restored.topics())).isEqualTo(List.copyOf(state.topics()));
+    assertThat(restored.security()).isEqualTo(state.security());
   }
 
   @Test
@@ -125,7 +132,9 @@ class MetadataSeededTest {
     cluster.createTopic(1, "t", 3, 3);
     int refused = 0;
     for (int i = 0; i < 5_000; i++) {
-      byte[] good = CommandCodec.encode(commands.next(cluster.state));
+      byte[] good =
+          CommandCodec.encode(
+              i % 4 == 0 ? commands.changeSecurity() : commands.next(cluster.state));
       byte[] bad = Arrays.copyOf(good, random.nextInt(good.length) + 1);
       bad[random.nextInt(bad.length)] = (byte) random.nextInt(256);
       try {

@@ -18,6 +18,13 @@ import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.StoredProducers;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.metadata.WriterId;
+import io.floe.model.security.Acl;
+import io.floe.model.security.AclFilter;
+import io.floe.model.security.AclOperation;
+import io.floe.model.security.QuotaEntity;
+import io.floe.model.security.QuotaKind;
+import io.floe.model.security.Resource;
+import io.floe.model.security.ScramMechanism;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,7 +45,10 @@ final class RandomMetadata {
   MetadataCommand next(MetadataState state) {
     List<TopicRecord> topics = List.copyOf(state.topics());
     TopicRecord topic = topics.isEmpty() ? null : topics.get(random.nextInt(topics.size()));
-    // Level 1 draws nothing here, because `RecordedVerdictsTest` depends on its sequence.
+    // Lower levels draw nothing here, because `RecordedVerdictsTest` depends on their sequences.
+    if (state.featureLevel().isAtLeast(FeatureLevel.SECURITY) && random.nextInt(4) == 0) {
+      return changeSecurity();
+    }
     if (topic != null
         && state.featureLevel().isAtLeast(FeatureLevel.TOPIC_SETTINGS)
         && random.nextInt(5) == 0) {
@@ -87,6 +97,42 @@ final class RandomMetadata {
       case 22 -> giveUp(topics);
       default -> seal(state, topics);
     };
+  }
+
+  MetadataCommand changeSecurity() {
+    Acl acl = Acl.allow("User:" + name(), any(AclOperation.values()), Resource.topic(name()));
+    return switch (random.nextInt(5)) {
+      case 0, 1 ->
+          new MetadataCommand.AlterUser(
+              name(),
+              any(MetadataCommand.AlterUser.Expected.values()),
+              random.nextBoolean()
+                  ? List.of()
+                  : List.of(
+                      MetadataFixture.credential(any(ScramMechanism.values()), random.nextInt(3))),
+              random.nextBoolean() ? Set.of() : Set.of(any(ScramMechanism.values())));
+      case 2 -> new MetadataCommand.CreateAcls(List.of(acl));
+      case 3 ->
+          new MetadataCommand.DeleteAcls(
+              random.nextBoolean()
+                  ? AclFilter.of(acl)
+                  : new AclFilter(null, null, name(), true, null, null, null, null));
+      default ->
+          new MetadataCommand.AlterQuotas(
+              random.nextInt(4) == 0
+                  ? new QuotaEntity(null, null, QuotaEntity.DEFAULT)
+                  : new QuotaEntity(name(), random.nextBoolean() ? null : name(), null),
+              new TreeMap<>(Map.of(any(QuotaKind.values()), (double) random.nextInt(4))),
+              Set.of(any(QuotaKind.values())));
+    };
+  }
+
+  private String name() {
+    return "n" + random.nextInt(2);
+  }
+
+  private <T> T any(T[] values) {
+    return values[random.nextInt(values.length)];
   }
 
   private MetadataCommand changeAssignments(TopicRecord topic) {

@@ -9,18 +9,21 @@ import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// At feature level 1, today's code judges and stores what release f4bb073f did. A failure means
-/// that a change needs a new level: never record the file again with today's code. See
-/// `docs/internals/feature-levels.md`.
+/// At a lower feature level, today's code judges and stores what that level's release did. A
+/// failure means that a change needs a new level: never record the file again with today's code.
+/// See `docs/internals/feature-levels.md`.
 class RecordedVerdictsTest {
 
-  @Test
-  void judgesAndEncodesEveryCommandAsTheFirstReleaseDid() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"f4bb073f, INITIAL", "e1cfa2d8, TOPIC_SETTINGS"})
+  void judgesAndEncodesEveryCommandAsTheReleaseDid(String release, FeatureLevel level)
+      throws IOException {
     String[] logs;
     try (InputStream in =
-        new GZIPInputStream(getClass().getResourceAsStream("verdicts-f4bb073f.txt.gz"))) {
+        new GZIPInputStream(getClass().getResourceAsStream("verdicts-" + release + ".txt.gz"))) {
       logs = new String(in.readAllBytes(), UTF_8).strip().split("\n\n", -1);
     }
     assertThat(logs).hasSizeGreaterThan(1);
@@ -34,7 +37,7 @@ class RecordedVerdictsTest {
         MetadataCommand command = CommandCodec.decode(bytes);
         assertThat(today.get(i)).as("%s", command).isEqualTo(recorded.get(i));
         assertThat(CommandCodec.encode(command)).as("%s", command).isEqualTo(bytes);
-        assertThat(CommandCodec.levelOf(command)).isEqualTo(FeatureLevel.INITIAL);
+        assertThat(CommandCodec.levelOf(command)).isLessThanOrEqualTo(level);
       }
     }
   }

@@ -23,6 +23,7 @@ import io.floe.consensus.raft.core.RaftTrace;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import java.util.ArrayList;
@@ -205,7 +206,8 @@ class QuorumMemberTest {
   @Test
   void stopsOnlyForAMissingLevelThatThisReleaseLacks() {
     start(SELF, OTHER);
-    for (int level = 2; level <= 3; level++) {
+    int next = FeatureLevel.HIGHEST.number() + 1;
+    for (int level = next - 1; level <= next; level++) {
       var answer =
           new Bootstrap.Answer(
               "other:1",
@@ -214,11 +216,11 @@ class QuorumMemberTest {
               false,
               "lacks " + level,
               true,
-              new LevelRange(1, 3),
+              new LevelRange(1, next),
               level);
       member.receive(new QuorumMessage.ProbeAnswered(answer, SELF), 0);
     }
-    assertThat(events).containsExactly("lacks 3");
+    assertThat(events).containsExactly("lacks " + next);
   }
 
   @Test

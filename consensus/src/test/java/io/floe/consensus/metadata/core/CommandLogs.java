@@ -20,9 +20,10 @@ import java.util.Random;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 
-/// Prints logs of the commands that today's code may propose at feature level 1, for [Verdicts]:
-/// one that tries every topic setting, and as many random ones as the argument says.
-final class FirstLevelLogs {
+/// Prints logs of the commands that today's code may propose at a feature level, for [Verdicts]:
+/// one that tries every topic setting, and random ones. The arguments are the level and their
+/// number.
+final class CommandLogs {
   private static final int COMMANDS = 400;
 
   private static final List<String> VALUES =
@@ -54,20 +55,23 @@ final class FirstLevelLogs {
           "0:1",
           "x");
 
+  private final FeatureLevel level;
   private final StringJoiner log = new StringJoiner(" ");
   private MetadataState state = MetadataState.EMPTY;
 
-  private FirstLevelLogs() {
-    add(new MetadataCommand.FoundCluster("c"));
+  private CommandLogs(FeatureLevel level) {
+    this.level = level;
+    add(new MetadataCommand.FoundCluster("c", level));
     for (int id = 0; id < 3; id++) {
       add(new MetadataCommand.RegisterNode(node(id, 100 + id, 1)));
     }
   }
 
   public static void main(String[] args) {
-    System.out.println(new FirstLevelLogs().settings());
-    for (int seed = 1; seed <= Integer.parseInt(args[0]); seed++) {
-      System.out.println(new FirstLevelLogs().random(seed));
+    FeatureLevel level = FeatureLevel.of(Integer.parseInt(args[0]));
+    System.out.println(new CommandLogs(level).settings());
+    for (int seed = 1; seed <= Integer.parseInt(args[1]); seed++) {
+      System.out.println(new CommandLogs(level).random(seed));
     }
   }
 
@@ -111,7 +115,7 @@ final class FirstLevelLogs {
   }
 
   private void add(MetadataCommand command) {
-    if (CommandCodec.levelOf(command) != FeatureLevel.INITIAL) {
+    if (!level.isAtLeast(CommandCodec.levelOf(command))) {
       return;
     }
     log.add(HexFormat.of().formatHex(CommandCodec.encode(command)));
