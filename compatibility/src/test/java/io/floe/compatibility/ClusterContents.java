@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// group   NAME
 /// commit  GROUP TOPIC-PARTITION OFFSET [METADATA]
 /// ```
+///
+/// [SecurityContents] adds its own.
 final class ClusterContents {
   private static final String REPLICATION_FACTOR = "floe.replicas.wished";
   private static final Set<ConfigEntry.ConfigSource> EXPLICIT =
@@ -57,6 +59,7 @@ final class ClusterContents {
       lines.addAll(assignments(kafka, name));
     }
     lines.addAll(records(kafka, partitions));
+    lines.addAll(SecurityContents.read(kafka));
     for (String group : groups) {
       Await.result(kafka.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
           .forEach((partition, commit) -> lines.add(commitLine(group, partition, commit)));

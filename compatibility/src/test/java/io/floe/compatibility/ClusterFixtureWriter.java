@@ -95,6 +95,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
     try (KafkaClients kafka = new KafkaClients(ready.path("kafka").asText())) {
       contents.add(line("cluster", Await.result(kafka.admin().describeCluster().clusterId())));
       useLevelTwo(kafka, "first");
+      useLevelThree(kafka, 1);
       create(kafka, "orders", 3, Map.of("segment.bytes", "4096", "max.message.bytes", "200000"));
       create(kafka, "trimmed", 2, Map.of("floe.segment.records", "10"));
       create(kafka, "payments", 1, Map.of("floe.segment.records", "3"));
@@ -127,6 +128,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
     contents.add(line("level", level));
     try (KafkaClients kafka = new KafkaClients(bootstrap)) {
       useLevelTwo(kafka, "second");
+      useLevelThree(kafka, 2);
       deleteTopic(kafka, "deleted");
       deleteTopic(kafka, "recreated");
       create(kafka, "recreated", 1, Map.of());
@@ -177,6 +179,12 @@ final class ClusterFixtureWriter implements AutoCloseable {
       produce(kafka, run + ".recompressed", 1, 3, compression);
     }
     assignReplicas(kafka, run + ".assigned");
+  }
+
+  private void useLevelThree(KafkaClients kafka, int run) throws Exception {
+    if (level >= 3) {
+      contents.addAll(SecurityContents.write(kafka, run));
+    }
   }
 
   /// Assigns replicas in each of the three ways that Kafka has.

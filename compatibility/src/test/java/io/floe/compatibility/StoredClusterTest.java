@@ -10,8 +10,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.adminclient.ClusterAdmin;
 import io.floe.adminclient.ClusterConnection;
+import io.floe.api.admin.MetadataBackup;
 import io.floe.api.admin.UpgradeStatus;
+import io.floe.consensus.raft.core.Membership;
+import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.security.ScramCredential;
+import io.floe.model.security.ScramMechanism;
+import io.floe.model.security.UserRecord;
+import io.floe.security.authentication.ScramCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -115,6 +123,8 @@ final class StoredClusterTest {
       checkReplicas(kafka, brokers.size());
       checkProducerState(kafka);
       finalizeUpgrade(brokers.getFirst());
+      expected.addAll(SecurityContents.write(kafka, expected.size()));
+      checkPasswords(brokers.getFirst());
       createTopic(kafka, brokers.size());
       appendToEveryPartition(kafka);
       commitOffset(kafka);
@@ -215,6 +225,29 @@ final class StoredClusterTest {
       if (!status.isFinalized()) {
         cluster.finalizeUpgrade(FeatureLevel.HIGHEST.number());
         expected.add(line("level", FeatureLevel.HIGHEST.number()));
+      }
+    }
+  }
+
+  /// No request shows a verifier, but a backup has them.
+  private void checkPasswords(String broker) {
+    MetadataBackup backup;
+    try (ClusterConnection connection = ClusterConnection.connect(broker)) {
+      backup = connection.cluster().backupMetadata();
+    }
+    MetadataState state =
+        MetadataCopy.decode(backup.index(), backup.term(), Membership.NONE, backup.state()).state();
+    assertThat(state.security().users()).isNotEmpty();
+    for (UserRecord user : state.security().users().values()) {
+      String password = SecurityContents.password(user.name());
+      for (ScramCredential stored : user.credentials()) {
+        ScramMechanism mechanism = stored.mechanism();
+        int iterations = stored.iterations();
+        byte[] salted =
+            ScramCredentials.saltedPassword(mechanism, password, stored.salt(), iterations);
+        assertThat(stored)
+            .as(user.name())
+            .isEqualTo(ScramCredentials.ofSalted(mechanism, salted, stored.salt(), iterations));
       }
     }
   }

@@ -20,6 +20,7 @@ import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.log.DirectoryLock;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,6 +136,7 @@ public final class FloeNode implements AutoCloseable {
       StoppedNode.requireNoPendingRecovery(settings.dataDir());
       NodeIdentity.requireNumber(settings);
       NodeIdentity found = NodeIdentity.loadOrMake(settings.dataDir(), settings.nodeId());
+      prepareMetadataDirectories(settings.dataDir());
       prepareCodecs(settings.dataDir());
       store = opener.open(storeSettings);
       IdentityFile identity = new IdentityFile(settings.dataDir(), found, store.incarnation());
@@ -153,6 +155,16 @@ public final class FloeNode implements AutoCloseable {
           lock.close();
         }
       }
+    }
+  }
+
+  private static void prepareMetadataDirectories(Path dataDir) throws NodeStartException {
+    try {
+      MetadataDirectories.prepare(dataDir);
+    } catch (IOException e) {
+      throw new NodeStartException(
+          "the metadata directories in " + dataDir + " cannot be made: " + DurableFiles.reason(e),
+          e);
     }
   }
 
@@ -366,8 +378,9 @@ public final class FloeNode implements AutoCloseable {
             "pekko.cluster.seed-node-timeout", isFirstSeed ? "1000 d" : "2 s",
             "pekko.remote.artery.canonical.hostname", advertised.uriHost(),
             "pekko.remote.artery.canonical.port", advertised.port(),
-            "floe.journal.dir", settings.dataDir().resolve("metadata").toString(),
-            "floe.snapshot-store.dir", settings.dataDir().resolve("metadata-snapshots").toString());
+            "floe.journal.dir", settings.dataDir().resolve(MetadataDirectories.JOURNAL).toString(),
+            "floe.snapshot-store.dir",
+                settings.dataDir().resolve(MetadataDirectories.SNAPSHOTS).toString());
     Map<String, Object> bind =
         advertised.equals(settings.cluster())
             ? Map.of()

@@ -1,5 +1,8 @@
 package io.floe.actors.node;
 
+import static io.floe.actors.node.MetadataDirectories.JOURNAL;
+import static io.floe.actors.node.MetadataDirectories.SNAPSHOTS;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.metadata.OfflineLog;
@@ -16,7 +19,6 @@ import io.floe.storage.log.DirectoryLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +40,6 @@ final class StoppedNode implements AutoCloseable {
   private static final String RECOVERY = "recovery";
   private static final String PENDING = "pending";
   private static final String PLAN = "plan";
-  private static final String JOURNAL = "metadata";
-  private static final String SNAPSHOTS = "metadata-snapshots";
 
   private final Path dataDir;
   private final DirectoryLock lock;
@@ -169,7 +169,8 @@ final class StoppedNode implements AutoCloseable {
     Path previous = archive.resolve("previous");
     if (!Files.exists(previous)) {
       Path partial = archive.resolve("previous.partial");
-      for (String part : List.of(JOURNAL, SNAPSHOTS)) {
+      MetadataDirectories.prepare(partial);
+      for (String part : MetadataDirectories.ALL) {
         DurableFiles.copyContents(dataDir.resolve(part), partial.resolve(part));
       }
       DurableFiles.move(partial, previous);
@@ -189,6 +190,7 @@ final class StoppedNode implements AutoCloseable {
             id(), plan.report().clusterId(), incarnation.toString(), plan.metadata().index())
         .write(dataDir);
     progress.accept("writing the new metadata log of node " + id());
+    MetadataDirectories.prepare(dataDir);
     OfflineLog.write(logConfig(), plan.metadata().asNewLog());
     progress.accept("writing the report of node " + id());
     for (Map.Entry<String, byte[]> report : reports.entrySet()) {

@@ -4,8 +4,9 @@ import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
 import io.floe.model.bytes.FileEnvelope;
 
-/// A copy of a cluster's metadata: topics, configs, nodes and segment chains. It contains neither
-/// records nor committed consumer offsets.
+/// A copy of a cluster's metadata: topics, configs, nodes, segment chains, users, ACLs and quotas.
+/// It contains neither records nor committed consumer offsets. The password verifiers make it
+/// secret.
 ///
 /// ```
 /// payload  text cluster id, i64 taken at, i64 index, i64 term, i32 topics, i32 partitions,

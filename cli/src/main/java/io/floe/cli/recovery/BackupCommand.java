@@ -25,9 +25,10 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "The backup has every metadata change that completed before the command",
-      "started: topics, configs, nodes and segment chains. It has neither records",
-      "nor committed consumer offsets. An existing file is replaced atomically,",
-      "and stays as it was if the command fails.",
+      "started: topics, configs, nodes, segment chains, users, ACLs and quotas. It",
+      "has neither records nor committed consumer offsets. Keep it secret: it has",
+      "the users' password verifiers. An existing file is replaced atomically, and",
+      "stays as it was if the command fails.",
       "",
       "Examples:",
       "  floe metadata backup metadata.backup",

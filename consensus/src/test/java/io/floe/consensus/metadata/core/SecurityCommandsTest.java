@@ -313,7 +313,7 @@ class SecurityCommandsTest {
   }
 
   private long growth(MetadataCommand command) {
-    int before = chunks(cluster.state).getFirst().length;
+    long before = chunks(cluster.state).getFirst().length;
     cluster.accept(command);
     return chunks(cluster.state).getFirst().length - before;
   }
