@@ -14,6 +14,7 @@ import io.floe.bench.node.GroupBenchmark;
 import io.floe.bench.node.MetadataBenchmark;
 import io.floe.bench.node.MetricsBenchmark;
 import io.floe.bench.node.NodeBenchmark;
+import io.floe.bench.node.SecurityBenchmark;
 import io.floe.bench.node.StartBenchmark;
 import io.floe.bench.node.StreamBenchmark;
 import io.floe.bench.report.Machine;
@@ -78,6 +79,7 @@ public final class BenchMain implements Runnable {
             .addSubcommand(new Streams())
             .addSubcommand(new Validation())
             .addSubcommand(new Metrics())
+            .addSubcommand(new Security())
             .setUsageHelpAutoWidth(true)
             .setExecutionExceptionHandler(BenchMain::reportFailure);
     line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
@@ -220,6 +222,16 @@ public final class BenchMain implements Runnable {
   static final class Metrics extends Subcommand {
     Metrics() {
       super("metrics", MetricsBenchmark::run);
+    }
+  }
+
+  @Command(
+      name = "security",
+      mixinStandardHelpOptions = true,
+      description = "What TLS costs Floe and Kafka 4.3, and what ACLs cost Floe.")
+  static final class Security extends Subcommand {
+    Security() {
+      super("security", SecurityBenchmark::run);
     }
   }
 

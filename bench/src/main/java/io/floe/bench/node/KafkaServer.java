@@ -45,6 +45,8 @@ final class KafkaServer implements Server {
   private final List<Integer> controllerPorts = new ArrayList<>();
   private final Path directory;
   private final List<String> flags = new ArrayList<>();
+  private String moreListeners = "";
+  private String moreSettings = "";
   private Duration startTime = Duration.ZERO;
 
   private KafkaServer(Path directory, List<String> heapFlags) {
@@ -62,7 +64,28 @@ final class KafkaServer implements Server {
   /// As many brokers, each a controller too, as one cluster.
   static KafkaServer start(Path directory, List<String> heapFlags, int nodes)
       throws IOException, InterruptedException {
+    return start(new KafkaServer(directory, heapFlags), nodes);
+  }
+
+  /// One broker with a second listener, which has TLS.
+  ///
+  /// @param keyStore PEM, with the key and the certificate
+  static KafkaServer startWithTls(Path directory, List<String> heapFlags, int port, Path keyStore)
+      throws IOException, InterruptedException {
     KafkaServer server = new KafkaServer(directory, heapFlags);
+    server.moreListeners = ",SSL://127.0.0.1:" + port;
+    server.moreSettings =
+        """
+        listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL
+        ssl.keystore.type=PEM
+        ssl.keystore.location=%s
+        """
+            .formatted(keyStore);
+    return start(server, 1);
+  }
+
+  private static KafkaServer start(KafkaServer server, int nodes)
+      throws IOException, InterruptedException {
     try {
       server.begin(nodes);
       return server;
@@ -140,8 +163,8 @@ final class KafkaServer implements Server {
         process.roles=broker,controller
         node.id=%4$d
         controller.quorum.voters=%5$s
-        listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
-        advertised.listeners=PLAINTEXT://127.0.0.1:%1$d
+        listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d%8$s
+        advertised.listeners=PLAINTEXT://127.0.0.1:%1$d%8$s
         controller.listener.names=CONTROLLER
         inter.broker.listener.name=PLAINTEXT
         log.dirs=%3$s
@@ -155,6 +178,7 @@ final class KafkaServer implements Server {
         auto.create.topics.enable=false
         # Deleted topics free their space at once, so that rounds start alike.
         log.segment.delete.delay.ms=0
+        %9$s
         """
             .formatted(
                 brokerPorts.get(id - 1),
@@ -163,7 +187,9 @@ final class KafkaServer implements Server {
                 id,
                 String.join(",", voters),
                 nodes,
-                nodes / 2 + 1));
+                nodes / 2 + 1,
+                moreListeners,
+                moreSettings));
     return file;
   }
 
