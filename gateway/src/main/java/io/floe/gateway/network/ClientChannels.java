@@ -1,5 +1,6 @@
 package io.floe.gateway.network;
 
+import java.nio.ByteBuffer;
 import io.floe.security.tls.ReloadingTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,9 +20,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds each channel of a selector for the listener that accepted its connection.
 ///
-/// @param connections by their ids
-record ClientChannels(Function<String, @Nullable Connection> connections)
-    implements ChannelBuilder {
+/// Thread-safety: confined to the selector's thread.
+final class ClientChannels implements ChannelBuilder {
+  private final Function<String, @Nullable Connection> connections;
+
+  /// Allocated for the first connection with TLS.
+  private @Nullable ByteBuffer scratch;
+
+  /// @param connections by their ids
+  ClientChannels(Function<String, @Nullable Connection> connections) {
+    this.connections = connections;
+  }
+
   @Override
   public KafkaChannel buildChannel(
       String id,
@@ -35,11 +45,16 @@ record ClientChannels(Function<String, @Nullable Connection> connections)
     if (tls == null) {
       return new ClientChannel(connection, new PlaintextTransportLayer(key), registry);
     }
+    SocketChannel socket = (SocketChannel) key.channel();
     SSLEngine engine =
         tls.serverEngine(
             connection.clientAddress().getHostAddress(),
-            ((SocketChannel) key.channel()).socket().getPort(),
+            socket.socket().getPort(),
             listener.settings().authentication());
+    if (scratch == null) {
+      scratch = ByteBuffer.allocate(TlsWriter.SCRATCH_BYTES);
+    }
+    connection.writeThrough(new TlsWriter(engine, socket, scratch));
     try {
       return new ClientChannel(
           connection, SslTransportLayer.create(id, key, engine, registry), registry);

@@ -58,6 +58,7 @@ public final class Connection {
 
   private long activeNanos;
 
+  private @Nullable TlsWriter tls;
   private @Nullable TimedSend sending;
   private Answer.@Nullable Message sendingMessage;
 
@@ -101,6 +102,10 @@ public final class Connection {
 
   ConnectionMemory memory() {
     return memory;
+  }
+
+  void writeThrough(TlsWriter writer) {
+    tls = writer;
   }
 
   void markActive() {
@@ -238,7 +243,7 @@ public final class Connection {
   }
 
   private void send(Answer.Message message) {
-    TimedSend send = new TimedSend(message.send(), newPace(System.nanoTime()));
+    TimedSend send = new TimedSend(message.send(), newPace(System.nanoTime()), tls);
     sending = send;
     sendingMessage = message;
     selector.send(new NetworkSend(id, send));

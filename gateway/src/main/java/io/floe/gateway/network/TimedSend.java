@@ -1,5 +1,6 @@
 package io.floe.gateway.network;
 
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import org.apache.kafka.common.network.Send;
 import org.apache.kafka.common.network.TransferableChannel;
@@ -8,9 +9,12 @@ import org.apache.kafka.common.network.TransferableChannel;
 final class TimedSend implements Send {
   private final Send answer;
   private final Pace pace;
+  private final @Nullable TlsWriter tls;
   private long writtenBytes;
 
-  TimedSend(Send answer, Pace pace) {
+  /// @param tls null for plaintext
+  TimedSend(Send answer, Pace pace, @Nullable TlsWriter tls) {
+    this.tls = tls;
     this.answer = answer;
     this.pace = pace;
   }
@@ -26,7 +30,7 @@ final class TimedSend implements Send {
 
   @Override
   public long writeTo(TransferableChannel channel) throws IOException {
-    long written = answer.writeTo(channel);
+    long written = answer.writeTo(tls == null ? channel : tls);
     writtenBytes += written;
     return written;
   }
