@@ -41,6 +41,8 @@ public final class MemoryPartition implements PartitionLog {
   private final List<MemoryWait> waits = new ArrayList<>();
 
   /// Slices that were given out and are not closed.
+  private final AtomicInteger transfers = new AtomicInteger();
+
   private final AtomicInteger openSlices = new AtomicInteger();
 
   private final List<Runnable> heldCommits = new ArrayList<>();
@@ -142,6 +144,11 @@ public final class MemoryPartition implements PartitionLog {
   /// The name of the thread that appended last.
   public synchronized String appendThread() {
     return appendThread;
+  }
+
+  /// How often a slice was asked to send itself, as with sendfile.
+  public int transfers() {
+    return transfers.get();
   }
 
   public int openSlices() {
@@ -487,6 +494,7 @@ public final class MemoryPartition implements PartitionLog {
     @Override
     public long transferTo(long from, WritableByteChannel target) throws IOException {
       checkOpen();
+      transfers.incrementAndGet();
       return target.write(bytes.slice((int) from, bytes.limit() - (int) from));
     }
 

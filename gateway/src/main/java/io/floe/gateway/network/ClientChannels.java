@@ -1,9 +1,9 @@
 package io.floe.gateway.network;
 
-import java.nio.ByteBuffer;
 import io.floe.security.tls.ReloadingTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.Map;

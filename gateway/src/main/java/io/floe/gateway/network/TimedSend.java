@@ -1,9 +1,9 @@
 package io.floe.gateway.network;
 
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import org.apache.kafka.common.network.Send;
 import org.apache.kafka.common.network.TransferableChannel;
+import org.jspecify.annotations.Nullable;
 
 /// An answer that knows how quickly it is read.
 final class TimedSend implements Send {

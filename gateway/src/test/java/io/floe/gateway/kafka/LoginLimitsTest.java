@@ -15,12 +15,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.model.security.QuotaKind;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.SplittableRandom;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -122,6 +129,71 @@ final class LoginLimitsTest {
         assertThat(ByteBuffer.wrap(client.receiveFrame()).getInt()).isEqualTo(i);
       }
     }
+  }
+
+  @Test
+  void onlyAPlaintextFetchIsSentFromTheFile() throws Exception {
+    try (SecuredGateway node = new SecuredGateway(directory, "");
+        RawClient tls = node.connect(FIXED_TLS);
+        RawClient plaintext = node.connect(FIXED)) {
+      Uuid topic = node.createTopic("t");
+      var batch = RawClient.batch("v".repeat(200_000));
+      tls.call(ApiKeys.PRODUCE, 12, Requests.produce("t", topic, 0, 1, batch));
+      FetchResponseData encrypted = tls.call(ApiKeys.FETCH, 12, Requests.fetch("t", topic, 0));
+      assertThat(node.log.memory("t", 0).transfers()).isZero();
+      FetchResponseData plain = plaintext.call(ApiKeys.FETCH, 12, Requests.fetch("t", topic, 0));
+      assertThat(node.log.memory("t", 0).transfers()).isPositive();
+      assertThat(encrypted).isEqualTo(plain);
+      await(() -> node.log.openSlices() == 0);
+    }
+  }
+
+  @Test
+  void noMutatedLoginGetsIn() throws Exception {
+    SplittableRandom random = new SplittableRandom(26);
+    try (SecuredGateway node = new SecuredGateway(directory, "")) {
+      for (int i = 0; i < 500; i++) {
+        byte[][] frames = {
+          frame(ApiKeys.API_VERSIONS, 4, Requests.apiVersions()),
+          frame(
+              ApiKeys.SASL_HANDSHAKE,
+              1,
+              new SaslHandshakeRequestData().setMechanism("SCRAM-SHA-256")),
+          token("n,,n=alice,r=nonce"),
+          token("c=biws,r=nonce,p=" + "A".repeat(43) + "=")
+        };
+        byte[] mutated = frames[random.nextInt(frames.length)];
+        for (int changes = random.nextInt(1, 4); changes > 0; changes--) {
+          mutated[random.nextInt(mutated.length)] = (byte) random.nextInt();
+        }
+        try (RawClient client = node.connect(SASL)) {
+          // Each frame has a reply, or ends the connection.
+          for (byte[] frame : frames) {
+            client.sendFrame(frame);
+            client.receiveFrame();
+          }
+          client.send(ApiKeys.METADATA, 12, Requests.metadata());
+          assertThat(client.isClosedByPeer()).as("case " + i).isTrue();
+        } catch (EOFException | SocketException e) {
+          // Refused before the last frame.
+        }
+      }
+      assertThat(node.audited).isNotEmpty().allMatch(entry -> entry.contains(": "));
+      await(() -> node.gateway.connections() == 0);
+      node.logIn(USER).close();
+      await(() -> node.gateway.requestMemoryUsed() == 0);
+    }
+  }
+
+  private static byte[] frame(ApiKeys api, int version, ApiMessage data) {
+    return RawClient.bytes(new RequestHeader(api, (short) version, "raw", 1), data);
+  }
+
+  private static byte[] token(String text) {
+    return frame(
+        ApiKeys.SASL_AUTHENTICATE,
+        2,
+        new SaslAuthenticateRequestData().setAuthBytes(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   @Test
