@@ -287,15 +287,16 @@ public final class DemoCommand implements Callable<Integer> {
     say("   Kept: " + directory);
     isServing = true;
     // The lowest port is the default one, if a node has it.
-    HostPort console =
+    String console =
         cluster.ready().stream()
-            .map(ReadyLine::http)
-            .filter(Objects::nonNull)
-            .map(HostPort::parse)
-            .min(Comparator.comparingInt(HostPort::port))
+            .filter(node -> node.httpUrl() != null)
+            .min(
+                Comparator.comparingInt(
+                    node -> HostPort.parse(Objects.requireNonNull(node.http())).port()))
+            .map(ReadyLine::httpUrl)
             .orElseThrow(() -> new CommandFailure("there is no console: floe.http.listen is off"));
     try (StandardOutput out = StandardOutput.open()) {
-      out.line(BackgroundDemo.CONSOLE_LINE + "http://" + console + "/");
+      out.line(BackgroundDemo.CONSOLE_LINE + console + "/");
     }
     BackgroundDemo.detach();
     while (cluster.isAnyAlive() && Files.exists(directory)) {

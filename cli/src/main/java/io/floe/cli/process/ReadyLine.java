@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///   off
 /// @param advertised null in the line of a release that did not print it
 /// @param http `host:port` of the HTTP listener; null when that is off
+/// @param httpUrl the same with its scheme, `http://` or `https://`
 public record ReadyLine(
     int nodeId,
     String kafka,
@@ -31,7 +32,8 @@ public record ReadyLine(
     @Nullable String walrus,
     @Nullable String nativeClients,
     @Nullable Advertised advertised,
-    @Nullable String http) {
+    @Nullable String http,
+    @Nullable String httpUrl) {
 
   /// What the node tells others; the other addresses are those that it binds. The fields are flat
   /// and have names of their own, so that a script that searches the line for `"kafka"` finds one.
@@ -62,7 +64,7 @@ public record ReadyLine(
       String io,
       @Nullable String walrus,
       @Nullable String nativeClients) {
-    this(nodeId, kafka, cluster, data, dataDir, io, walrus, nativeClients, null, null);
+    this(nodeId, kafka, cluster, data, dataDir, io, walrus, nativeClients, null, null, null);
   }
 
   /// Of a node without other listeners.
@@ -72,9 +74,9 @@ public record ReadyLine(
   }
 
   /// This line with the address of the HTTP listener, which belongs to the process.
-  public ReadyLine withHttp(@Nullable String address) {
+  public ReadyLine withHttp(@Nullable String address, @Nullable String url) {
     return new ReadyLine(
-        nodeId, kafka, cluster, data, dataDir, io, walrus, nativeClients, advertised, address);
+        nodeId, kafka, cluster, data, dataDir, io, walrus, nativeClients, advertised, address, url);
   }
 
   /// Whether a line claims to be one.
@@ -114,7 +116,8 @@ public record ReadyLine(
           fields.get("walrus"),
           fields.get("native"),
           fields.containsKey("listeners") ? advertised(fields, line) : null,
-          fields.get("http"));
+          fields.get("http"),
+          fields.get("httpUrl"));
     } catch (IOException | NumberFormatException e) {
       throw new IllegalArgumentException("READY line cannot be read: " + line, e);
     }
@@ -156,6 +159,9 @@ public record ReadyLine(
       }
       if (http != null) {
         json.writeStringField("http", http);
+      }
+      if (httpUrl != null) {
+        json.writeStringField("httpUrl", httpUrl);
       }
       if (advertised != null) {
         json.writeStringField("listeners", advertised.listeners());

@@ -124,7 +124,8 @@ public final class StartCommand implements Callable<Integer> {
       SecureStart.updateProfiles(settings, node.ready(), configuration.resetsPassword());
       node.awaitMembership(MEMBERSHIP_TIMEOUT);
       try (StandardOutput out = StandardOutput.open()) {
-        out.line(node.ready().withHttp(Objects.toString(http.address(), null)).format());
+        out.line(
+            node.ready().withHttp(Objects.toString(http.address(), null), http.url()).format());
       }
       int code = awaitEnd(node, http, end);
       end.exitCode(code);

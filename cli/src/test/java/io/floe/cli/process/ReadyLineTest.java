@@ -41,9 +41,10 @@ final class ReadyLineTest {
   void hasTheHttpAddressUnlessThatListenerIsOff() {
     ReadyLine ready = new ReadyLine(7, "h:2", "h:1", "h:3", "/d", "io_uring");
 
-    assertThat(ready.withHttp(null).format()).doesNotContain("http");
-    assertThat(ready.withHttp("h:9640").format()).endsWith(",\"http\":\"h:9640\"}");
-    assertThat(ReadyLine.parse(ready.withHttp("h:9640").format()).http()).isEqualTo("h:9640");
+    assertThat(ready.withHttp(null, null).format()).doesNotContain("http");
+    ReadyLine with = ready.withHttp("h:9640", "https://h:9640");
+    assertThat(with.format()).endsWith(",\"http\":\"h:9640\",\"httpUrl\":\"https://h:9640\"}");
+    assertThat(ReadyLine.parse(with.format())).isEqualTo(with);
   }
 
   @Test
