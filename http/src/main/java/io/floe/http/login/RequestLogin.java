@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 public final class RequestLogin implements ClientLogin {
   private static final String PASSWORD = "password";
   private static final String TOKEN = "token";
-  private static final String SESSION_ENDED = "the session has ended; log in again";
   private static final String COOKIE_ATTRIBUTES = "; Path=/; Secure; HttpOnly; SameSite=Strict";
 
   @FunctionalInterface
@@ -69,7 +68,7 @@ public final class RequestLogin implements ClientLogin {
     } else if (certificate != null) {
       login = verify(anonymous, Login.CERTIFICATE, () -> authenticator().certificate(certificate));
     } else {
-      throw unauthenticated(cookie == null ? "log in with " + offer() : SESSION_ENDED);
+      throw cookie == null ? unauthenticated("log in with " + offer()) : sessionEnded();
     }
     logins.auditRequest(security().audit(), caller(), login.mechanism());
   }
@@ -77,7 +76,7 @@ public final class RequestLogin implements ClientLogin {
   /// Refuses a login that has ended since [#authenticate], as it may during a long poll.
   public void requireCurrent() {
     if (sessionId == null ? !isCurrent(login) : !resume(sessionId)) {
-      throw unauthenticated(sessionId == null ? "the login is no longer valid" : SESSION_ENDED);
+      throw sessionId == null ? unauthenticated("the login is no longer valid") : sessionEnded();
     }
   }
 
@@ -180,6 +179,14 @@ public final class RequestLogin implements ClientLogin {
   }
 
   private Problem unauthenticated(String detail) {
+    return challenge("unauthenticated", detail);
+  }
+
+  private Problem sessionEnded() {
+    return challenge("session-ended", "the session has ended; log in again");
+  }
+
+  private Problem challenge(String code, String detail) {
     List<String> methods = methods();
     List<String> challenges = new ArrayList<>();
     if (methods.contains(PASSWORD) && !credentials.isFromBrowser()) {
@@ -192,7 +199,7 @@ public final class RequestLogin implements ClientLogin {
       // Status 401 needs a challenge. Browsers open no dialog for a scheme that they do not know.
       challenges.add((methods.contains(PASSWORD) ? "Session" : "Certificate") + " realm=\"Floe\"");
     }
-    return new Problem(401, "unauthenticated", detail)
+    return new Problem(401, code, detail)
         .with("loginMethods", methods)
         .withHeader("WWW-Authenticate", String.join(", ", challenges));
   }

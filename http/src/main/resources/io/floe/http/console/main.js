@@ -2,16 +2,23 @@
 
 import { h } from './lib/dom.js';
 import { href, parseHref, View } from './lib/location.js';
+import { denial, mayOnCluster } from './lib/session.js';
 import { groupPage } from './pages/groups/group.js';
 import { groupsPage } from './pages/groups/list.js';
 import { nodesPage } from './pages/nodes/list.js';
 import { nodePage } from './pages/nodes/node.js';
 import { overviewPage } from './pages/overview.js';
 import { partitionPage } from './pages/partition/partition.js';
+import { aclsPage } from './pages/security/acls.js';
+import { quotasPage } from './pages/security/quotas.js';
+import { usersPage } from './pages/security/users.js';
 import { topicsPage } from './pages/topics/list.js';
 import { isTopicTab, topicPage } from './pages/topics/topic.js';
 import { card, empty, pageHeader } from './ui/content.js';
-import { mountShell } from './ui/shell.js';
+import { denied } from './ui/live.js';
+import { signIn } from './ui/login.js';
+import { mountShell, SECTIONS } from './ui/shell.js';
+import { applyStoredTheme } from './ui/theme.js';
 
 /** @import { Child } from './lib/dom.js' */
 
@@ -26,6 +33,11 @@ function route(view) {
   const { length } = view.segments;
   const [section, name, tab = 'records', partition] = view.segments;
   if (length === 0) return overviewPage(view);
+  const [, title = '', , right] = SECTIONS.find(([each]) => each === section) ?? [];
+  if (right && !mayOnCluster(right)) return [pageHeader({ title }), card({}, denied(denial(right, 'cluster')))];
+  if (section === 'users' && length === 1) return usersPage(view);
+  if (section === 'acls' && length === 1) return aclsPage(view);
+  if (section === 'quotas' && length === 1) return quotasPage(view);
   if (section === 'nodes' && length === 1) return nodesPage(view);
   if (section === 'nodes' && length === 2 && NUMBER.test(name)) return nodePage(view, Number(name));
   if (section === 'groups' && length === 1) return groupsPage(view);
@@ -45,6 +57,8 @@ function missingPage() {
   ];
 }
 
+applyStoredTheme();
+await signIn();
 const shell = mountShell();
 let visit = new AbortController();
 

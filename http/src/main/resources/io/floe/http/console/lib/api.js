@@ -8,21 +8,34 @@ const CHANGE_TIMEOUT_MILLIS = 90_000;
 export class Problem extends Error {
   /**
    * @param {string} detail
-   * @param {{status?: number, type?: string, field?: string, outcome?: string}} [members] as in a
-   *   problem document
+   * @param {{status?: number, type?: string, field?: string, outcome?: string, loginMethods?: string[]}} [members]
+   *   as in a problem document
    */
-  constructor(detail, { status, type, field, outcome } = {}) {
+  constructor(detail, { status, type, field, outcome, loginMethods = [] } = {}) {
     super(detail);
     this.status = status;
     this.kind = type?.replace('urn:floe:problem:', '');
     this.field = field;
     this.mayHaveTakenEffect = outcome === 'unknown';
+    this.loginMethods = loginMethods;
+  }
+
+  /** Whether the user lacks a right. */
+  get isDenial() {
+    return this.kind === 'forbidden';
   }
 
   /** Whether the node did not answer at all. */
   get isDisconnected() {
     return this.status === 0;
   }
+}
+
+let unauthenticated = () => {};
+
+/** @param {() => void} listener is called whenever the node asks for a login */
+export function onUnauthenticated(listener) {
+  unauthenticated = listener;
 }
 
 /**
@@ -53,6 +66,8 @@ export async function api(method, template, request) {
     signal?.throwIfAborted();
     throw new Problem('the node does not answer', { status: 0, outcome: method === 'get' ? 'refused' : 'unknown' });
   }
+  if (response.status === 401) unauthenticated();
+  if (response.status === 204) return /** @type {never} */ (undefined);
   const type = response.headers.get('Content-Type') ?? '';
   if (response.ok && type.startsWith('application/json')) return JSON.parse(text);
   if (type.startsWith('application/problem+json')) {

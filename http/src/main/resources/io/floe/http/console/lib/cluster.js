@@ -3,6 +3,7 @@
 import { api } from './api.js';
 import { Poll } from './poll.js';
 import { clusterFlow, meanLatency } from './rates.js';
+import { denial, mayOnCluster, signedIn } from './session.js';
 
 /** @import { Flow, Statistics } from './rates.js' */
 /** @typedef {{millis: number, flow: Flow | null, latencySeconds: number | null}} Sample */
@@ -14,15 +15,27 @@ const GAP_MILLIS = 15_000;
 
 const always = new AbortController().signal;
 
-export const cluster = new Poll(always, (signal) => api('get', '/v1/cluster', { signal }));
+export const cluster = new Poll(always, async (signal) => {
+  await signedIn;
+  return api('get', '/v1/cluster', { signal });
+});
 
-export const health = new Poll(always, (signal) => api('get', '/v1/health', { signal }));
+async function requireDescribe() {
+  await signedIn;
+  if (!mayOnCluster('describe')) throw denial('describe', 'cluster');
+}
+
+export const health = new Poll(always, async (signal) => {
+  await requireDescribe();
+  return api('get', '/v1/health', { signal });
+});
 
 /** @type {{before?: Statistics, after: Statistics, history: Sample[]} | undefined} */
 let readings;
 
 /** The last two readings of the statistics, and the samples of the last minutes. */
 export const traffic = new Poll(always, async (signal) => {
+  await requireDescribe();
   const after = await api('get', '/v1/statistics', { signal });
   const millis = Date.now();
   const history = readings?.history.filter((sample) => sample.millis > millis - HISTORY_MILLIS) ?? [];

@@ -3,6 +3,8 @@
 import { Problem } from './api.js';
 
 const INTERVAL_MILLIS = 3000;
+/** The node audits each denial, and rights seldom change. */
+const DENIED_INTERVAL_MILLIS = 30_000;
 
 /**
  * A value that is reloaded until `signal` aborts. The pause starts when a load ends, so loads never
@@ -77,12 +79,13 @@ export class Poll {
         if (signal.aborted) return;
         if (!(error instanceof Problem)) throw error;
         this.problem = error;
-        // What no longer exists is not stale but gone.
-        if (error.status === 404) this.value = undefined;
+        // What no longer exists, or may no longer be seen, is not stale but gone.
+        if (error.status === 404 || error.isDenial) this.value = undefined;
       }
       this.notify();
       if (!this.problem && this.intervalMillis === Infinity) return;
-      await pause(this.problem ? INTERVAL_MILLIS : this.intervalMillis, signal);
+      const retryMillis = this.problem?.isDenial ? DENIED_INTERVAL_MILLIS : INTERVAL_MILLIS;
+      await pause(this.problem ? retryMillis : this.intervalMillis, signal);
     }
   }
 }

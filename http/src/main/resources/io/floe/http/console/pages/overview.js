@@ -6,6 +6,7 @@ import { h } from '../lib/dom.js';
 import { byteRate, bytes, count, duration, plural, rate, sum } from '../lib/format.js';
 import { href } from '../lib/location.js';
 import { Poll } from '../lib/poll.js';
+import { mayOnCluster } from '../lib/session.js';
 import { chart } from '../ui/chart.js';
 import { card, empty, figures, pageHeader } from '../ui/content.js';
 import { findingList, verdict } from '../ui/findings.js';
@@ -24,9 +25,9 @@ export function overviewPage({ signal }) {
     api('get', '/v1/groups', { query: { sort: 'lagSeconds', limit: GROUPS_SHOWN }, signal: round }));
   return [
     pageHeader({ title: 'Overview' }),
-    card({}, live(health, healthSummary, signal)),
+    mayOnCluster('describe') && card({}, live(health, healthSummary, signal)),
     card({}, live(cluster, keyFigures, signal)),
-    charts(signal),
+    mayOnCluster('describe') && charts(signal),
     card({ title: 'Groups furthest behind', aside: h('a', { href: href(['groups'], { sort: 'lagSeconds' }) }, 'All groups') },
       live(groups, (page) => [
         incompleteNotice(page),
@@ -52,6 +53,13 @@ function healthSummary(report) {
 
 /** @param {Schema<'Cluster'>} summary */
 function keyFigures({ nodes, liveNodes, metadataLeader, topics, partitions, segments }) {
+  if (!mayOnCluster('describe')) {
+    return figures([
+      { label: 'Nodes up', value: `${liveNodes} of ${nodes}` },
+      { label: 'Topics', value: h('a', { href: href(['topics']) }, count(topics)), note: 'That you may see' },
+      { label: 'Partitions', value: count(partitions), note: plural(segments, 'segment') },
+    ]);
+  }
   const statistics = traffic.value?.after.nodes;
   /** @param {'diskFreeBytes' | 'diskSizeBytes' | 'connections'} name */
   const total = (name) => statistics && sum(statistics.map((node) => node[name]));

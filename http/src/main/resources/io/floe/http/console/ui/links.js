@@ -2,6 +2,7 @@
 
 import { h } from '../lib/dom.js';
 import { href } from '../lib/location.js';
+import { mayOnCluster } from '../lib/session.js';
 import { oneLine, shorten } from '../lib/text.js';
 
 /** A group's id may be thousands of characters long. */
@@ -44,5 +45,7 @@ export function groupLink(id) {
 
 /** @param {number} id */
 export function nodeLink(id) {
-  return h('a', { href: href(['nodes', id]), class: 'nowrap' }, `Node ${id}`);
+  return mayOnCluster('describe')
+    ? h('a', { href: href(['nodes', id]), class: 'nowrap' }, `Node ${id}`)
+    : h('span', { class: 'nowrap' }, `Node ${id}`);
 }

@@ -55,10 +55,24 @@ export function loading() {
 }
 
 /**
+ * Stands for what the user may not see.
+ * @param {Problem} problem
+ * @param {Child} [action]
+ */
+export function denied(problem, action) {
+  return h('div', { class: 'empty failure', role: 'alert', 'data-key': 'denied' },
+    icon('lock'),
+    h('strong', {}, 'No access'),
+    h('p', {}, sentence(problem.message), ' An administrator can grant that with an ACL.'),
+    action);
+}
+
+/**
  * @param {Problem} problem
  * @param {() => void} retry
  */
 export function failure(problem, retry) {
+  if (problem.isDenial) return denied(problem);
   const isMissing = problem.status === 404;
   return h('div', { class: 'empty failure', role: 'alert', 'data-key': 'failure' },
     icon(isMissing ? 'search' : 'critical'),

@@ -9,10 +9,13 @@ const THEMES = /** @type {const} */ (['system', 'light', 'dark']);
 
 const changes = new EventTarget();
 
-/** Applies the stored theme, and returns the control that changes it. */
+export function applyStoredTheme() {
+  document.documentElement.dataset.theme = THEMES.find((theme) => theme === storage()?.getItem(STORAGE_KEY)) ?? 'system';
+}
+
+/** The control that changes the theme. */
 export function themeSwitch() {
-  const current = THEMES.find((theme) => theme === storage()?.getItem(STORAGE_KEY)) ?? 'system';
-  document.documentElement.dataset.theme = current;
+  const current = document.documentElement.dataset.theme;
   return h('div', { class: 'theme-switch', role: 'radiogroup', 'aria-label': 'Theme' }, THEMES.map((theme) =>
     h('label', { title: `${capitalize(theme)} theme` },
       h('input', {

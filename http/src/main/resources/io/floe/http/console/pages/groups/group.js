@@ -5,6 +5,7 @@ import { h } from '../../lib/dom.js';
 import { count, duration, plural, UNKNOWN } from '../../lib/format.js';
 import { href } from '../../lib/location.js';
 import { Poll } from '../../lib/poll.js';
+import { may } from '../../lib/session.js';
 import { oneLine, shorten, words } from '../../lib/text.js';
 import { card, empty, figures, muted, pageHeader } from '../../ui/content.js';
 import { button } from '../../ui/controls.js';
@@ -43,8 +44,8 @@ export function groupPage(view, id) {
       trail: [['Consumer groups', href(['groups'])]],
       status: whenLoaded(poll, (group) => stateBadge(group.state)),
       actions: whenLoaded(poll, (group) => [
-        button('Reset offsets', () => resetOffsets(group, refresh)),
-        button('Delete', () => deleteGroup(group), { kind: 'danger', name: 'Delete group' }),
+        may('read', group) && button('Reset offsets', () => resetOffsets(group, refresh)),
+        may('delete', group) && button('Delete', () => deleteGroup(group), { kind: 'danger', name: 'Delete group' }),
       ]),
     }),
     live(poll, (group) => [

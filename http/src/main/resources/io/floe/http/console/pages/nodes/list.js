@@ -4,6 +4,7 @@ import { api } from '../../lib/api.js';
 import { traffic } from '../../lib/cluster.js';
 import { h } from '../../lib/dom.js';
 import { byteRate, count, plural, UNKNOWN } from '../../lib/format.js';
+import { mayOnCluster } from '../../lib/session.js';
 import { words } from '../../lib/text.js';
 import { card, notice, pageHeader } from '../../ui/content.js';
 import { button } from '../../ui/controls.js';
@@ -32,10 +33,10 @@ export function nodesPage(view) {
       { label: 'Replicas', kind: 'number', isOptional: true, help: 'Replicas of open and sealed segments', cell: (node) => count(node.openReplicas + node.sealedReplicas) },
       { label: 'Bytes in', kind: 'number', isOptional: true, cell: (node) => byteRate(flowOf(node.id)?.inBytes) },
       { label: 'Safe to stop', help: 'Stop only one node at a time', cell: safeToStop },
-      { label: 'Actions', kind: 'actions', cell: (node) => drainButton(node, refresh, 'small') },
+      { label: 'Actions', kind: 'actions', cell: (node) => mayOnCluster('alter') && drainButton(node, refresh, 'small') },
     ]));
   traffic.subscribe(() => list.poll.notify(), view.signal);
-  return [pageHeader({ title: 'Nodes', actions: button('Rebalance', rebalance) }), card({}, list.element)];
+  return [pageHeader({ title: 'Nodes', actions: mayOnCluster('alter') && button('Rebalance', rebalance) }), card({}, list.element)];
 }
 
 function rebalance() {

@@ -5,6 +5,7 @@ import { health, traffic } from '../../lib/cluster.js';
 import { byteRate, count, dateTime, rate, UNKNOWN } from '../../lib/format.js';
 import { href } from '../../lib/location.js';
 import { Poll } from '../../lib/poll.js';
+import { mayOnCluster } from '../../lib/session.js';
 import { changeDialog } from '../../ui/change.js';
 import { card, facts, figures, pageHeader } from '../../ui/content.js';
 import { button } from '../../ui/controls.js';
@@ -26,7 +27,7 @@ export function nodePage({ signal }, id) {
       title: `Node ${id}`,
       trail: [['Nodes', href(['nodes'])]],
       status: whenLoaded(poll, stateBadge),
-      actions: whenLoaded(poll, (node) => actions(node, () => poll.refresh())),
+      actions: whenLoaded(poll, (node) => mayOnCluster('alter') && actions(node, () => poll.refresh())),
     }),
     whenLoaded(health, ({ findings }) => {
       const own = findings.filter(({ nodes }) => nodes.includes(id));

@@ -6,6 +6,7 @@ import { h } from '../../lib/dom.js';
 import { bytes, count, dateTime, plural } from '../../lib/format.js';
 import { href } from '../../lib/location.js';
 import { Poll } from '../../lib/poll.js';
+import { may, mayOnCluster } from '../../lib/session.js';
 import { changeDialog } from '../../ui/change.js';
 import { card, empty, figures, notice, pageHeader } from '../../ui/content.js';
 import { button, field, input, numberIn } from '../../ui/controls.js';
@@ -28,6 +29,8 @@ const SEGMENTS_PER_PAGE = 12;
 export function partitionPage(view, topic, partition) {
   const path = { topic, partition };
   const poll = new Poll(view.signal, (signal) => api('get', '/v1/topics/{topic}/partitions/{partition}', { path, signal }));
+  const rights = new Poll(view.signal, (signal) => api('get', '/v1/topics/{topic}', { path: { topic }, signal }), Infinity);
+  rights.subscribe(() => poll.notify());
   const segments = new PagedList(view,
     (after, signal) => api('get', '/v1/topics/{topic}/segments',
       { path: { topic }, query: { partition, order: 'newest', after, limit: SEGMENTS_PER_PAGE }, signal }),
@@ -37,7 +40,7 @@ export function partitionPage(view, topic, partition) {
     ['Newer', 'Older']);
   const chainCard = card({ title: 'Segment chain' }, segments.element);
   poll.subscribe(() => {
-    chainCard.hidden = poll.problem?.status === 404;
+    chainCard.hidden = poll.problem !== undefined && poll.value === undefined;
     segments.poll.notify();
   });
   const refresh = () => {
@@ -51,8 +54,8 @@ export function partitionPage(view, topic, partition) {
       trail: [['Topics', href(['topics'])], [topic, href(['topics', topic, 'partitions'])]],
       actions: whenLoaded(poll, (current) => [
         h('a', { class: 'button', href: href(['topics', topic], { partition }) }, 'Records'),
-        button('Move leader', () => moveLeader(path, current, refresh)),
-        button('Delete records', () => deleteRecords(path, refresh), { kind: 'danger' }),
+        mayOnCluster('alter') && button('Move leader', () => moveLeader(path, current, refresh)),
+        rights.value && may('delete', rights.value) && button('Delete records', () => deleteRecords(path, refresh), { kind: 'danger' }),
       ]),
     }),
     whenLoaded(health, ({ findings }) => {

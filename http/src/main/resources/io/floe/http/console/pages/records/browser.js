@@ -1,7 +1,9 @@
 // The Records tab of a topic: seek, search and live tail.
 
 import { h, patch } from '../../lib/dom.js';
+import { denial, may } from '../../lib/session.js';
 import { button, field, input, select, shownFor, timeInput } from '../../ui/controls.js';
+import { denied } from '../../ui/live.js';
 import { produce } from './produce.js';
 import { isOnePartition, Reader } from './reader.js';
 import { results } from './results.js';
@@ -17,6 +19,11 @@ const PARTITIONS_PER_READ = 1000;
  * @param {Schema<'Topic'>} topic
  */
 export function recordBrowser(view, topic) {
+  const mayProduce = !topic.internal && may('write', topic);
+  if (!may('read', topic)) {
+    return h('section', { class: 'card' },
+      denied(denial('read', 'topic'), mayProduce && button('Produce', () => produce(topic, '', () => {}), { kind: 'primary', icon: 'plus' })));
+  }
   const { query } = view;
   const partition = select('partition', partitionOptions(topic.partitions), query.partition);
   const start = select('start', [['newest', 'Newest'], ['oldest', 'Oldest'], ['offset', 'Offset'], ['time', 'Time']], query.start);
@@ -109,7 +116,7 @@ export function recordBrowser(view, topic) {
     patch(actions,
       h('button', { type: 'submit', class: 'button' }, 'Show'),
       isTailing ? button('Pause', pauseTail, { icon: 'pause' }) : button('Live tail', () => load(true, 'replace'), { icon: 'play' }),
-      !topic.internal && button('Produce', () => produce(topic, isOnePartition(partition.value) ? partition.value : '', () => isTailing || load(false, 'replace')), { kind: 'primary', icon: 'plus' }));
+      mayProduce && button('Produce', () => produce(topic, isOnePartition(partition.value) ? partition.value : '', () => isTailing || load(false, 'replace')), { kind: 'primary', icon: 'plus' }));
   }
 
   load(query.tail === 'on', 'replace');

@@ -87,6 +87,7 @@ export class Reader {
     this.changed();
     while (!this.signal.aborted) {
       await this.#attempt(() => this.#follow());
+      if (this.problem?.isDenial) return;
       if (this.problem?.kind === 'offset-out-of-range') this.#position = { from: 'latest' };
       await pause(this.problem ? RETRY_MILLIS : TAIL_PAUSE_MILLIS, this.signal);
     }

@@ -2,6 +2,7 @@
 
 import { api } from '../../lib/api.js';
 import { byteRate, bytes, count, plural, rate } from '../../lib/format.js';
+import { session } from '../../lib/session.js';
 import { pollTopicTraffic } from '../../lib/topic-traffic.js';
 import { card, empty, muted, pageHeader, tag } from '../../ui/content.js';
 import { button } from '../../ui/controls.js';
@@ -16,7 +17,7 @@ const PAGE_SIZE = 50;
 
 /** @param {View} view */
 export function topicsPage(view) {
-  const createButton = () => button('Create topic', createTopic, { kind: 'primary', icon: 'plus' });
+  const createButton = () => session.value?.canCreateTopics && button('Create topic', createTopic, { kind: 'primary', icon: 'plus' });
   /** @type {PagedList<Schema<'TopicPage'>>} */
   const list = new PagedList(view,
     (after, signal) => api('get', '/v1/topics', { query: { search: view.query.search, after, limit: PAGE_SIZE }, signal }),
@@ -25,7 +26,9 @@ export function topicsPage(view) {
       const hasNoOwnTopic = !search && items.length === total && items.every((topic) => topic.internal);
       return [
         items.length > 0 && topicTable(items),
-        hasNoOwnTopic && empty('No topics yet', 'Create one here, with the floe command, or with any Kafka client.', createButton()),
+        hasNoOwnTopic && (session.value?.canCreateTopics
+          ? empty('No topics yet', 'Create one here, with the floe command, or with any Kafka client.', createButton())
+          : empty('No topics that you may see', 'An administrator can grant access with an ACL.')),
         search && items.length === 0 && empty('No matching topics', `No topic’s name contains “${search}”.`),
       ];
     });

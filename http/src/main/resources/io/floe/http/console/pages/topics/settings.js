@@ -4,10 +4,11 @@ import { api } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { bytes, duration } from '../../lib/format.js';
 import { Poll } from '../../lib/poll.js';
+import { denial, may, mayOnCluster } from '../../lib/session.js';
 import { changeDialog } from '../../ui/change.js';
 import { card, muted, prose, tag } from '../../ui/content.js';
 import { button, field, input, select } from '../../ui/controls.js';
-import { live } from '../../ui/live.js';
+import { denied, live } from '../../ui/live.js';
 import { table } from '../../ui/table.js';
 
 /** @import { View } from '../../lib/location.js' */
@@ -20,8 +21,10 @@ const LONG_MAX = '9223372036854775807';
  * @param {View} view
  * @param {Schema<'Topic'>} topic
  */
-export function settingsTab(view, { name, internal }) {
-  const path = { topic: name };
+export function settingsTab(view, topic) {
+  if (!may('describe_configs', topic)) return card({}, denied(denial('describe_configs', 'topic')));
+  const mayEdit = !topic.internal && may('alter_configs', topic);
+  const path = { topic: topic.name };
   const poll = new Poll(view.signal, (signal) => api('get', '/v1/topics/{topic}/config', { path, signal }));
   return live(poll, ({ version, replicationFactor, configs }) => {
     /**
@@ -47,14 +50,14 @@ export function settingsTab(view, { name, internal }) {
         ],
       },
       { label: 'Value', kind: 'value', cell: shownValue },
-      { label: 'Actions', kind: 'actions', cell: (setting) => !internal && button('Edit', () => edit(setting, alter), { kind: 'small', name: `Edit ${setting.name}` }) },
+      { label: 'Actions', kind: 'actions', cell: (setting) => mayEdit && button('Edit', () => edit(setting, alter), { kind: 'small', name: `Edit ${setting.name}` }) },
     ]);
     const effective = configs.filter((setting) => setting.hasEffect).sort((one, other) => Number(other.set) - Number(one.set));
     const ignored = configs.filter((setting) => !setting.hasEffect);
     return [
       card({
         title: 'Settings',
-        aside: !internal && button(`Replication factor: ${replicationFactor}`, () => editFactor(replicationFactor, alter), { kind: 'small', icon: 'pen' }),
+        aside: mayEdit && mayOnCluster('alter') && button(`Replication factor: ${replicationFactor}`, () => editFactor(replicationFactor, alter), { kind: 'small', icon: 'pen' }),
       }, settingsTable('Settings', effective)),
       ignored.length > 0 && card({}, h('details', {},
         h('summary', {}, `Kafka settings that Floe accepts without effect (${ignored.length})`),

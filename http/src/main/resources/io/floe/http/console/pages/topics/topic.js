@@ -5,6 +5,7 @@ import { h } from '../../lib/dom.js';
 import { byteRate, bytes, count, rate } from '../../lib/format.js';
 import { href } from '../../lib/location.js';
 import { Poll } from '../../lib/poll.js';
+import { may } from '../../lib/session.js';
 import { pollTopicTraffic } from '../../lib/topic-traffic.js';
 import { badge, card, empty, figures, pageHeader, tabs, tag } from '../../ui/content.js';
 import { button } from '../../ui/controls.js';
@@ -53,7 +54,7 @@ export function topicPage(view, name, tab) {
   // The tab holds typed text, so it is built once and not with each poll.
   let isBuilt = false;
   poll.subscribe(() => {
-    body.hidden = poll.problem?.status === 404;
+    body.hidden = poll.problem !== undefined && poll.value === undefined;
     lastShown = poll.value;
     if (poll.value && poll.loadedAtMillis > 0 && !isBuilt) {
       isBuilt = true;
@@ -67,8 +68,8 @@ export function topicPage(view, name, tab) {
       trail: [['Topics', href(['topics'])]],
       status: whenLoaded(poll, (topic) => topic.internal && tag('internal')),
       actions: whenLoaded(poll, (topic) => !topic.internal && [
-        button('Add partitions', () => addPartitions(topic, () => view.reload())),
-        button('Delete', () => deleteTopic(name), { kind: 'danger', name: 'Delete topic' }),
+        may('alter', topic) && button('Add partitions', () => addPartitions(topic, () => view.reload())),
+        may('delete', topic) && button('Delete', () => deleteTopic(name), { kind: 'danger', name: 'Delete topic' }),
       ]),
     }),
     card({}, live(poll, ({ partitions, replicas, replicationFactor }) => {
