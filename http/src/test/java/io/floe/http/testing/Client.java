@@ -1,5 +1,8 @@
 package io.floe.http.testing;
 
+import javax.net.ssl.SSLContext;
+import java.util.HashMap;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,10 +22,29 @@ public final class Client {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  private final HostPort address;
+  private final HttpClient http;
+  private final String url;
+  private final Map<String, String> headers;
+
+  private Client(HttpClient http, String url, Map<String, String> headers) {
+    this.http = http;
+    this.url = url;
+    this.headers = headers;
+  }
 
   public Client(HostPort address) {
-    this.address = address;
+    this(HTTP, "http://" + address, Map.of());
+  }
+
+  public Client(HostPort address, SSLContext tls) {
+    this(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build(), "https://" + address, Map.of());
+  }
+
+  /// This client with a header in each request.
+  public Client with(String name, String value) {
+    Map<String, String> more = new HashMap<>(headers);
+    more.put(name, value);
+    return new Client(http, url, more);
   }
 
   public record Reply(HttpResponse<byte[]> response) {
@@ -61,14 +83,15 @@ public final class Client {
   }
 
   public HttpRequest.Builder request(String target) {
-    return HttpRequest.newBuilder(URI.create("http://" + address + target))
-        .timeout(Duration.ofMinutes(2));
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + target)).timeout(Duration.ofMinutes(2));
+    headers.forEach(request::header);
+    return request;
   }
 
   public Reply send(HttpRequest.Builder request) {
     try {
       HttpResponse<byte[]> response =
-          HTTP.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+          http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
       Contract.check(response);
       return new Reply(response);
     } catch (IOException e) {

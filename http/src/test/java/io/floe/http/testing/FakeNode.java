@@ -38,6 +38,8 @@ public final class FakeNode implements PeerRpc {
   /// What every call to this node fails with after it has been handled; null for none.
   public volatile PeerRpcException lostAnswer;
 
+  public volatile Security security = Security.TRUSTED;
+
   /// Joins `peers`, which it then counts as live.
   public FakeNode(
       int id,
@@ -69,7 +71,7 @@ public final class FakeNode implements PeerRpc {
                     "admin",
                     _ -> admin,
                     "security",
-                    _ -> Security.TRUSTED)),
+                    _ -> security)),
             routes);
     peers.put(self, this);
   }

@@ -33,11 +33,17 @@ import java.util.stream.Stream;
 /// Whole nodes in this JVM, with ids from 1, each with Kafka and HTTP listeners on loopback.
 public final class TestCluster implements AutoCloseable {
   private final Path directory;
-  private final String overrides;
+  private final Settings overrides;
   private final List<HostPort> seeds;
   private final Map<Integer, Node> nodes = new ConcurrentSkipListMap<>();
 
   private record Node(Server server, HttpServer http) {}
+
+  /// Gives the settings of a node, and may write files for it.
+  @FunctionalInterface
+  public interface Settings {
+    Config of(int id, Path files) throws IOException;
+  }
 
   private static final class Shared {
     static final TestCluster CLUSTER =
@@ -55,9 +61,9 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  private TestCluster(int size, String settings) throws IOException {
+  private TestCluster(int size, Settings settings) throws IOException {
     directory = Files.createTempDirectory("floe-http-test");
-    overrides = "floe.http.listen = \"127.0.0.1:0\"\n" + settings;
+    overrides = settings;
     seeds = FreePorts.addresses(size);
   }
 
@@ -71,6 +77,10 @@ public final class TestCluster implements AutoCloseable {
   ///
   /// @param settings in which `{id}` stands for the id of each node
   public static TestCluster start(int size, String settings) {
+    return start(size, (id, _) -> ConfigFactory.parseString(settings.replace("{id}", Integer.toString(id))));
+  }
+
+  public static TestCluster start(int size, Settings settings) {
     TestCluster cluster;
     try {
       cluster = new TestCluster(size, settings);
@@ -95,11 +105,11 @@ public final class TestCluster implements AutoCloseable {
   /// Starts a node, or a stopped one again.
   public void start(int id) {
     HostPort any = new HostPort("127.0.0.1", 0);
-    Config config =
-        NodeConfig.of(ConfigFactory.parseString(overrides.replace("{id}", Integer.toString(id))));
+    try {
+    Config config = NodeConfig.of(overrides.of(id, Files.createDirectories(files(id))).withFallback(ConfigFactory.parseString("floe.http.listen = \"127.0.0.1:0\"")));
     ServerSettings settings =
         new ServerSettings(
-            directory.resolve("node-" + id),
+            dataDir(id),
             id,
             seeds.get(id - 1),
             seeds,
@@ -107,7 +117,6 @@ public final class TestCluster implements AutoCloseable {
             any,
             true,
             config);
-    try {
       Server server = Server.start(settings.withKafka(any));
       HttpServer http = HttpServer.start(HttpSettings.of(config), new FakeDiagnostics(id));
       http.attach(server.api(), server.node()::isMember);
@@ -115,6 +124,15 @@ public final class TestCluster implements AutoCloseable {
     } catch (NodeStartException | IOException e) {
       throw new IllegalStateException("node " + id + " did not start", e);
     }
+  }
+
+  public Path dataDir(int id) {
+    return directory.resolve("node-" + id);
+  }
+
+  /// The directory that [Settings] got.
+  public Path files(int id) {
+    return directory.resolve("files-" + id);
   }
 
   public void stop(int id) {
