@@ -62,6 +62,8 @@ final class Browser implements AutoCloseable {
       // Chromium does not start as root with its sandbox.
       options.addArguments("--no-sandbox");
     }
+    // A secured node of a test has a CA of its own.
+    options.setAcceptInsecureCerts(true);
     LoggingPreferences logging = new LoggingPreferences();
     logging.enable(LogType.BROWSER, Level.WARNING);
     options.setCapability(ChromeOptions.LOGGING_PREFS, logging);
@@ -149,7 +151,7 @@ final class Browser implements AutoCloseable {
 
   /// Clicks the enabled button or link with this name.
   void click(String name) throws Exception {
-    control(name, "button:not([aria-disabled=true]), a, [type=radio]").click();
+    control(name, "button:not([aria-disabled=true]), a, [type=radio], [type=checkbox]").click();
   }
 
   /// Replaces the text in the field with this label.

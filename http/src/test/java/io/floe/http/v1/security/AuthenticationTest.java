@@ -282,7 +282,7 @@ final class AuthenticationTest {
   private HttpServer attached(HttpServer server) {
     LogService node = cluster.nodes.server(1).api();
     var peers = FakeNode.stub(PeerRpc.class, Map.of("serve", _ -> null));
-    var metrics = FakeNode.stub(Metrics.class, Map.of("register", _ -> null, "startRefreshing", _ -> null));
+    Metrics metrics = new Metrics();
     server.attach(
         FakeNode.stub(
             LogService.class,

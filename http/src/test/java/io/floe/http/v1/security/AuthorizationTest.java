@@ -42,6 +42,8 @@ final class AuthorizationTest {
         Client.Reply denial = send(unprivileged, row, Rights.NAME);
         assertThat(denial.status()).as(row.route()).isEqualTo(403);
         assertThat(send(unprivileged, row, "absent").text()).isEqualTo(denial.text());
+        String real = row.target(Rights.NAME).replace("dryRun", "");
+        assertThat(unprivileged.send(row.method(), real, row.body()).text()).isEqualTo(denial.text());
         assertThat(cluster.nodes.node(1).log().metadata().security()).isEqualTo(before.security());
       }
       if (row.right().equals(Rights.SUPERUSER)) {
