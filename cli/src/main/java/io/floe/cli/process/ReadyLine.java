@@ -54,6 +54,32 @@ public record ReadyLine(
 
   private static final JsonFactory JSON = new JsonFactory();
 
+  /// With an HTTP listener that is off or has no TLS.
+  public ReadyLine(
+      int nodeId,
+      String kafka,
+      String cluster,
+      String data,
+      String dataDir,
+      String io,
+      @Nullable String walrus,
+      @Nullable String nativeClients,
+      @Nullable Advertised advertised,
+      @Nullable String http) {
+    this(
+        nodeId,
+        kafka,
+        cluster,
+        data,
+        dataDir,
+        io,
+        walrus,
+        nativeClients,
+        advertised,
+        http,
+        http == null ? null : "http://" + http);
+  }
+
   /// Without advertised addresses.
   public ReadyLine(
       int nodeId,
@@ -64,7 +90,7 @@ public record ReadyLine(
       String io,
       @Nullable String walrus,
       @Nullable String nativeClients) {
-    this(nodeId, kafka, cluster, data, dataDir, io, walrus, nativeClients, null, null, null);
+    this(nodeId, kafka, cluster, data, dataDir, io, walrus, nativeClients, null, null);
   }
 
   /// Of a node without other listeners.

@@ -1,8 +1,5 @@
 package io.floe.http.testing;
 
-import javax.net.ssl.SSLContext;
-import java.util.HashMap;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -16,6 +13,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
 
 /// An HTTP client for one node. A response that breaks the [Contract] fails the test.
 public final class Client {
@@ -37,7 +37,10 @@ public final class Client {
   }
 
   public Client(HostPort address, SSLContext tls) {
-    this(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build(), "https://" + address, Map.of());
+    this(
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build(),
+        "https://" + address,
+        Map.of());
   }
 
   /// This client with a header in each request.
@@ -83,7 +86,8 @@ public final class Client {
   }
 
   public HttpRequest.Builder request(String target) {
-    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + target)).timeout(Duration.ofMinutes(2));
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(url + target)).timeout(Duration.ofMinutes(2));
     headers.forEach(request::header);
     return request;
   }

@@ -77,7 +77,8 @@ public final class TestCluster implements AutoCloseable {
   ///
   /// @param settings in which `{id}` stands for the id of each node
   public static TestCluster start(int size, String settings) {
-    return start(size, (id, _) -> ConfigFactory.parseString(settings.replace("{id}", Integer.toString(id))));
+    return start(
+        size, (id, _) -> ConfigFactory.parseString(settings.replace("{id}", Integer.toString(id))));
   }
 
   public static TestCluster start(int size, Settings settings) {
@@ -106,17 +107,13 @@ public final class TestCluster implements AutoCloseable {
   public void start(int id) {
     HostPort any = new HostPort("127.0.0.1", 0);
     try {
-    Config config = NodeConfig.of(overrides.of(id, Files.createDirectories(files(id))).withFallback(ConfigFactory.parseString("floe.http.listen = \"127.0.0.1:0\"")));
-    ServerSettings settings =
-        new ServerSettings(
-            dataDir(id),
-            id,
-            seeds.get(id - 1),
-            seeds,
-            false,
-            any,
-            true,
-            config);
+      Config config =
+          NodeConfig.of(
+              overrides
+                  .of(id, Files.createDirectories(files(id)))
+                  .withFallback(ConfigFactory.parseString("floe.http.listen = \"127.0.0.1:0\"")));
+      ServerSettings settings =
+          new ServerSettings(dataDir(id), id, seeds.get(id - 1), seeds, false, any, true, config);
       Server server = Server.start(settings.withKafka(any));
       HttpServer http = HttpServer.start(HttpSettings.of(config), new FakeDiagnostics(id));
       http.attach(server.api(), server.node()::isMember);

@@ -7,12 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
+import io.floe.api.metrics.Metrics;
+import io.floe.api.peer.PeerRpc;
 import io.floe.http.HttpServer;
 import io.floe.http.HttpSettings;
 import io.floe.http.testing.Client;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.FakeDiagnostics;
+import io.floe.http.testing.FakeNode;
 import io.floe.security.setup.CertificateAuthority;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,12 +29,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.SSLSocket;
-import io.floe.actors.log.LogService;
-import io.floe.api.peer.PeerRpc;
-import io.floe.api.metrics.Metrics;
-import io.floe.http.testing.FakeNode;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,8 +49,13 @@ final class AuthenticationTest {
     Client anonymous = cluster.anonymous(1);
     Client.Reply toTool = anonymous.get("/v1/no-such-route");
     assertThat(toTool.header("WWW-Authenticate")).startsWith("Basic ").contains("Bearer ");
-    assertThat(toTool.json(401).get("loginMethods").toString()).isEqualTo("[\"password\",\"token\",\"certificate\"]");
-    assertThat(anonymous.with("Sec-Fetch-Site", "same-origin").get("/v1/session").header("WWW-Authenticate"))
+    assertThat(toTool.json(401).get("loginMethods").toString())
+        .isEqualTo("[\"password\",\"token\",\"certificate\"]");
+    assertThat(
+            anonymous
+                .with("Sec-Fetch-Site", "same-origin")
+                .get("/v1/session")
+                .header("WWW-Authenticate"))
         .doesNotContain("Basic");
     for (String open : List.of("/", "/main.js", "/livez")) {
       assertThat(anonymous.get(open).status()).as(open).isEqualTo(200);
@@ -62,12 +67,20 @@ final class AuthenticationTest {
     Client right = cluster.user("audited");
     JsonNode wrong = cluster.as(1, "audited", SECRET + "x").get("/v1/cluster").json(401);
     assertThat(cluster.as(1, "nobody", SECRET).get("/v1/cluster").json(401)).isEqualTo(wrong);
-    for (String header : List.of(SECRET, "Basic " + SECRET, "Basic", "Basic eA==", "Bearer " + SECRET)) {
-      assertThat(cluster.anonymous(1).with("Authorization", header).get("/v1/cluster").json(401).toString())
+    for (String header :
+        List.of(SECRET, "Basic " + SECRET, "Basic", "Basic eA==", "Bearer " + SECRET)) {
+      assertThat(
+              cluster
+                  .anonymous(1)
+                  .with("Authorization", header)
+                  .get("/v1/cluster")
+                  .json(401)
+                  .toString())
           .doesNotContain(SECRET);
     }
     for (int i = 0; i < 5; i++) {
-      assertThat(right.get("/v1/session").json(200).get("loginMethod").asText()).isEqualTo("password");
+      assertThat(right.get("/v1/session").json(200).get("loginMethod").asText())
+          .isEqualTo("password");
     }
     right.get("/v1/health").json(403);
 
@@ -83,12 +96,24 @@ final class AuthenticationTest {
   @Test
   void acceptsATokenUntilItExpires() throws Exception {
     String token = cluster.token("robot", tomorrow);
-    JsonNode session = cluster.anonymous(1).with("Authorization", "bearer " + token).get("/v1/session").json(200);
+    JsonNode session =
+        cluster.anonymous(1).with("Authorization", "bearer " + token).get("/v1/session").json(200);
     assertThat(session.get("principal").asText()).isEqualTo("User:robot");
-    assertThat(logIn(1, "{\"token\": \"" + token + "\"}").get("/v1/session").json(200).get("loginMethod").asText())
+    assertThat(
+            logIn(1, "{\"token\": \"" + token + "\"}")
+                .get("/v1/session")
+                .json(200)
+                .get("loginMethod")
+                .asText())
         .isEqualTo("token");
     String expired = cluster.token("robot", Instant.now().minusSeconds(3_600));
-    assertThat(cluster.anonymous(1).with("Authorization", "Bearer " + expired).get("/v1/session").json(401).toString())
+    assertThat(
+            cluster
+                .anonymous(1)
+                .with("Authorization", "Bearer " + expired)
+                .get("/v1/session")
+                .json(401)
+                .toString())
         .contains("expired");
   }
 
@@ -101,10 +126,13 @@ final class AuthenticationTest {
 
     // With the right name, so that the client offers its certificate.
     CertificateAuthority foreign = CertificateAuthority.create("Floe client CA", tomorrow);
-    Client stranger = cluster.client(1, cluster.tls(foreign.issue("eve", List.of(), true, tomorrow)));
+    Client stranger =
+        cluster.client(1, cluster.tls(foreign.issue("eve", List.of(), true, tomorrow)));
     assertThatThrownBy(() -> stranger.get("/v1/session")).isInstanceOf(UncheckedIOException.class);
     Eventually.holds(
-        () -> assertThat(cluster.audited(1, "\"http\"", "failed", "127.0.0.1", "trusted CA")).isNotEmpty());
+        () ->
+            assertThat(cluster.audited(1, "\"http\"", "failed", "127.0.0.1", "trusted CA"))
+                .isNotEmpty());
   }
 
   @Test
@@ -127,14 +155,19 @@ final class AuthenticationTest {
     String login = "{\"user\": \"visitor\", \"password\": \"" + SECRET + "\"}";
     assertThat(cluster.anonymous(1).send("POST", "/v1/session", login).header("Set-Cookie"))
         .matches("__Host-floe-1-\\d+=[\\w-]{43}; Path=/; Secure; HttpOnly; SameSite=Strict");
-    Client.Reply refused = cluster.anonymous(1).send("POST", "/v1/session", login.replace(SECRET, "x"));
+    Client.Reply refused =
+        cluster.anonymous(1).send("POST", "/v1/session", login.replace(SECRET, "x"));
     assertThat(refused.status()).isEqualTo(401);
     assertThat(refused.header("Set-Cookie")).isNull();
 
     Client session = logIn(1, login);
     assertThat(session.get("/v1/session").json(200).get("canLogOut").asBoolean()).isTrue();
     session.with("Sec-Fetch-Site", "same-site").send("DELETE", "/v1/session").json(403);
-    cluster.anonymous(1).with("Origin", "https://other.test").send("POST", "/v1/session", login).json(403);
+    cluster
+        .anonymous(1)
+        .with("Origin", "https://other.test")
+        .send("POST", "/v1/session", login)
+        .json(403);
     assertThat(session.send("DELETE", "/v1/session").header("Set-Cookie")).contains("Max-Age=0");
     assertEnded(session);
 
@@ -148,7 +181,8 @@ final class AuthenticationTest {
   }
 
   private static void assertEnded(Client session) {
-    assertThat(session.get("/v1/session").json(401).get("type").asText()).endsWith(":session-ended");
+    assertThat(session.get("/v1/session").json(401).get("type").asText())
+        .endsWith(":session-ended");
   }
 
   private Client logIn(int node, String body) {
@@ -165,8 +199,10 @@ final class AuthenticationTest {
         Socket stalled = connect(cluster.nodes.http(2))) {
       write(stalled, "POST /v1/session", "localhost", "Content-Length: 100\r\n");
       // Both get their answers without sending the body.
-      assertThat(status(cluster.nodes.http(1), "POST /v1/topics", "Content-Length: 1000000\r\n")).isEqualTo("401");
-      assertThat(status(cluster.nodes.http(1), "POST /v1/session", "Content-Length: 20000\r\n")).isEqualTo("413");
+      assertThat(status(cluster.nodes.http(1), "POST /v1/topics", "Content-Length: 1000000\r\n"))
+          .isEqualTo("401");
+      assertThat(status(cluster.nodes.http(1), "POST /v1/session", "Content-Length: 20000\r\n"))
+          .isEqualTo("413");
       // Shorter than floe.http.receive-timeout and idle-timeout.
       silent.setSoTimeout(25_000);
       stalled.setSoTimeout(25_000);
@@ -198,14 +234,22 @@ final class AuthenticationTest {
 
   @Test
   void limitsTheNewConnectionsOfAnAddress() throws IOException {
-    cluster.change("PATCH", "/v1/quotas", "{'ip': '127.0.0.9', 'limits': {'connection_creation_rate': 1}}", 200);
+    cluster.change(
+        "PATCH",
+        "/v1/quotas",
+        "{'ip': '127.0.0.9', 'limits': {'connection_creation_rate': 1}}",
+        200);
     Eventually.holds(
         () -> {
           try (Socket socket =
               cluster
                   .tls(null)
                   .getSocketFactory()
-                  .createSocket("127.0.0.1", cluster.nodes.http(1).address().port(), InetAddress.ofLiteral("127.0.0.9"), 0)) {
+                  .createSocket(
+                      "127.0.0.1",
+                      cluster.nodes.http(1).address().port(),
+                      InetAddress.ofLiteral("127.0.0.9"),
+                      0)) {
             write(socket, "GET /v1/session", "localhost", "");
             assertThat(status(socket)).isEqualTo("429");
           } catch (IOException e) {
@@ -229,9 +273,11 @@ final class AuthenticationTest {
 
   @Test
   void aListenerCanHaveAFixedPrincipalOrAcceptOnlyCertificates() throws Exception {
-    try (HttpServer server = listener("floe.http.security { principal = \"User:proxy\", tls = off }")) {
+    try (HttpServer server =
+        listener("floe.http.security { principal = \"User:proxy\", tls = off }")) {
       Client client = new Client(attached(server).address());
-      assertThat(client.get("/v1/session").json(200).get("principal").asText()).isEqualTo("User:proxy");
+      assertThat(client.get("/v1/session").json(200).get("principal").asText())
+          .isEqualTo("User:proxy");
       client.get("/v1/health").json(403);
     }
     try (HttpServer server = listener("floe.http.security.authentication = certificate")) {
@@ -253,7 +299,8 @@ final class AuthenticationTest {
       Eventually.holds(
           () -> {
             try (SSLSocket socket = (SSLSocket) connect(server)) {
-              assertThat(socket.getSession().getPeerPrincipal().getName()).isEqualTo("CN=127.0.0.1");
+              assertThat(socket.getSession().getPeerPrincipal().getName())
+                  .isEqualTo("CN=127.0.0.1");
             } catch (IOException e) {
               throw new UncheckedIOException(e);
             }
@@ -286,16 +333,30 @@ final class AuthenticationTest {
     server.attach(
         FakeNode.stub(
             LogService.class,
-            Map.of("log", _ -> node.log(), "admin", _ -> node.admin(), "security", _ -> node.security(), "peers", _ -> peers, "metrics", _ -> metrics)),
+            Map.of(
+                "log",
+                _ -> node.log(),
+                "admin",
+                _ -> node.admin(),
+                "security",
+                _ -> node.security(),
+                "peers",
+                _ -> peers,
+                "metrics",
+                _ -> metrics)),
         () -> true);
     return server;
   }
 
   private Socket connect(HttpServer server) throws IOException {
-    return cluster.tls(null).getSocketFactory().createSocket(server.address().host(), server.address().port());
+    return cluster
+        .tls(null)
+        .getSocketFactory()
+        .createSocket(server.address().host(), server.address().port());
   }
 
-  private static void write(Socket socket, String request, String host, String headers) throws IOException {
+  private static void write(Socket socket, String request, String host, String headers)
+      throws IOException {
     String text = request + " HTTP/1.1\r\nHost: " + host + "\r\n" + headers + "\r\n";
     socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
   }

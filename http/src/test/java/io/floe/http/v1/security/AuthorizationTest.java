@@ -35,7 +35,9 @@ final class AuthorizationTest {
       if (row.route().equals("POST /v1/session")) {
         continue;
       }
-      assertThat(send(cluster.anonymous(1), row, Rights.NAME).status()).as(row.route()).isEqualTo(401);
+      assertThat(send(cluster.anonymous(1), row, Rights.NAME).status())
+          .as(row.route())
+          .isEqualTo(401);
       assertThat(send(wrong, row, Rights.NAME).status()).as(row.route()).isEqualTo(401);
       if (!row.right().equals(Rights.NONE)) {
         MetadataState before = cluster.nodes.node(1).log().metadata();
@@ -43,7 +45,8 @@ final class AuthorizationTest {
         assertThat(denial.status()).as(row.route()).isEqualTo(403);
         assertThat(send(unprivileged, row, "absent").text()).isEqualTo(denial.text());
         String real = row.target(Rights.NAME).replace("dryRun", "");
-        assertThat(unprivileged.send(row.method(), real, row.body()).text()).isEqualTo(denial.text());
+        assertThat(unprivileged.send(row.method(), real, row.body()).text())
+            .isEqualTo(denial.text());
         assertThat(cluster.nodes.node(1).log().metadata().security()).isEqualTo(before.security());
       }
       if (row.right().equals(Rights.SUPERUSER)) {
@@ -64,7 +67,11 @@ final class AuthorizationTest {
         () ->
             assertThat(
                     cluster.audited(
-                        2, "set-log-level", "User:ALTER_CONFIGS-CLUSTER", "127.0.0.1", "io.floe=debug"))
+                        2,
+                        "set-log-level",
+                        "User:ALTER_CONFIGS-CLUSTER",
+                        "127.0.0.1",
+                        "io.floe=debug"))
                 .hasSize(1));
   }
 
@@ -86,21 +93,27 @@ final class AuthorizationTest {
   private void commit(String group, String topic) {
     String reset = "{\"to\": \"earliest\", \"topics\": [{\"topic\": \"" + topic + "\"}]}";
     Eventually.holds(
-        () -> cluster.admin().send("POST", "/v1/groups/" + group + "/offsets/reset", reset).json(200));
+        () ->
+            cluster
+                .admin()
+                .send("POST", "/v1/groups/" + group + "/offsets/reset", reset)
+                .json(200));
   }
 
   @Test
   void listsTotalsAndErrorsRevealNoHiddenName() {
     cluster.createTopic("seen");
     cluster.createTopic("hidden-topic");
-    cluster.change("PATCH", "/v1/topics/seen/config", "{'configs': {'retention.ms': '99999999'}}", 200);
+    cluster.change(
+        "PATCH", "/v1/topics/seen/config", "{'configs': {'retention.ms': '99999999'}}", 200);
     cluster.change("POST", "/v1/topics/hidden-topic/records", "{'records': [{'value': 'v'}]}", 200);
     commit("seen", "seen");
     commit("seen", "hidden-topic");
     commit("hidden-group", "seen");
     Client user = cluster.user("partial", "read topic seen", "all group seen");
     // This also fills the caches that callers share.
-    Eventually.holds(() -> assertThat(cluster.admin().get("/v1/groups").text()).contains("hidden-group"));
+    Eventually.holds(
+        () -> assertThat(cluster.admin().get("/v1/groups").text()).contains("hidden-group"));
 
     for (String target :
         List.of(
@@ -117,7 +130,10 @@ final class AuthorizationTest {
       assertThat(user.get("/v1/" + target).text()).as(target).doesNotContain("hidden");
     }
     assertThat(user.send("DELETE", "/v1/groups/seen?dryRun").text()).doesNotContain("hidden");
-    assertThat(user.send("POST", "/v1/groups/seen/offsets/reset", "{\"to\": \"latest\"}").json(403).toString())
+    assertThat(
+            user.send("POST", "/v1/groups/seen/offsets/reset", "{\"to\": \"latest\"}")
+                .json(403)
+                .toString())
         .doesNotContain("hidden");
     assertThat(user.get("/v1/groups?topic=absent").status()).isEqualTo(403);
     assertThat(user.get("/v1/groups?topic=hidden-topic").status()).isEqualTo(403);
@@ -125,7 +141,8 @@ final class AuthorizationTest {
     JsonNode topics = user.get("/v1/topics").json(200);
     assertThat(topics.get("total").asInt()).isEqualTo(1);
     assertThat(topics.at("/items/0/configs")).isEmpty();
-    assertThat(topics.at("/items/0/authorizedOperations").toString()).isEqualTo("[\"read\",\"describe\"]");
+    assertThat(topics.at("/items/0/authorizedOperations").toString())
+        .isEqualTo("[\"read\",\"describe\"]");
     JsonNode groups = user.get("/v1/groups").json(200);
     assertThat(groups.get("total").asInt()).isEqualTo(1);
     assertThat(groups.at("/items/0/lagRecords").asText()).isEqualTo("0");
@@ -133,7 +150,8 @@ final class AuthorizationTest {
     assertThat(summary.get("topics").asInt()).isEqualTo(1);
     assertThat(summary.get("partitions").asInt()).isEqualTo(1);
     assertThat(user.get("/v1/statistics").json(200).at("/nodes/1/inBytes").isNull()).isTrue();
-    assertThat(user.get("/v1/topics/seen/segments").json(200).at("/items/0/sizeBytes").isNull()).isFalse();
+    assertThat(user.get("/v1/topics/seen/segments").json(200).at("/items/0/sizeBytes").isNull())
+        .isFalse();
     JsonNode session = user.get("/v1/session").json(200);
     assertThat(session.get("clusterOperations")).isEmpty();
     assertThat(session.get("canCreateTopics").asBoolean()).isFalse();
@@ -158,8 +176,10 @@ final class AuthorizationTest {
     String tail = "/v1/topics/tailed/records?from=earliest&waitMillis=30000";
     Client revoked = cluster.user("revoked", "read topic tailed");
     Client deleted = cluster.user("deleted", "read topic tailed");
-    var ofRevoked = CompletableFuture.supplyAsync(() -> revoked.get(tail), Thread::startVirtualThread);
-    var ofDeleted = CompletableFuture.supplyAsync(() -> deleted.get(tail), Thread::startVirtualThread);
+    var ofRevoked =
+        CompletableFuture.supplyAsync(() -> revoked.get(tail), Thread::startVirtualThread);
+    var ofDeleted =
+        CompletableFuture.supplyAsync(() -> deleted.get(tail), Thread::startVirtualThread);
     Eventually.holds(
         () -> {
           assertThat(cluster.audited(1, "\"login\"", "User:revoked")).isNotEmpty();
@@ -183,7 +203,8 @@ final class AuthorizationTest {
         "/v1/quotas",
         "{'user': 'limited', 'limits': {'producer_byte_rate': 10, 'controller_mutation_rate': 0.01}}",
         200);
-    cluster.change("PATCH", "/v1/quotas", "{'clientId': 'slow', 'limits': {'consumer_byte_rate': 10}}", 200);
+    cluster.change(
+        "PATCH", "/v1/quotas", "{'clientId': 'slow', 'limits': {'consumer_byte_rate': 10}}", 200);
     String records = "/v1/topics/limited/records";
     String record = "{\"records\": [{\"value\": \"" + "v".repeat(10_000) + "\"}]}";
 
@@ -220,7 +241,8 @@ final class AuthorizationTest {
             "\"" + SECRET + "\"",
             "{\"name\": \"n\", \"password\": 424242}",
             "{\"name\": \"*\", \"password\": \"" + SECRET + "\"}")) {
-      assertThat(admin.send("POST", "/v1/users", body).json(400).toString()).doesNotContain("marker", "424242");
+      assertThat(admin.send("POST", "/v1/users", body).json(400).toString())
+          .doesNotContain("marker", "424242");
     }
 
     cluster.allow("a b/é", "read", "topic", "managed", "*");
@@ -228,17 +250,28 @@ final class AuthorizationTest {
     String acls = "/v1/acls?resourceType=topic&resourceName=managed";
     JsonNode first = admin.get(acls + "&limit=1").json(200);
     String after = URLEncoder.encode(first.get("next").asText(), StandardCharsets.UTF_8);
-    assertThat(admin.get(acls + "&after=" + after).json(200).findValuesAsText("operation")).containsExactly("write");
+    assertThat(admin.get(acls + "&after=" + after).json(200).findValuesAsText("operation"))
+        .containsExactly("write");
     admin.send("DELETE", "/v1/acls").json(400);
     assertThat(admin.send("DELETE", acls + "&dryRun").json(200).get("acls")).hasSize(2);
     assertThat(admin.send("DELETE", acls + "&operation=read").json(200).get("acls")).hasSize(1);
     assertThat(admin.get(acls).json(200).get("total").asInt()).isEqualTo(1);
 
-    cluster.change("PATCH", "/v1/quotas", "{'user': 'q', 'clientId': '', 'limits': {'producer_byte_rate': 1e7, 'consumer_byte_rate': 5}}", 200);
-    cluster.change("PATCH", "/v1/quotas", "{'user': 'q', 'clientId': '', 'limits': {'consumer_byte_rate': null}}", 200);
+    cluster.change(
+        "PATCH",
+        "/v1/quotas",
+        "{'user': 'q', 'clientId': '', 'limits': {'producer_byte_rate': 1e7, 'consumer_byte_rate': 5}}",
+        200);
+    cluster.change(
+        "PATCH",
+        "/v1/quotas",
+        "{'user': 'q', 'clientId': '', 'limits': {'consumer_byte_rate': null}}",
+        200);
     assertThat(admin.get("/v1/quotas").text())
-        .contains("{\"user\":\"q\",\"clientId\":\"\",\"ip\":null,\"limits\":{\"producer_byte_rate\":10000000}}");
-    cluster.change("PATCH", "/v1/quotas", "{'user': 'q', 'limits': {'request_percentage': 5}}", 400);
+        .contains(
+            "{\"user\":\"q\",\"clientId\":\"\",\"ip\":null,\"limits\":{\"producer_byte_rate\":10000000}}");
+    cluster.change(
+        "PATCH", "/v1/quotas", "{'user': 'q', 'limits': {'request_percentage': 5}}", 400);
     cluster.change("DELETE", "/v1/quotas?user=q&clientId=", "", 200);
     cluster.change("DELETE", "/v1/quotas?user=q&clientId=", "", 404);
 

@@ -102,7 +102,8 @@ final class SecuredCluster {
 
   Client as(int node, String user, String password) {
     byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
-    return anonymous(node).with("Authorization", "Basic " + Base64.getEncoder().encodeToString(pair));
+    return anonymous(node)
+        .with("Authorization", "Basic " + Base64.getEncoder().encodeToString(pair));
   }
 
   Client admin() {
