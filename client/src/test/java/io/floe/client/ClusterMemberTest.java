@@ -7,12 +7,16 @@ import com.typesafe.config.ConfigFactory;
 import io.floe.client.internal.connection.RemoteLog;
 import io.floe.client.internal.connection.RemoteSettings;
 import io.floe.client.testkit.FloeTestKit;
+import io.floe.security.setup.ClusterSecrets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// An application that is a member of the nodes' Pekko cluster.
 final class ClusterMemberTest {
@@ -27,19 +31,38 @@ final class ClusterMemberTest {
 
   @Test
   void joinsTheNodesByTheDocumentedSettingsAndFindsTheirListeners() {
-    try (FloeTestKit kit = FloeTestKit.start()) {
+    readsAsAMember(ConfigFactory.empty(), "floe-member.conf", ConfigFactory.empty());
+  }
+
+  /// No ACL allows anything.
+  @Test
+  @Tag("full")
+  void joinsASecuredClusterWithANodeCertificate(@TempDir Path directory) {
+    ClusterSecrets secrets = ClusterSecrets.create();
+    List<String> hosts = List.of("localhost", "127.0.0.1");
+    readsAsAMember(
+        secrets.writeNode(directory.resolve("node"), hosts),
+        "floe-member-tls.conf",
+        secrets
+            .writeNode(directory.resolve("member"), hosts)
+            .withOnlyPath("floe.security.cluster"));
+  }
+
+  private static void readsAsAMember(Config node, String include, Config member) {
+    try (FloeTestKit kit = FloeTestKit.start(node)) {
       kit.createTopic("orders", 1);
       kit.write("orders", "a", "b", "c");
       Config config =
           ConfigFactory.parseString(
               """
-              include classpath("floe-member.conf")
+              include classpath("%s")
               pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
               pekko.cluster.seed-nodes = ["pekko://floe@%s"]
               """
-                  .formatted(kit.floe().node().clusterAddress()));
+                  .formatted(include, kit.floe().node().clusterAddress()));
       ActorSystem<Void> application =
-          ActorSystem.create(Behaviors.empty(), "floe", ConfigFactory.load(config));
+          ActorSystem.create(
+              Behaviors.empty(), "floe", ConfigFactory.load(member.withFallback(config)));
       try (ClientLog log = ClientSettings.member(application)) {
         ConsumerSettings<String, String> settings =
             ConsumerSettings.create(application, log, Deserializer.string(), Deserializer.string());

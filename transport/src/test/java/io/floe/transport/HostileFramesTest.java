@@ -2,7 +2,9 @@ package io.floe.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.aeron.ExclusivePublication;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +16,8 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -262,6 +266,128 @@ class HostileFramesTest {
       assertThat(b.events).hasSize(1);
       assertThat(a.events).hasSize(1);
     }
+  }
+
+  /// The first frame of each kind gets a wrong tag on its way.
+  @Test
+  @Tag("full")
+  void aesGcmAuthenticatesEveryKindOfFrame() throws Exception {
+    ConcurrentLinkedQueue<byte[]> tape = new ConcurrentLinkedQueue<>();
+    byte[] marker = "marker".repeat(60_000).getBytes(StandardCharsets.US_ASCII);
+    for (int kind = FrameHeader.HANDSHAKE; kind <= FrameHeader.LEAVE; kind++) {
+      try (Station a = station(1, Authentication.Mode.AES_GCM);
+          Station b = station(2, Authentication.Mode.AES_GCM);
+          UdpProxy toB = new UdpProxy(b.transport.address(), 1)) {
+        toB.tape = tape;
+        toB.change = changeFirstPayloadOrTag(kind);
+        a.transport.peer(b.node, toB.address());
+        b.knows(a);
+        if (kind >= FrameHeader.MESSAGE && kind != FrameHeader.ALIVE) {
+          a.awaitSession(b);
+          b.awaitSession(a);
+          switch (kind) {
+            case FrameHeader.LEAVE -> a.transport.close();
+            case FrameHeader.MESSAGE -> a.send(b, StreamKind.DATA, Arrays.copyOf(marker, 60));
+            default -> a.send(b, StreamKind.DATA, marker);
+          }
+        }
+        Station.await("the refusal of " + kind, () -> b.transport.statistics().framesRefused() > 0);
+        assertThat(b.messages).isEmpty();
+        assertThat(b.events).noneMatch(event -> event.contains("took leave"));
+      }
+    }
+    assertThat(tape)
+        .noneMatch(packet -> new String(packet, StandardCharsets.ISO_8859_1).contains("marker"));
+  }
+
+  private static UnaryOperator<byte[]> changeFirstPayloadOrTag(int kind) {
+    AtomicBoolean isDone = new AtomicBoolean();
+    return packet -> {
+      ByteBuffer in = ByteBuffer.wrap(packet).order(ByteOrder.LITTLE_ENDIAN);
+      for (int at = 0;
+          at + AERON_HEADER + FrameHeader.BYTES < packet.length && in.getInt(at) > 0;
+          at += (in.getInt(at) + 31) & ~31) {
+        boolean beginsFrame = in.getShort(at + 6) == AERON_DATA && (packet[at + 5] & 0x80) != 0;
+        if (beginsFrame && packet[at + AERON_HEADER + 2] == kind && !isDone.getAndSet(true)) {
+          packet[at + in.getInt(at) - 1] ^= 1;
+        }
+      }
+      return packet;
+    };
+  }
+
+  /// Mutations of recorded frames of every lane, sent beside a session. Without a key, mutated
+  /// handshakes reach their decoder; they may end the session there, but not the transport.
+  @ParameterizedTest
+  @EnumSource(names = {"NONE", "AES_GCM"})
+  @Tag("full")
+  void survivesMutatedFramesWithinAMemoryCap(Authentication.Mode mode) throws Exception {
+    ConcurrentLinkedQueue<byte[]> tape = new ConcurrentLinkedQueue<>();
+    try (Station a = station(1, mode);
+        Station b = station(2, mode);
+        // No mutation hits this id.
+        Station later = station(54_321, mode);
+        UdpProxy toB = new UdpProxy(b.transport.address(), 1);
+        Attacker attacker = new Attacker(directory.resolve("attacker"))) {
+      toB.tape = tape;
+      a.transport.peer(b.node, toB.address());
+      b.knows(a);
+      b.awaitSession(a);
+      AtomicReference<Thread> receiver = new AtomicReference<>();
+      b.first = (_, _, _) -> receiver.set(Thread.currentThread());
+      for (StreamKind stream : StreamKind.values()) {
+        a.send(b, stream, new byte[100]);
+      }
+      b.awaitMessages(3);
+      List<byte[]> recorded = new ArrayList<>();
+      List<ExclusivePublication> lanes = new ArrayList<>();
+      for (int lane = 0; lane < Lane.COUNT; lane++) {
+        lanes.add(attacker.to(b.transport.address(), lane));
+        for (int kind = FrameHeader.HANDSHAKE; kind <= FrameHeader.LEAVE; kind++) {
+          frames(tape, lane, kind).stream().limit(2).forEach(recorded::add);
+        }
+      }
+      toB.tape = null;
+      var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+      long allocated = threads.getThreadAllocatedBytes(receiver.get().threadId());
+
+      int seeds = 20_000;
+      for (int seed = 0; seed < seeds; seed++) {
+        Random random = new Random(seed);
+        byte[] frame = recorded.get(random.nextInt(recorded.size()));
+        Attacker.send(lanes.get(frame[3] >>> 4), mutate(frame, random));
+      }
+      Station.await("the refusals", () -> b.transport.statistics().framesRefused() > seeds / 4);
+
+      Station.connect(later, b);
+      later.send(b, StreamKind.DATA, new byte[] {1});
+      assertThat(b.awaitMessages(4)).hasSize(4);
+      assertThat(b.failures).isEmpty();
+      assertThat(b.transport.statistics().driverRestarts()).isZero();
+      assertThat(threads.getThreadAllocatedBytes(receiver.get().threadId()) - allocated)
+          .isLessThan(128L << 20);
+      if (mode == Authentication.Mode.AES_GCM) {
+        assertThat(b.events).noneMatch(event -> event.startsWith("lost"));
+      }
+    }
+  }
+
+  private static byte[] mutate(byte[] frame, Random random) {
+    byte[] changed =
+        Arrays.copyOf(
+            frame, random.nextInt(5) == 0 ? 1 + random.nextInt(2 * frame.length) : frame.length);
+    int[] extremes = {-1, 0, Integer.MIN_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE - 40, 1 << 30};
+    for (int i = 1 + random.nextInt(3); i > 0; i--) {
+      int at = random.nextInt(changed.length);
+      if (random.nextBoolean() && (at | 3) < changed.length) {
+        ByteBuffer.wrap(changed)
+            .order(ByteOrder.LITTLE_ENDIAN)
+            .putInt(at & ~3, extremes[random.nextInt(extremes.length)]);
+      } else {
+        changed[at] = (byte) random.nextInt(256);
+      }
+    }
+    return changed;
   }
 
   private static byte[] header(
