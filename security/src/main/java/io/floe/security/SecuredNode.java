@@ -1,5 +1,8 @@
 package io.floe.security;
 
+import io.floe.security.health.SecurityHealth;
+import io.floe.security.tls.ReloadingTls;
+import java.time.InstantSource;
 import com.typesafe.config.Config;
 import io.floe.actors.log.LogService;
 import io.floe.api.admin.Admin;
@@ -38,6 +41,7 @@ public final class SecuredNode implements LogService, AutoCloseable {
   /// Null if there is nothing to check and nothing to audit.
   private final @Nullable Guard guard;
 
+  private final SecurityHealth health;
   private final Log log;
   private final Admin admin;
 
@@ -45,7 +49,7 @@ public final class SecuredNode implements LogService, AutoCloseable {
       LogService node, Config config, Path dataDir, UnaryOperator<String> subjects) {
     this.node = node;
     SecuritySettings settings = SecuritySettings.of(config);
-    AuditSettings auditSettings = AuditSettings.of(config, settings);
+    AuditSettings auditSettings = settings.audit();
     firstUser = FirstUser.start(node, settings.firstUser());
     authenticator = NodeAuthenticator.start(settings, firstUser::logins, subjects);
     Log nodeLog = node.log();
@@ -67,6 +71,8 @@ public final class SecuredNode implements LogService, AutoCloseable {
             : null;
     log = access.isOn() ? new GuardedLog(nodeLog, access) : nodeLog;
     admin = guard == null ? node.admin() : new GuardedAdmin(node.admin(), guard);
+    health = new SecurityHealth(settings.expiryWarning(), () -> node.metrics().sources(ReloadingTls.class), InstantSource.system());
+    health.serve(node.peers());
     node.metrics().register(audit);
     node.metrics().register(quotas);
     if (auditLog != null) {
@@ -82,6 +88,11 @@ public final class SecuredNode implements LogService, AutoCloseable {
       LogService node, Config config, Path dataDir, UnaryOperator<String> subjects) {
     return new SecuredNode(node, config, dataDir, subjects);
   }
+
+  /// Learns of the node's ports from whoever has opened them.
+  public SecurityHealth health() {
+ return health;
+ }
 
   @Override
   public Log log() {

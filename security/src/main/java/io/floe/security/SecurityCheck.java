@@ -68,6 +68,10 @@ public final class SecurityCheck {
         }
       }
     }
+    Path audit = settings.audit().directory();
+    if (settings.audit().isEnabled() && audit != null && !isWritable(audit.toAbsolutePath())) {
+      mistakes.add("floe.security.audit.directory: the node cannot create files in " + audit);
+    }
     SecuritySettings.OAuth oauth = settings.oauth();
     if (oauth != null) {
       if (oauth.jwks().getScheme().equals("file")) {
@@ -102,6 +106,15 @@ public final class SecurityCheck {
               }
             }));
     return this;
+  }
+
+  /// Of a directory that need not exist yet.
+  private static boolean isWritable(Path directory) {
+    Path parent = directory.getParent();
+    if (parent != null && !Files.exists(directory)) {
+      return isWritable(parent);
+    }
+    return Files.isDirectory(directory) && Files.isWritable(directory);
   }
 
   private static boolean isSameKeyPair(TlsFiles one, TlsFiles other) {

@@ -1,5 +1,6 @@
 package io.floe.server;
 
+import io.floe.security.settings.ListenerSecurity;
 import com.typesafe.config.Config;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.FloeNode;
@@ -65,6 +66,7 @@ public final class Server implements AutoCloseable {
               settings.config(),
               settings.dataDir(),
               ServerSecurity.subjects(settings.config()));
+      ServerSecurity.reportPorts(api.health(), settings, listeners);
       serve(listeners, api);
       isStarted = true;
       return new Server(node, api, listeners, settings);
@@ -110,6 +112,13 @@ public final class Server implements AutoCloseable {
   /// The API for listeners, which checks their callers.
   public LogService api() {
     return api;
+  }
+
+  /// Tells `floe doctor` about a listener that the caller runs for this node.
+  ///
+  /// @param label as in the metrics
+  public void reportListener(String label, HostPort bound, ListenerSecurity security) {
+    api.health().addListener(label, bound, security);
   }
 
   public Listeners listeners() {

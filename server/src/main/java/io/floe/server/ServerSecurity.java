@@ -1,5 +1,10 @@
 package io.floe.server;
 
+import io.floe.api.spi.Gateway;
+import io.floe.model.metadata.KafkaEndpoint;
+import io.floe.security.health.SecurityHealth;
+import io.floe.security.settings.ListenerSecurity;
+import io.floe.security.settings.SecuritySettings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
@@ -50,6 +55,28 @@ final class ServerSecurity {
     List<String> mistakes = new ArrayList<>(check.mistakes());
     mistakes.addAll(InvalidSettingsException.collect(() -> subjects(config)));
     return mistakes;
+  }
+
+  /// Tells `floe doctor` where the node listens.
+  static void reportPorts(SecurityHealth health, ServerSettings settings, Listeners listeners) {
+ Config config = settings.config();
+    SecuritySettings security = SecuritySettings.of(config);
+    for (Gateway.KafkaListener kafka : listeners.kafkaListeners()) {
+      String name = kafka.advertised().listener();
+      health.addListener(
+          name.equals(KafkaEndpoint.DEFAULT_LISTENER) ? "kafka" : "kafka:" + name,
+          kafka.bound(),
+          ListenerSecurity.of(config, kafka.section(), Protocol.KAFKA, security));
+    }
+    HostPort nativeClients = listeners.nativeClients();
+    if (nativeClients != null) {
+      health.addListener("native", nativeClients, ListenerSecurity.of(config, NativeServerSettings.CONFIG_PATH, Protocol.NATIVE, security));
+    }
+    HostPort walrus = listeners.walrus();
+    if (walrus != null) {
+      health.addListener("walrus", walrus, ListenerSecurity.of(config, "floe.walrus", Protocol.WALRUS, security));
+    }
+    health.addNodePorts(settings.cluster(), security.cluster() != null, settings.data(), config.getString("floe.replication.authentication"));
   }
 
   /// Maps the subject of a client certificate to a user name.

@@ -44,6 +44,9 @@ public record ClusterHealth(List<Finding> findings, List<NodeId> safeToStop) {
     /// The kind that reports a replication factor above the number of nodes.
     public static final String FACTOR_LOWERED = "FACTOR_LOWERED";
 
+    /// The kind that reports ports without security beyond loopback.
+    public static final String UNPROTECTED = "UNPROTECTED";
+
     public Finding {
       nodes = List.copyOf(nodes);
       partitions = List.copyOf(partitions);

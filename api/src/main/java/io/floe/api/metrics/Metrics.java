@@ -45,6 +45,11 @@ public final class Metrics implements MetricSource {
     sources.add(source);
   }
 
+  /// The registered sources of one type.
+  public <T extends MetricSource> List<T> sources(Class<T> type) {
+    return sources.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
   /// Runs `task` periodically between [#startRefreshing] and [#stop]. It may block: each task has
   /// its own thread, which [#stop] interrupts.
   public synchronized void refreshInBackground(String name, Runnable task) {

@@ -28,7 +28,9 @@ public record SecuritySettings(
     @Nullable OAuth oauth,
     @Nullable FirstUser firstUser,
     Mode mode,
-    Set<String> superUsers) {
+    Set<String> superUsers,
+    AuditSettings audit,
+    Duration expiryWarning) {
   static final String SECTION = "floe.security";
 
   private static final Duration INTERVAL_MIN = Duration.ofMillis(10);
@@ -96,7 +98,11 @@ public record SecuritySettings(
     Path password = reader.path("first-user.password-file");
     List<String> superUsers = reader.texts("authorization.super-users");
     superUsers.forEach(each -> reader.checkPrincipal("authorization.super-users", each));
-    String mode = reader.choice("authorization.mode", List.of("auto", "off", "log", "enforce"));
+    String named = reader.choice("authorization.mode", List.of("auto", "off", "log", "enforce"));
+    Mode mode =
+        named.equals("auto")
+            ? (isEnabled ? Mode.ENFORCE : Mode.OFF)
+            : Mode.valueOf(named.toUpperCase(Locale.ROOT));
     return new SecuritySettings(
         isEnabled,
         readTls(reader),
@@ -105,10 +111,10 @@ public record SecuritySettings(
         readAuthentication(reader),
         readOAuth(reader),
         password == null ? null : new FirstUser(reader.text("first-user.name"), password),
-        mode.equals("auto")
-            ? (isEnabled ? Mode.ENFORCE : Mode.OFF)
-            : Mode.valueOf(mode.toUpperCase(Locale.ROOT)),
-        Set.copyOf(superUsers));
+        mode,
+        Set.copyOf(superUsers),
+        AuditSettings.read(reader, isEnabled || mode != Mode.OFF),
+        reader.duration("expiry-warning", Duration.ZERO));
   }
 
   private static @Nullable TlsFiles readTls(SectionReader reader) {
