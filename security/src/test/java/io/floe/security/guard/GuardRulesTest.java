@@ -130,6 +130,11 @@ class GuardRulesTest {
       this.call = call;
     }
 
+    @Override
+ public String toString() {
+ return method;
+ }
+
     Rule needs(AclOperation operation, Resource resource) {
       needed.add(right(operation, resource));
       return this;
@@ -309,7 +314,7 @@ class GuardRulesTest {
     assertThat(all.stream().filter(name -> Collections.frequency(all, name) > 1))
         .containsExactly("PartitionLog.append", "PartitionLog.append");
     assertThat(methods(LogService.class).stream().map(name -> name.replace("LogService.", "")))
-        .containsExactlyInAnyOrder("log", "admin", "groups", "provideGroups", "peers", "metrics", "security");
+        .containsExactlyInAnyOrder("log", "admin", "groups", "provideGroups", "peers", "metrics", "security", "clusterTls");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.floe.security.guard;
 
+import io.floe.api.admin.VerificationReport;
 import io.floe.security.AuditFiles;
 import org.pcollections.TreePVector;
 import java.lang.reflect.Array;
@@ -97,6 +98,7 @@ final class RecordingNode implements LogService, AutoCloseable {
     results.put("Log.replica", new PartitionReplica(partition, 7));
     results.put("Admin.security", recording(SecurityAdmin.class));
     results.put("Admin.deleteRecords", Map.of(PARTITION, new TrimResult.Trimmed(5)));
+    results.put("Admin.verifyReplicas", new VerificationReport("run", true, 0, 0, 0, 0, List.of(), 0));
     results.put("Admin.backupMetadata", Optional.empty());
     results.put("SecurityAdmin.deleteAcls", new SecurityAdmin.AclDeletion(AdminResult.DONE, List.of()));
     results.put("Groups.admin", recording(GroupAdmin.class));
