@@ -161,3 +161,22 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind on topic {{ $labels.topic }}, and falling further behind."
           runbook: docs/operating/alerts.md#floeconsumerlaggrowing
+
+      - alert: FloeCertificateExpiring
+        expr: |
+          min without (name) (floe_certificate_expiry_timestamp_seconds) - time() < 14 * 24 * 3600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A certificate of the node at {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+          runbook: docs/operating/alerts.md#floecertificateexpiring
+
+      - alert: FloeAuditEventsDropped
+        expr: |
+          increase(floe_audit_dropped_total[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Events are missing from the audit log of the node at {{ $labels.instance }}."
+          runbook: docs/operating/alerts.md#floeauditeventsdropped

@@ -330,3 +330,40 @@ tests:
         eval_time: 26m
         exp_samples:
           - {labels: '{alertname="FloeConsumerLagGrowing", cluster="a", group="g", topic="t"}', value: 1}
+
+  # The test's clock starts at 0, and 14 days are 1209600 s.
+  - name: certificates that near their expiry, and are replaced on one node
+    interval: 1m
+    input_series:
+      - series: 'floe_certificate_expiry_timestamp_seconds{job="floe", cluster="a", instance="n1", name="kafka"}'
+        values: 1210200x30
+      - series: 'floe_certificate_expiry_timestamp_seconds{job="floe", cluster="a", instance="n1", name="http"}'
+        values: 1210200x30
+      - series: 'floe_certificate_expiry_timestamp_seconds{job="floe", cluster="a", instance="n1", name="cluster"}'
+        values: 9000000x30
+      - series: 'floe_certificate_expiry_timestamp_seconds{job="floe", cluster="a", instance="n2", name="kafka"}'
+        values: 1210200x17 9000000x12
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="FloeCertificateExpiring", cluster="a", instance="n1"}', value: 1}
+
+  - name: an audit log that drops events for a moment
+    interval: 1m
+    input_series:
+      - series: 'floe_audit_dropped_total{job="floe", cluster="a", instance="n1"}'
+        values: 0x10 25x29
+      - series: 'floe_audit_dropped_total{job="floe", cluster="a", instance="n2"}'
+        values: 0x40
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="FloeAuditEventsDropped", cluster="a", instance="n1"}', value: 1}
+      - expr: *firing
+        eval_time: 30m
+        exp_samples: []

@@ -41,6 +41,7 @@ public final class SecuredNode implements LogService, AutoCloseable {
   /// Null if there is nothing to check and nothing to audit.
   private final @Nullable Guard guard;
 
+  private final NodeAudit audit;
   private final SecurityHealth health;
   private final Log log;
   private final Admin admin;
@@ -55,7 +56,7 @@ public final class SecuredNode implements LogService, AutoCloseable {
     Log nodeLog = node.log();
     auditLog =
         auditSettings.isEnabled() ? AuditLog.start(nodeLog.nodeId(), auditSettings, dataDir) : null;
-    NodeAudit audit = new NodeAudit(auditLog == null ? _ -> {} : auditLog::record);
+    audit = new NodeAudit(auditLog == null ? _ -> {} : auditLog::record);
     Access access =
         new NodeAccess(
             settings.mode(),
@@ -75,9 +76,7 @@ public final class SecuredNode implements LogService, AutoCloseable {
     health.serve(node.peers());
     node.metrics().register(audit);
     node.metrics().register(quotas);
-    if (auditLog != null) {
-      node.metrics().register(auditLog);
-    }
+    node.metrics().register(auditLog == null ? sink -> sink.value(Metric.AUDIT_DROPPED_TOTAL, 0) : auditLog);
   }
 
   /// Errors: `IllegalArgumentException` for invalid settings or files.
@@ -89,10 +88,18 @@ public final class SecuredNode implements LogService, AutoCloseable {
     return new SecuredNode(node, config, dataDir, subjects);
   }
 
-  /// Learns of the node's ports from whoever has opened them.
-  public SecurityHealth health() {
- return health;
- }
+  /// Tells the metrics and `floe doctor` about a client listener. May look up its host.
+  ///
+  /// @param label as in the metrics
+  public void addListener(String label, HostPort bound, ListenerSecurity settings) {
+    audit.addListener(label);
+    health.addListener(label, bound, settings);
+  }
+
+  /// See [SecurityHealth#addNodePorts].
+  public void addNodePorts(HostPort cluster, boolean hasTls, HostPort data, String replicationMode) {
+    health.addNodePorts(cluster, hasTls, data, replicationMode);
+  }
 
   @Override
   public Log log() {

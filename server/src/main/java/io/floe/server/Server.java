@@ -66,7 +66,7 @@ public final class Server implements AutoCloseable {
               settings.config(),
               settings.dataDir(),
               ServerSecurity.subjects(settings.config()));
-      ServerSecurity.reportPorts(api.health(), settings, listeners);
+      ServerSecurity.reportPorts(api, settings, listeners);
       serve(listeners, api);
       isStarted = true;
       return new Server(node, api, listeners, settings);
@@ -114,11 +114,11 @@ public final class Server implements AutoCloseable {
     return api;
   }
 
-  /// Tells `floe doctor` about a listener that the caller runs for this node.
+  /// Tells the metrics and `floe doctor` about a listener that the caller runs for this node.
   ///
   /// @param label as in the metrics
   public void reportListener(String label, HostPort bound, ListenerSecurity security) {
-    api.health().addListener(label, bound, security);
+    api.addListener(label, bound, security);
   }
 
   public Listeners listeners() {

@@ -57,26 +57,26 @@ final class ServerSecurity {
     return mistakes;
   }
 
-  /// Tells `floe doctor` where the node listens.
-  static void reportPorts(SecurityHealth health, ServerSettings settings, Listeners listeners) {
+  /// Tells the metrics and `floe doctor` where the node listens.
+  static void reportPorts(SecuredNode api, ServerSettings settings, Listeners listeners) {
  Config config = settings.config();
     SecuritySettings security = SecuritySettings.of(config);
     for (Gateway.KafkaListener kafka : listeners.kafkaListeners()) {
       String name = kafka.advertised().listener();
-      health.addListener(
+      api.addListener(
           name.equals(KafkaEndpoint.DEFAULT_LISTENER) ? "kafka" : "kafka:" + name,
           kafka.bound(),
           ListenerSecurity.of(config, kafka.section(), Protocol.KAFKA, security));
     }
     HostPort nativeClients = listeners.nativeClients();
     if (nativeClients != null) {
-      health.addListener("native", nativeClients, ListenerSecurity.of(config, NativeServerSettings.CONFIG_PATH, Protocol.NATIVE, security));
+      api.addListener("native", nativeClients, ListenerSecurity.of(config, NativeServerSettings.CONFIG_PATH, Protocol.NATIVE, security));
     }
     HostPort walrus = listeners.walrus();
     if (walrus != null) {
-      health.addListener("walrus", walrus, ListenerSecurity.of(config, "floe.walrus", Protocol.WALRUS, security));
+      api.addListener("walrus", walrus, ListenerSecurity.of(config, "floe.walrus", Protocol.WALRUS, security));
     }
-    health.addNodePorts(settings.cluster(), security.cluster() != null, settings.data(), config.getString("floe.replication.authentication"));
+    api.addNodePorts(settings.cluster(), security.cluster() != null, settings.data(), config.getString("floe.replication.authentication"));
   }
 
   /// Maps the subject of a client certificate to a user name.

@@ -32,16 +32,20 @@ public final class NodeAudit implements Audit, MetricSource {
     this.log = log;
   }
 
+  /// Reports a listener's counters from now on. Prometheus sees the first event as an increase only
+  /// if it has seen the zero.
+  public void addListener(String label) {
+    var _ = counts(label);
+  }
+
   @Override
   public void login(Caller caller, String mechanism) {
-    // Prometheus sees the first failure as an increase only if it has seen the zero.
-    var _ = counts(caller);
     log.accept(new AuditEvent(Kind.LOGIN, caller, mechanism, null, null, Outcome.SUCCEEDED, ""));
   }
 
   @Override
   public void loginFailed(Caller caller, String mechanism, String reason) {
-    counts(caller).failures().increment();
+    counts(caller.listener()).failures().increment();
     AuditEvent event =
         new AuditEvent(Kind.LOGIN, caller, mechanism, null, null, Outcome.FAILED, reason);
     log.accept(event);
@@ -54,7 +58,7 @@ public final class NodeAudit implements Audit, MetricSource {
   public void denial(
       Caller caller, String operation, ResourceType type, @Nullable String name, Outcome outcome) {
     if (outcome != Outcome.WOULD_HIDE) {
-      counts(caller).denials().increment();
+      counts(caller.listener()).denials().increment();
     }
     log.accept(new AuditEvent(Kind.DENIAL, caller, operation, type, name, outcome, ""));
   }
@@ -83,8 +87,7 @@ public final class NodeAudit implements Audit, MetricSource {
         });
   }
 
-  private Counts counts(Caller caller) {
-    return listeners.computeIfAbsent(
-        caller.listener(), _ -> new Counts(new LongAdder(), new LongAdder()));
+  private Counts counts(String listener) {
+    return listeners.computeIfAbsent(listener, _ -> new Counts(new LongAdder(), new LongAdder()));
   }
 }

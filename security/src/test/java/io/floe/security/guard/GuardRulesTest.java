@@ -369,7 +369,7 @@ class GuardRulesTest {
   @Test
   void modeLogDeniesNothingAndCountsEveryRule() {
     try (RecordingNode node = new RecordingNode(dataDir, "authorization.mode = log")) {
-      node.secured.security().audit().login(ALICE, "PLAIN");
+      node.secured.addListener("kafka", new HostPort("127.0.0.1", 1), new ListenerSecurity(null, ListenerSecurity.Method.NONE, "", null));
       for (Rule rule : RULES) {
         double before = denials(node);
         assertThat(isAllowed(node, rule, ALICE, List.of())).as(rule.method).isTrue();

@@ -134,9 +134,10 @@ class AuthorizerConformanceTest {
         random.nextInt(3) == 0 ? Permission.DENY : Permission.ALLOW);
   }
 
-  /// Of few characters, so that names are often prefixes of each other. One sorts before `*`.
+  /// Of few characters, so that names are often prefixes of each other. None sorts before `*`:
+  /// with such names, Kafka's search may never end.
   private static String name(Random random, int lengthMin, int lengthMax) {
-    return Stream.generate(() -> pick(random, List.of("a", "a", "a", "b", "b", "*", "!")))
+    return Stream.generate(() -> pick(random, List.of("a", "a", "a", "b", "b", "*", "-")))
         .limit(random.nextInt(lengthMin, lengthMax + 1))
         .collect(Collectors.joining());
   }
