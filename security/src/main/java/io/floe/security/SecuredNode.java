@@ -1,5 +1,8 @@
 package io.floe.security;
 
+import io.floe.actors.node.HostPort;
+import io.floe.api.metrics.Metric;
+import io.floe.security.settings.ListenerSecurity;
 import io.floe.security.health.SecurityHealth;
 import io.floe.security.tls.ReloadingTls;
 import java.time.InstantSource;

@@ -1,5 +1,6 @@
 package io.floe.server;
 
+import io.floe.security.SecuredNode;
 import io.floe.api.spi.Gateway;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.security.health.SecurityHealth;

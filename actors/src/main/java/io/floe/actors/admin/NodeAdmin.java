@@ -29,6 +29,7 @@ import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.recovery.MetadataCopy;
+import io.floe.api.peer.PeerRpc;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -64,8 +65,15 @@ public final class NodeAdmin implements Admin {
   private final Upgrades upgrades;
   private final QuorumChanges quorumChanges;
   private final Moves moves;
+  private final @Nullable PeerRpc peers;
 
+  /// For a node without peers to ask.
   public NodeAdmin(NodeView node, MetadataQuorum quorum, ReplicationOperations replication) {
+    this(node, quorum, replication, null);
+  }
+
+  private NodeAdmin(NodeView node, MetadataQuorum quorum, ReplicationOperations replication, @Nullable PeerRpc peers) {
+    this.peers = peers;
     this.node = node;
     this.quorum = quorum;
     this.replication = replication;
@@ -86,7 +94,8 @@ public final class NodeAdmin implements Admin {
       Scheduler scheduler,
       Supplier<@Nullable LivenessView> placement,
       Supplier<ClusterStatus> status,
-      ReplicationOperations replication) {
+      ReplicationOperations replication,
+      PeerRpc peers) {
     this(
         new NodeView(
             metadata,
@@ -97,7 +106,7 @@ public final class NodeAdmin implements Admin {
             new StoreReports(store)::usage,
             new StoreReports(store)::replica),
         new ActorQuorum(metadataLog, scheduler),
-        replication);
+        replication, peers);
   }
 
   /// Proposes any command, without the checks of the typed operations. Tests use it to reach states
@@ -170,11 +179,14 @@ public final class NodeAdmin implements Admin {
 
   @Override
   public CompletionStage<ClusterHealth> health(Caller caller) {
+    CompletionStage<List<ClusterHealth.Finding>> security =
+        peers == null ? completedStage(List.of()) : SecurityFindings.ask(peers, node.liveness().live());
     return quorum
         .describe()
         .handleAsync(
             (view, _) -> Reports.health(node.liveness(), view, node.status().get()), BACKGROUND)
-        .thenCompose(upgrades::withNote);
+        .thenCompose(upgrades::withNote)
+.thenCombine(security, SecurityFindings::addTo);
   }
 
   @Override

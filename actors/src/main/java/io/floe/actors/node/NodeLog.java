@@ -101,7 +101,7 @@ final class NodeLog implements LogService, Log {
             scheduler,
             livenessView,
             status,
-            replication);
+            replication, peers);
   }
 
   void publish(MetadataState applied) {

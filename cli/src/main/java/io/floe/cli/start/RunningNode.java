@@ -13,6 +13,7 @@ import io.floe.cli.output.ExitCodes;
 import io.floe.cli.process.ReadyLine;
 import io.floe.security.authentication.FirstUser;
 import io.floe.security.settings.SecuritySettings;
+import io.floe.http.HttpSettings;
 import io.floe.server.Server;
 import io.floe.server.ServerSettings;
 import java.io.IOException;
@@ -50,8 +51,10 @@ public final class RunningNode implements AutoCloseable {
   /// Starts a server and returns when it accepts clients.
   public static RunningNode start(ServerSettings settings) {
     requireFree(settings.cluster(), settings.data());
+    HttpSettings http;
     Server server;
     try {
+      http = HttpSettings.of(settings.config());
       server = Server.start(settings);
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage(String.valueOf(e.getMessage()));
@@ -59,6 +62,10 @@ public final class RunningNode implements AutoCloseable {
       throw new CommandFailure(String.valueOf(e.getMessage()), e);
     } catch (ListenException e) {
       throw cannotListen(e);
+    }
+    if (!http.addresses().isEmpty()) {
+      // The alternatives differ only in their ports.
+      server.reportListener("http", http.addresses().getFirst(), http.security());
     }
     try {
       return new RunningNode(server, readyLine(server));

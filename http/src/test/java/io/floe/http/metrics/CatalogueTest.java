@@ -49,7 +49,8 @@ class CatalogueTest {
     Eventually.holds(
         () -> {
           Scrape scrape = Scrape.of(cluster);
-          assertThat(Metric.values()).filteredOn(metric -> !scrape.has(metric)).isEmpty();
+          // This cluster has no TLS.
+ assertThat(Metric.values()).filteredOn(metric -> !scrape.has(metric)).containsExactly(Metric.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS);
         });
     Scrape node = Scrape.of(cluster.client(1));
     assertThat(node.sum(Metric.FEATURE_LEVEL)).isEqualTo(FeatureLevel.HIGHEST.number());

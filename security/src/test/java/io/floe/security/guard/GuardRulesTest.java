@@ -1,5 +1,7 @@
 package io.floe.security.guard;
 
+import io.floe.actors.node.HostPort;
+import io.floe.security.settings.ListenerSecurity;
 import static io.floe.model.security.AclOperation.ALL;
 import static io.floe.model.security.AclOperation.ALTER;
 import static io.floe.model.security.AclOperation.ALTER_CONFIGS;
