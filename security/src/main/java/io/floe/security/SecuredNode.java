@@ -1,16 +1,12 @@
 package io.floe.security;
 
-import io.floe.actors.node.HostPort;
-import io.floe.api.metrics.Metric;
-import io.floe.security.settings.ListenerSecurity;
-import io.floe.security.health.SecurityHealth;
-import io.floe.security.tls.ReloadingTls;
-import java.time.InstantSource;
 import com.typesafe.config.Config;
 import io.floe.actors.log.LogService;
+import io.floe.actors.node.HostPort;
 import io.floe.api.admin.Admin;
 import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
+import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Access;
@@ -24,10 +20,14 @@ import io.floe.security.guard.Guard;
 import io.floe.security.guard.GuardedAdmin;
 import io.floe.security.guard.GuardedGroups;
 import io.floe.security.guard.GuardedLog;
+import io.floe.security.health.SecurityHealth;
 import io.floe.security.quota.NodeQuotas;
 import io.floe.security.settings.AuditSettings;
+import io.floe.security.settings.ListenerSecurity;
 import io.floe.security.settings.SecuritySettings;
+import io.floe.security.tls.ReloadingTls;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -75,11 +75,16 @@ public final class SecuredNode implements LogService, AutoCloseable {
             : null;
     log = access.isOn() ? new GuardedLog(nodeLog, access) : nodeLog;
     admin = guard == null ? node.admin() : new GuardedAdmin(node.admin(), guard);
-    health = new SecurityHealth(settings.expiryWarning(), () -> node.metrics().sources(ReloadingTls.class), InstantSource.system());
+    health =
+        new SecurityHealth(
+            settings.expiryWarning(),
+            () -> node.metrics().sources(ReloadingTls.class),
+            InstantSource.system());
     health.serve(node.peers());
     node.metrics().register(audit);
     node.metrics().register(quotas);
-    node.metrics().register(auditLog == null ? sink -> sink.value(Metric.AUDIT_DROPPED_TOTAL, 0) : auditLog);
+    node.metrics()
+        .register(auditLog == null ? sink -> sink.value(Metric.AUDIT_DROPPED_TOTAL, 0) : auditLog);
   }
 
   /// Errors: `IllegalArgumentException` for invalid settings or files.
@@ -100,7 +105,8 @@ public final class SecuredNode implements LogService, AutoCloseable {
   }
 
   /// See [SecurityHealth#addNodePorts].
-  public void addNodePorts(HostPort cluster, boolean hasTls, HostPort data, String replicationMode) {
+  public void addNodePorts(
+      HostPort cluster, boolean hasTls, HostPort data, String replicationMode) {
     health.addNodePorts(cluster, hasTls, data, replicationMode);
   }
 

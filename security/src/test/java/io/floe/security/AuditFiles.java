@@ -1,10 +1,10 @@
 package io.floe.security;
 
 import com.nimbusds.jose.util.JSONObjectUtils;
-import java.text.ParseException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.floe.server;
 
-import io.floe.security.settings.ListenerSecurity;
 import com.typesafe.config.Config;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.FloeNode;
@@ -11,6 +10,7 @@ import io.floe.api.spi.GatewayProvider;
 import io.floe.api.spi.ListenException;
 import io.floe.model.InvalidSettingsException;
 import io.floe.security.SecuredNode;
+import io.floe.security.settings.ListenerSecurity;
 import io.floe.server.listener.NativeServerSettings;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,20 +1,19 @@
 package io.floe.server;
 
-import io.floe.security.SecuredNode;
-import io.floe.api.spi.Gateway;
-import io.floe.model.metadata.KafkaEndpoint;
-import io.floe.security.health.SecurityHealth;
-import io.floe.security.settings.ListenerSecurity;
-import io.floe.security.settings.SecuritySettings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeSettings;
+import io.floe.api.spi.Gateway;
 import io.floe.api.spi.GatewayProvider;
 import io.floe.model.InvalidSettingsException;
+import io.floe.model.metadata.KafkaEndpoint;
+import io.floe.security.SecuredNode;
 import io.floe.security.SecurityCheck;
+import io.floe.security.settings.ListenerSecurity;
 import io.floe.security.settings.ListenerSecurity.Protocol;
+import io.floe.security.settings.SecuritySettings;
 import io.floe.server.listener.NativeServerSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +59,7 @@ final class ServerSecurity {
 
   /// Tells the metrics and `floe doctor` where the node listens.
   static void reportPorts(SecuredNode api, ServerSettings settings, Listeners listeners) {
- Config config = settings.config();
+    Config config = settings.config();
     SecuritySettings security = SecuritySettings.of(config);
     for (Gateway.KafkaListener kafka : listeners.kafkaListeners()) {
       String name = kafka.advertised().listener();
@@ -71,13 +70,21 @@ final class ServerSecurity {
     }
     HostPort nativeClients = listeners.nativeClients();
     if (nativeClients != null) {
-      api.addListener("native", nativeClients, ListenerSecurity.of(config, NativeServerSettings.CONFIG_PATH, Protocol.NATIVE, security));
+      api.addListener(
+          "native",
+          nativeClients,
+          ListenerSecurity.of(config, NativeServerSettings.CONFIG_PATH, Protocol.NATIVE, security));
     }
     HostPort walrus = listeners.walrus();
     if (walrus != null) {
-      api.addListener("walrus", walrus, ListenerSecurity.of(config, "floe.walrus", Protocol.WALRUS, security));
+      api.addListener(
+          "walrus", walrus, ListenerSecurity.of(config, "floe.walrus", Protocol.WALRUS, security));
     }
-    api.addNodePorts(settings.cluster(), security.cluster() != null, settings.data(), config.getString("floe.replication.authentication"));
+    api.addNodePorts(
+        settings.cluster(),
+        security.cluster() != null,
+        settings.data(),
+        config.getString("floe.replication.authentication"));
   }
 
   /// Maps the subject of a client certificate to a user name.

@@ -24,12 +24,12 @@ import io.floe.api.admin.TrimResult;
 import io.floe.api.admin.UpgradeStatus;
 import io.floe.api.admin.VerificationReport;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.peer.PeerRpc;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.recovery.MetadataCopy;
-import io.floe.api.peer.PeerRpc;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -72,7 +72,11 @@ public final class NodeAdmin implements Admin {
     this(node, quorum, replication, null);
   }
 
-  private NodeAdmin(NodeView node, MetadataQuorum quorum, ReplicationOperations replication, @Nullable PeerRpc peers) {
+  private NodeAdmin(
+      NodeView node,
+      MetadataQuorum quorum,
+      ReplicationOperations replication,
+      @Nullable PeerRpc peers) {
     this.peers = peers;
     this.node = node;
     this.quorum = quorum;
@@ -106,7 +110,8 @@ public final class NodeAdmin implements Admin {
             new StoreReports(store)::usage,
             new StoreReports(store)::replica),
         new ActorQuorum(metadataLog, scheduler),
-        replication, peers);
+        replication,
+        peers);
   }
 
   /// Proposes any command, without the checks of the typed operations. Tests use it to reach states
@@ -180,13 +185,15 @@ public final class NodeAdmin implements Admin {
   @Override
   public CompletionStage<ClusterHealth> health(Caller caller) {
     CompletionStage<List<ClusterHealth.Finding>> security =
-        peers == null ? completedStage(List.of()) : SecurityFindings.ask(peers, node.liveness().live());
+        peers == null
+            ? completedStage(List.of())
+            : SecurityFindings.ask(peers, node.liveness().live());
     return quorum
         .describe()
         .handleAsync(
             (view, _) -> Reports.health(node.liveness(), view, node.status().get()), BACKGROUND)
         .thenCompose(upgrades::withNote)
-.thenCombine(security, SecurityFindings::addTo);
+        .thenCombine(security, SecurityFindings::addTo);
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.floe.actors.admin;
 
-import io.floe.api.admin.ClusterHealth.Finding;
 import io.floe.api.admin.ClusterHealth;
+import io.floe.api.admin.ClusterHealth.Finding;
 import io.floe.api.admin.tunnel.ReportCodec;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
@@ -37,7 +37,10 @@ final class SecurityFindings {
           node,
           peers
               .call(node, PeerService.SECURITY_FINDINGS, ByteBuffer.allocate(0), TIMEOUT)
-              .thenApply(bytes -> ReportCodec.decodeHealth(StandardCharsets.UTF_8.decode(bytes).toString()).findings())
+              .thenApply(
+                  bytes ->
+                      ReportCodec.decodeHealth(StandardCharsets.UTF_8.decode(bytes).toString())
+                          .findings())
               .exceptionally(_ -> List.of())
               .toCompletableFuture());
     }
@@ -47,8 +50,14 @@ final class SecurityFindings {
               Map<Finding, List<NodeId>> owners = new LinkedHashMap<>();
               answers.forEach(
                   (node, answer) ->
-                      answer.join().forEach(each -> owners.computeIfAbsent(each, _ -> new ArrayList<>()).add(node)));
-              return owners.entrySet().stream().map(each -> on(each.getValue(), each.getKey())).toList();
+                      answer
+                          .join()
+                          .forEach(
+                              each ->
+                                  owners.computeIfAbsent(each, _ -> new ArrayList<>()).add(node)));
+              return owners.entrySet().stream()
+                  .map(each -> on(each.getValue(), each.getKey()))
+                  .toList();
             });
   }
 
@@ -58,7 +67,13 @@ final class SecurityFindings {
             .map(NodeId::toString)
             .collect(Collectors.joining(", ", nodes.size() == 1 ? " on node " : " on nodes ", ""));
     return new Finding(
-        finding.severity(), finding.kind(), nodes, 0, List.of(), finding.what() + where, finding.advice());
+        finding.severity(),
+        finding.kind(),
+        nodes,
+        0,
+        List.of(),
+        finding.what() + where,
+        finding.advice());
   }
 
   /// Keeps the worst findings first.

@@ -101,7 +101,8 @@ final class NodeLog implements LogService, Log {
             scheduler,
             livenessView,
             status,
-            replication, peers);
+            replication,
+            peers);
   }
 
   void publish(MetadataState applied) {

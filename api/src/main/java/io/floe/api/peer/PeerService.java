@@ -20,8 +20,8 @@ public enum PeerService {
   HTTP(6, false),
   /// A group coordinator asks a leader for the offsets and timestamps of partitions.
   LOG_RANGES(7, false),
-  /// A node's unprotected ports and expiring certificates. The request is empty, and the answer is a
-  /// health report in the text of `ReportCodec`.
+  /// A node's unprotected ports and expiring certificates. The request is empty, and the answer is
+  /// a health report in the text of `ReportCodec`.
   SECURITY_FINDINGS(8, true);
 
   private final int code;

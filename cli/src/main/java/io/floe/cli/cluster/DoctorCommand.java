@@ -154,7 +154,8 @@ public final class DoctorCommand implements Runnable {
 
   private static String verdict(ClusterHealth health) {
     if (health.isHealthy()) {
-      boolean isUnprotected = health.findings().stream().anyMatch(each -> each.kind().equals(Finding.UNPROTECTED));
+      boolean isUnprotected =
+          health.findings().stream().anyMatch(each -> each.kind().equals(Finding.UNPROTECTED));
       return "healthy: all is well" + (isUnprotected ? ", except for a security warning" : "");
     }
     return Stream.of(

@@ -50,7 +50,9 @@ class CatalogueTest {
         () -> {
           Scrape scrape = Scrape.of(cluster);
           // This cluster has no TLS.
- assertThat(Metric.values()).filteredOn(metric -> !scrape.has(metric)).containsExactly(Metric.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS);
+          assertThat(Metric.values())
+              .filteredOn(metric -> !scrape.has(metric))
+              .containsExactly(Metric.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS);
         });
     Scrape node = Scrape.of(cluster.client(1));
     assertThat(node.sum(Metric.FEATURE_LEVEL)).isEqualTo(FeatureLevel.HIGHEST.number());

@@ -1,10 +1,9 @@
 package io.floe.security.health;
 
-import io.floe.api.admin.ClusterHealth.Finding;
-import io.floe.api.admin.ClusterHealth.Severity;
-import java.net.UnknownHostException;
 import io.floe.actors.node.HostPort;
 import io.floe.api.admin.ClusterHealth;
+import io.floe.api.admin.ClusterHealth.Finding;
+import io.floe.api.admin.ClusterHealth.Severity;
 import io.floe.api.admin.tunnel.ReportCodec;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
@@ -14,6 +13,7 @@ import io.floe.api.peer.PeerService;
 import io.floe.model.metrics.DurationHistogram;
 import io.floe.security.settings.ListenerSecurity;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +45,9 @@ public final class SecurityHealth {
 
   /// @param certificates report [Metric#CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS]
   public SecurityHealth(
-      Duration expiryWarning, Supplier<List<? extends MetricSource>> certificates, InstantSource clock) {
+      Duration expiryWarning,
+      Supplier<List<? extends MetricSource>> certificates,
+      InstantSource clock) {
     this.expiryWarning = expiryWarning;
     this.certificates = certificates;
     this.clock = clock;
@@ -58,20 +60,24 @@ public final class SecurityHealth {
     boolean hasTls = security.tls() != null;
     boolean hasLogin = security.authentication() != ListenerSecurity.Method.NONE;
     if (!(hasTls && hasLogin) && !isLoopback(bound)) {
-      unprotected.add(label + (hasTls ? " (no login)" : hasLogin ? " (no TLS)" : " (no TLS, no login)"));
+      unprotected.add(
+          label + (hasTls ? " (no login)" : hasLogin ? " (no TLS)" : " (no TLS, no login)"));
     }
   }
 
   /// Notes the ports between nodes, and logs a warning if they are unprotected. May look up hosts.
   ///
   /// @param replicationMode the value of `floe.replication.authentication`
-  public void addNodePorts(HostPort cluster, boolean hasTls, HostPort data, String replicationMode) {
+  public void addNodePorts(
+      HostPort cluster, boolean hasTls, HostPort data, String replicationMode) {
     List<String> ports = new ArrayList<>();
     if (!hasTls && !isLoopback(cluster)) {
       ports.add("the cluster port (no TLS)");
     }
     if (!replicationMode.equals("aes-gcm") && !isLoopback(data)) {
-      ports.add("the replication port " + (replicationMode.equals("none") ? "(no key)" : "(not encrypted)"));
+      ports.add(
+          "the replication port "
+              + (replicationMode.equals("none") ? "(no key)" : "(not encrypted)"));
     }
     if (!ports.isEmpty()) {
       LOG.atWarn()
@@ -102,9 +108,19 @@ public final class SecurityHealth {
               String certificate = "the certificate of " + String.join(", ", names);
               String advice = "replace its files; the node reloads them without a restart";
               if (!now.isBefore(expiry)) {
-                findings.add(finding(Severity.ERROR, "CERTIFICATE_EXPIRED", certificate + " expired at " + expiry, advice));
+                findings.add(
+                    finding(
+                        Severity.ERROR,
+                        "CERTIFICATE_EXPIRED",
+                        certificate + " expired at " + expiry,
+                        advice));
               } else if (now.plus(expiryWarning).isAfter(expiry)) {
-                findings.add(finding(Severity.WARN, "CERTIFICATE_EXPIRING", certificate + " expires at " + expiry, advice));
+                findings.add(
+                    finding(
+                        Severity.WARN,
+                        "CERTIFICATE_EXPIRING",
+                        certificate + " expires at " + expiry,
+                        advice));
               }
             });
     if (!unprotected.isEmpty()) {
@@ -126,7 +142,9 @@ public final class SecurityHealth {
           @Override
           public void value(Metric metric, double seconds, String... labels) {
             if (metric == Metric.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS) {
-              names.computeIfAbsent(Instant.ofEpochSecond((long) seconds), _ -> new TreeSet<>()).add(labels[0]);
+              names
+                  .computeIfAbsent(Instant.ofEpochSecond((long) seconds), _ -> new TreeSet<>())
+                  .add(labels[0]);
             }
           }
 
@@ -146,6 +164,8 @@ public final class SecurityHealth {
     peers.serve(
         PeerService.SECURITY_FINDINGS,
         (_, _, reply) ->
-            reply.send(StandardCharsets.UTF_8.encode(ReportCodec.encodeHealth(new ClusterHealth(findings(), List.of())))));
+            reply.send(
+                StandardCharsets.UTF_8.encode(
+                    ReportCodec.encodeHealth(new ClusterHealth(findings(), List.of())))));
   }
 }

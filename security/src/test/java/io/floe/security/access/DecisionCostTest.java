@@ -1,6 +1,7 @@
 package io.floe.security.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.floe.api.Caller;
 import io.floe.api.security.Access;
 import io.floe.model.security.Acl;
@@ -41,7 +42,9 @@ class DecisionCostTest {
       acls.add(acl(PatternType.PREFIXED, "orders", "User:alice", "10.1." + i));
     }
     AtomicReference<NavigableSet<Acl>> current = new AtomicReference<>(acls);
-    Access access = new NodeAccess(SecuritySettings.Mode.ENFORCE, Set.of(), current::get, new NodeAudit(_ -> {}));
+    Access access =
+        new NodeAccess(
+            SecuritySettings.Mode.ENFORCE, Set.of(), current::get, new NodeAudit(_ -> {}));
     Resource topic = Resource.topic("orders-7");
     assertThat(access.authorize(ALICE, AclOperation.READ, topic)).isTrue();
 
@@ -56,14 +59,16 @@ class DecisionCostTest {
   }
 
   private static Acl acl(PatternType pattern, String name, String principal, String host) {
-    return new Acl(ResourceType.TOPIC, pattern, name, principal, host, AclOperation.READ, Permission.ALLOW);
+    return new Acl(
+        ResourceType.TOPIC, pattern, name, principal, host, AclOperation.READ, Permission.ALLOW);
   }
 
   @Test
   void theCacheStaysBoundedWhateverNamesArrive() {
     CachedDecisions decisions = new CachedDecisions(TreePSet.empty(), Set.of());
 
-    assertThat(decisions.allows(ALICE, AclOperation.READ, ResourceType.GROUP, "x".repeat(1_000))).isFalse();
+    assertThat(decisions.allows(ALICE, AclOperation.READ, ResourceType.GROUP, "x".repeat(1_000)))
+        .isFalse();
     assertThat(decisions.size()).isZero();
     for (int i = 0; i < CachedDecisions.ENTRIES_MAX + 10; i++) {
       decisions.allows(ALICE, AclOperation.READ, ResourceType.GROUP, "g" + i);

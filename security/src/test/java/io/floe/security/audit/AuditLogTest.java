@@ -1,23 +1,21 @@
 package io.floe.security.audit;
 
-import io.floe.security.AuditFiles;
-import io.floe.security.ReportedValues;
-import org.slf4j.event.SubstituteLoggingEvent;
-import org.slf4j.helpers.SubstituteLogger;
-import java.util.ArrayDeque;
-import org.slf4j.event.EventRecordingLogger;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.floe.api.Caller;
 import io.floe.api.metrics.Metric;
 import io.floe.model.NodeId;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ResourceType;
+import io.floe.security.AuditFiles;
+import io.floe.security.ReportedValues;
 import io.floe.security.settings.AuditSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +27,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
+import org.slf4j.event.EventRecordingLogger;
+import org.slf4j.event.SubstituteLoggingEvent;
+import org.slf4j.helpers.SubstituteLogger;
 
 class AuditLogTest {
   private static final Caller ALICE = new Caller("User:alice", "10.0.0.1", "kafka", "app");
@@ -44,7 +45,11 @@ class AuditLogTest {
   void start() {
     changes = dataDir.resolve("audit").resolve(AuditLog.CHANGES_FILE);
     access = changes.resolveSibling(AuditLog.ACCESS_FILE);
-    log = AuditLog.start(new NodeId(3), new AuditSettings(true, null, FILE_BYTES, 2, Duration.ofHours(1)), dataDir);
+    log =
+        AuditLog.start(
+            new NodeId(3),
+            new AuditSettings(true, null, FILE_BYTES, 2, Duration.ofHours(1)),
+            dataDir);
     audit = new NodeAudit(log::record);
   }
 
@@ -69,17 +74,22 @@ class AuditLogTest {
     }
     log.close();
 
-    assertThat(Files.readString(changes).replaceFirst("\\d{4}-\\d\\d-\\d\\dT[\\d:]{8}\\.\\d{3}Z", "T"))
+    assertThat(
+            Files.readString(changes).replaceFirst("\\d{4}-\\d\\d-\\d\\dT[\\d:]{8}\\.\\d{3}Z", "T"))
         .isEqualTo(
             """
             {"time":"T","node":3,"event":"change","principal":"User:alice","address":"10.0.0.1",\
             "listener":"kafka","clientId":"app","operation":"delete-topic","resourceType":"topic",\
             "resource":"orders","outcome":"succeeded","count":1}
             """);
-    assertThat(AuditFiles.read(access)).extracting(event -> event.get("count")).containsExactly(1L, 2L);
-    assertThat(ReportedValues.of(audit, Metric.AUTHENTICATION_FAILURES_TOTAL, "kafka")).isEqualTo(3);
+    assertThat(AuditFiles.read(access))
+        .extracting(event -> event.get("count"))
+        .containsExactly(1L, 2L);
+    assertThat(ReportedValues.of(audit, Metric.AUTHENTICATION_FAILURES_TOTAL, "kafka"))
+        .isEqualTo(3);
     for (Path file : List.of(changes, access)) {
-      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+          .isEqualTo("rw-------");
     }
   }
 
@@ -89,7 +99,8 @@ class AuditLogTest {
     audit.login(new Caller(hostile, "", "", "x".repeat(30_000)), "PLAIN");
     log.close();
 
-    assertThat(Files.readString(access).stripTrailing()).doesNotContainPattern("[\\p{Cc}\\p{Cf}\\p{Zl}]");
+    assertThat(Files.readString(access).stripTrailing())
+        .doesNotContainPattern("[\\p{Cc}\\p{Cf}\\p{Zl}]");
     assertThat(AuditFiles.read(access).getFirst())
         .containsEntry("principal", hostile)
         .containsEntry("clientId", "x".repeat(AuditEvent.NAME_CHARS_MAX) + "…");
@@ -104,21 +115,33 @@ class AuditLogTest {
     deleteTopic("after");
     log.close();
 
-    assertThat(AuditFiles.read(changes)).extracting(event -> event.get("resource")).containsExactly("before", "after");
+    assertThat(AuditFiles.read(changes))
+        .extracting(event -> event.get("resource"))
+        .containsExactly("before", "after");
     try (Stream<Path> listed = Files.list(changes.getParent())) {
       assertThat(listed.toList())
           .allMatch(file -> file.toFile().length() <= FILE_BYTES)
           .extracting(file -> file.getFileName().toString())
-          .containsExactlyInAnyOrder("changes.jsonl", "access.jsonl", "access.jsonl.1", "access.jsonl.2");
+          .containsExactlyInAnyOrder(
+              "changes.jsonl", "access.jsonl", "access.jsonl.1", "access.jsonl.2");
     }
     List<Map<String, Object>> kept = new ArrayList<>();
     for (String suffix : List.of(".2", ".1", "")) {
       kept.addAll(AuditFiles.read(Path.of(access + suffix)));
     }
-    assertThat(kept.stream().map(event -> event.get("resource")).filter(Objects::nonNull).map(name -> Integer.valueOf(name.toString().substring(1))).toList())
+    assertThat(
+            kept.stream()
+                .map(event -> event.get("resource"))
+                .filter(Objects::nonNull)
+                .map(name -> Integer.valueOf(name.toString().substring(1)))
+                .toList())
         .isSorted()
         .endsWith(AuditQueue.DISTINCT_MAX - 1);
-    assertThat(kept.stream().filter(event -> event.get("event").equals("dropped")).mapToLong(event -> (Long) event.get("count")).sum())
+    assertThat(
+            kept.stream()
+                .filter(event -> event.get("event").equals("dropped"))
+                .mapToLong(event -> (Long) event.get("count"))
+                .sum())
         .isEqualTo(5);
     assertThat(dropped()).isEqualTo(5);
   }
@@ -138,7 +161,8 @@ class AuditLogTest {
     log.close();
 
     assertThat(AuditFiles.read(changes))
-        .extracting(event -> event.getOrDefault("resource", event.get("event")) + " " + event.get("count"))
+        .extracting(
+            event -> event.getOrDefault("resource", event.get("event")) + " " + event.get("count"))
         .containsExactlyInAnyOrder("kept 1", "dropped 1");
   }
 
@@ -159,7 +183,14 @@ class AuditLogTest {
     AtomicLong nanos = new AtomicLong();
     LoginFailureLog failures = new LoginFailureLog(logger, nanos::get);
     AuditEvent failure =
-        new AuditEvent(AuditEvent.Kind.LOGIN, new Caller("User:a\nb"), "PLAIN", null, null, AuditEvent.Outcome.FAILED, "wrong");
+        new AuditEvent(
+            AuditEvent.Kind.LOGIN,
+            new Caller("User:a\nb"),
+            "PLAIN",
+            null,
+            null,
+            AuditEvent.Outcome.FAILED,
+            "wrong");
     for (int i = 0; i < LoginFailureLog.LINES_MAX + 5; i++) {
       failures.log(failure);
     }

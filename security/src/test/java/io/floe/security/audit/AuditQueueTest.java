@@ -1,10 +1,11 @@
 package io.floe.security.audit;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.api.Caller;
 import io.floe.security.audit.AuditEvent.Kind;
 import io.floe.security.audit.AuditEvent.Outcome;
 import io.floe.security.audit.AuditQueue.Entry;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.floe.api.Caller;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +37,9 @@ class AuditQueueTest {
     AuditEvent login = event(Kind.LOGIN, Outcome.SUCCEEDED, "");
     queue.offer(login, 0, 0);
 
-    assertThat(queue.take(0, false)).hasSize(AuditQueue.DISTINCT_MAX + 1).endsWith(new Entry(login, 0, 1));
+    assertThat(queue.take(0, false))
+        .hasSize(AuditQueue.DISTINCT_MAX + 1)
+        .endsWith(new Entry(login, 0, 1));
     assertThat(queue.dropped()).isEqualTo(7);
   }
 
@@ -48,7 +51,8 @@ class AuditQueueTest {
     }
 
     int kept = queue.take(0, false).size();
-    assertThat(kept * 4_000L).isBetween(AuditQueue.CHANGE_CHARS_MAX / 2, AuditQueue.CHANGE_CHARS_MAX);
+    assertThat(kept * 4_000L)
+        .isBetween(AuditQueue.CHANGE_CHARS_MAX / 2, AuditQueue.CHANGE_CHARS_MAX);
     assertThat(queue.dropped()).isEqualTo(3_000 - kept);
     queue.offer(change, 0, 0);
     assertThat(queue.take(0, false)).hasSize(1);

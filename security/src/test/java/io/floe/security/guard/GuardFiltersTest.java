@@ -8,9 +8,9 @@ import static io.floe.security.guard.RecordingNode.ORDERS;
 import static io.floe.security.guard.RecordingNode.PARTITION;
 import static io.floe.security.guard.RecordingNode.ROOT;
 import static io.floe.security.guard.RecordingNode.SECRET;
-
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
@@ -74,15 +74,20 @@ class GuardFiltersTest {
     node = new RecordingNode(dataDir, "authorization.mode = " + mode);
     CommittedOffset offset = new CommittedOffset(1, 1, "");
     node.results.put("Groups.committed", Map.of(BOTH.get(0), offset, BOTH.get(1), offset));
-    node.results.put("GroupAdmin.list", new GroupListing(new TreeSet<>(), List.of(summary("billing"), summary("payroll"))));
-    node.results.put("GroupAdmin.delete", BOTH.stream().map(each -> OffsetChange.deletion(each, 1)).toList());
+    node.results.put(
+        "GroupAdmin.list",
+        new GroupListing(new TreeSet<>(), List.of(summary("billing"), summary("payroll"))));
+    node.results.put(
+        "GroupAdmin.delete", BOTH.stream().map(each -> OffsetChange.deletion(each, 1)).toList());
     node.results.put(
         "GroupAdmin.describe",
         new GroupDescription(
             summary("billing"),
             null,
             List.of(new GroupDescription.Member("m", null, "c", "h", new TreeSet<>(BOTH))),
-            BOTH.stream().map(each -> new GroupDescription.PartitionLag(each, 1L, 0L, 1L, Lag.NONE, "m")).toList()));
+            BOTH.stream()
+                .map(each -> new GroupDescription.PartitionLag(each, 1L, 0L, 1L, Lag.NONE, "m"))
+                .toList()));
   }
 
   @AfterEach
@@ -91,7 +96,8 @@ class GuardFiltersTest {
   }
 
   private static GroupSummary summary(String id) {
-    return new GroupSummary(id, "consumer", "Stable", 1, new TreeMap<>(Map.of("orders", Lag.NONE, "secret", Lag.NONE)));
+    return new GroupSummary(
+        id, "consumer", "Stable", 1, new TreeMap<>(Map.of("orders", Lag.NONE, "secret", Lag.NONE)));
   }
 
   private static <T> T get(CompletionStage<T> stage) {
@@ -113,7 +119,9 @@ class GuardFiltersTest {
   void groupReportsShowOnlyWhatTheCallerMayDescribe() {
     start("enforce");
     node.allowOnly(ALL, GROUP, TOPIC);
-    assertThat(groupReports()).allSatisfy(text -> assertThat(text).contains("orders").doesNotContain("secret", "payroll"));
+    assertThat(groupReports())
+        .allSatisfy(
+            text -> assertThat(text).contains("orders").doesNotContain("secret", "payroll"));
 
     node.allowOnly(DESCRIBE, Resource.CLUSTER);
     assertThat(get(node.secured.groups().admin().list(ALICE)).toString())
@@ -127,7 +135,9 @@ class GuardFiltersTest {
     start("log");
     node.allowOnly(ALL, GROUP, TOPIC);
 
-    assertThat(groupReports()).allMatch(text -> text.contains("secret")).anyMatch(text -> text.contains("payroll"));
+    assertThat(groupReports())
+        .allMatch(text -> text.contains("secret"))
+        .anyMatch(text -> text.contains("payroll"));
     assertThat(node.audit(AuditLog.ACCESS_FILE))
         .extracting(event -> event.get("outcome") + " " + event.get("resourceType"))
         .containsOnly("would-hide topic", "would-hide group");
@@ -155,7 +165,12 @@ class GuardFiltersTest {
     node.allowOnly(READ, GROUP, TOPIC);
     node.results.put("Groups.heartbeat", new Membership("m", 1, 1, new TreeSet<>(BOTH)));
 
-    assertThatThrownBy(() -> get(node.secured.groups().heartbeat(ALICE, GroupHeartbeat.beat("billing", "m", 1, null))))
+    assertThatThrownBy(
+            () ->
+                get(
+                    node.secured
+                        .groups()
+                        .heartbeat(ALICE, GroupHeartbeat.beat("billing", "m", 1, null))))
         .hasCauseInstanceOf(AccessDeniedException.class);
   }
 
@@ -181,11 +196,13 @@ class GuardFiltersTest {
     TopicId unknown = new TopicId(new UUID(9, 9));
     PartitionId partition = new PartitionId(unknown, 0);
 
-    assertThat(get(node.secured.admin().deleteTopic(ALICE, unknown, false))).isInstanceOf(AdminResult.Refused.class);
+    assertThat(get(node.secured.admin().deleteTopic(ALICE, unknown, false)))
+        .isInstanceOf(AdminResult.Refused.class);
     assertThat(node.calls).doesNotContain("Admin.deleteTopic");
     assertThat(get(node.secured.admin().deleteRecords(ALICE, Map.of(partition, 1L, PARTITION, 5L))))
         .containsEntry(partition, new TrimResult.NotWriter());
-    assertThat(node.arguments.get("Admin.deleteRecords")).containsExactly(ALICE, Map.of(PARTITION, 5L));
+    assertThat(node.arguments.get("Admin.deleteRecords"))
+        .containsExactly(ALICE, Map.of(PARTITION, 5L));
     assertThat(node.secured.log().partition(ALICE, partition)).isNull();
   }
 
@@ -205,7 +222,9 @@ class GuardFiltersTest {
     assertThat(callbacks)
         .containsExactly(
             "taken",
-            new AppendResult.Refused(AppendResult.Reason.NOT_AUTHORIZED, "User:alice is not authorized to write this topic"));
+            new AppendResult.Refused(
+                AppendResult.Reason.NOT_AUTHORIZED,
+                "User:alice is not authorized to write this topic"));
     assertThat(node.secured.log().partition(Caller.MEMBER, PARTITION)).isSameAs(node.partition);
   }
 
@@ -217,10 +236,16 @@ class GuardFiltersTest {
     byte[] key = "hunter2".getBytes(StandardCharsets.UTF_8);
     var user =
         new SecurityAdmin.UserChange(
-            "bob", SecurityAdmin.Precondition.NONE, List.of(new ScramCredential(ScramMechanism.SHA_512, 4096, key, key, key)), Set.of());
-    node.results.put("Admin.createTopic", new AdminResult.Refused(AdminResult.Reason.INVALID_CONFIG, "hunter2"));
+            "bob",
+            SecurityAdmin.Precondition.NONE,
+            List.of(new ScramCredential(ScramMechanism.SHA_512, 4096, key, key, key)),
+            Set.of());
+    node.results.put(
+        "Admin.createTopic", new AdminResult.Refused(AdminResult.Reason.INVALID_CONFIG, "hunter2"));
     node.results.put("Admin.deleteTopic", new TimeoutException());
-    node.results.put("GroupAdmin.delete", new GroupAdminException(GroupAdminException.Reason.GROUP_HAS_MEMBERS, ""));
+    node.results.put(
+        "GroupAdmin.delete",
+        new GroupAdminException(GroupAdminException.Reason.GROUP_HAS_MEMBERS, ""));
 
     var _ = admin.createTopic(ROOT, mistaken, true);
     var _ = admin.createTopic(ROOT, mistaken, false);

@@ -1,7 +1,5 @@
 package io.floe.security.guard;
 
-import io.floe.actors.node.HostPort;
-import io.floe.security.settings.ListenerSecurity;
 import static io.floe.model.security.AclOperation.ALL;
 import static io.floe.model.security.AclOperation.ALTER;
 import static io.floe.model.security.AclOperation.ALTER_CONFIGS;
@@ -18,10 +16,10 @@ import static io.floe.security.guard.RecordingNode.NODE;
 import static io.floe.security.guard.RecordingNode.ORDERS;
 import static io.floe.security.guard.RecordingNode.PARTITION;
 import static io.floe.security.guard.RecordingNode.ROOT;
-
-import io.floe.security.ReportedValues;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.floe.actors.log.LogService;
+import io.floe.actors.node.HostPort;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.ClusterChange;
@@ -51,8 +49,10 @@ import io.floe.model.security.AclOperation;
 import io.floe.model.security.Permission;
 import io.floe.model.security.QuotaEntity;
 import io.floe.model.security.Resource;
+import io.floe.security.ReportedValues;
 import io.floe.security.SecuredNode;
 import io.floe.security.audit.AuditLog;
+import io.floe.security.settings.ListenerSecurity;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
@@ -82,10 +82,18 @@ class GuardRulesTest {
   private static final List<ConfigUpdate> CONFIGS = List.of(new ConfigUpdate("retention.ms", "1"));
   private static final ByteBuffer BATCH = ByteBuffer.allocate(0);
   private static final List<Acl> EVERYTHING =
-      Stream.of(Resource.topic("*"), Resource.group("*"), CLUSTER).map(each -> right(ALL, each)).toList();
+      Stream.of(Resource.topic("*"), Resource.group("*"), CLUSTER)
+          .map(each -> right(ALL, each))
+          .toList();
 
   private static final List<Class<?>> INTERFACES =
-      List.of(Admin.class, SecurityAdmin.class, Log.class, PartitionLog.class, Groups.class, GroupAdmin.class);
+      List.of(
+          Admin.class,
+          SecurityAdmin.class,
+          Log.class,
+          PartitionLog.class,
+          Groups.class,
+          GroupAdmin.class);
 
   /// These leave out what the caller may not see; [GuardFiltersTest] has their tests.
   private static final Set<String> FILTERED = Set.of("Admin.replicas", "GroupAdmin.list");
@@ -133,9 +141,9 @@ class GuardRulesTest {
     }
 
     @Override
- public String toString() {
- return method;
- }
+    public String toString() {
+      return method;
+    }
 
     Rule needs(AclOperation operation, Resource resource) {
       needed.add(right(operation, resource));
@@ -160,20 +168,33 @@ class GuardRulesTest {
 
   private static final List<Rule> RULES =
       List.of(
-          new Rule("Admin.createTopic", a -> a.admin().createTopic(a.me, TopicSpec.of("orders", 1, 1, Map.of()), false))
-              .needs(CREATE, TOPIC).or(CREATE, CLUSTER).audits("create-topic"),
+          new Rule(
+                  "Admin.createTopic",
+                  a -> a.admin().createTopic(a.me, TopicSpec.of("orders", 1, 1, Map.of()), false))
+              .needs(CREATE, TOPIC)
+              .or(CREATE, CLUSTER)
+              .audits("create-topic"),
           new Rule("Admin.deleteTopic", a -> a.admin().deleteTopic(a.me, ID, false))
-              .needs(DELETE, TOPIC).or(DELETE, CLUSTER).audits("delete-topic"),
-          new Rule("Admin.addPartitions", a -> a.admin().addPartitions(a.me, ID, 2, List.of(), false))
-              .needs(ALTER, TOPIC).audits("add-partitions"),
+              .needs(DELETE, TOPIC)
+              .or(DELETE, CLUSTER)
+              .audits("delete-topic"),
+          new Rule(
+                  "Admin.addPartitions",
+                  a -> a.admin().addPartitions(a.me, ID, 2, List.of(), false))
+              .needs(ALTER, TOPIC)
+              .audits("add-partitions"),
           alterTopic(CONFIGS, null).needs(ALTER_CONFIGS, TOPIC),
           alterTopic(List.of(), 1).needs(ALTER_CONFIGS, TOPIC),
           alterTopic(List.of(), 3).needs(ALTER, CLUSTER),
           alterTopic(CONFIGS, 3).needs(ALTER_CONFIGS, TOPIC).needs(ALTER, CLUSTER),
-          new Rule("Admin.alterGroupConfigs", a -> a.admin().alterGroupConfigs(a.me, "billing", CONFIGS, false))
-              .needs(ALTER_CONFIGS, GROUP).audits("alter-group"),
+          new Rule(
+                  "Admin.alterGroupConfigs",
+                  a -> a.admin().alterGroupConfigs(a.me, "billing", CONFIGS, false))
+              .needs(ALTER_CONFIGS, GROUP)
+              .audits("alter-group"),
           new Rule("Admin.deleteRecords", a -> a.admin().deleteRecords(a.me, Map.of(PARTITION, 5L)))
-              .needs(DELETE, TOPIC).audits("delete-records"),
+              .needs(DELETE, TOPIC)
+              .audits("delete-records"),
           report("Admin.cluster", a -> a.admin().cluster(a.me)),
           report("Admin.health", a -> a.admin().health(a.me)),
           report("Admin.upgradeStatus", a -> a.admin().upgradeStatus(a.me)),
@@ -181,53 +202,150 @@ class GuardRulesTest {
           report("Admin.reassignments", a -> a.admin().reassignments(a.me)),
           report("Admin.planRebalance", a -> a.admin().planRebalance(a.me)),
           report("Admin.verifications", a -> a.admin().verifications(a.me)),
-          new Rule("Admin.segments", a -> a.admin().segments(a.me, "orders")).needs(DESCRIBE, TOPIC),
-          alter("Admin.changeCluster", "change-quorum", a -> a.admin().changeCluster(a.me, ClusterChange.ADD_VOTER, NODE, false)),
-          alter("Admin.setDraining", "start-draining", a -> a.admin().setDraining(a.me, NODE, true, false)),
-          alter("Admin.finalizeUpgrade", "finalize-upgrade", a -> a.admin().finalizeUpgrade(a.me, 3, false)),
-          alter("Admin.assignReplicas", "assign-replicas", a -> a.admin().assignReplicas(a.me, ID, Map.of(), null, false)),
-          alter("Admin.cancelReassignments", "cancel-reassignments", a -> a.admin().cancelReassignments(a.me, ID, Set.of(0), false)),
-          alter("Admin.electPreferredLeaders", "elect-leaders", a -> a.admin().electPreferredLeaders(a.me, ID, Set.of(0), false)),
-          alter("Admin.moveLeader", "move-leader", a -> a.admin().moveLeader(a.me, PARTITION, SEGMENT, NODE, false)),
-          alter("Admin.moveReplica", "move-replica", a -> a.admin().moveReplica(a.me, PARTITION, SEGMENT, NODE, NODE, false)),
-          alter("Admin.verifyReplicas", "verify-replicas", a -> a.admin().verifyReplicas(a.me, "run", ID)),
-          new Rule("Admin.backupMetadata", a -> a.admin().backupMetadata(a.me)).superUser().audits("backup-metadata"),
-          new Rule("Admin.forceSeal", a -> a.admin().forceSeal(a.me, PARTITION, null, "why", false)).superUser().audits("force-seal"),
-          new Rule("Admin.giveUp", a -> a.admin().giveUp(a.me, PARTITION, Set.of(NODE), null, "why", false)).superUser().audits("give-up"),
+          new Rule("Admin.segments", a -> a.admin().segments(a.me, "orders"))
+              .needs(DESCRIBE, TOPIC),
+          alter(
+              "Admin.changeCluster",
+              "change-quorum",
+              a -> a.admin().changeCluster(a.me, ClusterChange.ADD_VOTER, NODE, false)),
+          alter(
+              "Admin.setDraining",
+              "start-draining",
+              a -> a.admin().setDraining(a.me, NODE, true, false)),
+          alter(
+              "Admin.finalizeUpgrade",
+              "finalize-upgrade",
+              a -> a.admin().finalizeUpgrade(a.me, 3, false)),
+          alter(
+              "Admin.assignReplicas",
+              "assign-replicas",
+              a -> a.admin().assignReplicas(a.me, ID, Map.of(), null, false)),
+          alter(
+              "Admin.cancelReassignments",
+              "cancel-reassignments",
+              a -> a.admin().cancelReassignments(a.me, ID, Set.of(0), false)),
+          alter(
+              "Admin.electPreferredLeaders",
+              "elect-leaders",
+              a -> a.admin().electPreferredLeaders(a.me, ID, Set.of(0), false)),
+          alter(
+              "Admin.moveLeader",
+              "move-leader",
+              a -> a.admin().moveLeader(a.me, PARTITION, SEGMENT, NODE, false)),
+          alter(
+              "Admin.moveReplica",
+              "move-replica",
+              a -> a.admin().moveReplica(a.me, PARTITION, SEGMENT, NODE, NODE, false)),
+          alter(
+              "Admin.verifyReplicas",
+              "verify-replicas",
+              a -> a.admin().verifyReplicas(a.me, "run", ID)),
+          new Rule("Admin.backupMetadata", a -> a.admin().backupMetadata(a.me))
+              .superUser()
+              .audits("backup-metadata"),
+          new Rule("Admin.forceSeal", a -> a.admin().forceSeal(a.me, PARTITION, null, "why", false))
+              .superUser()
+              .audits("force-seal"),
+          new Rule(
+                  "Admin.giveUp",
+                  a -> a.admin().giveUp(a.me, PARTITION, Set.of(NODE), null, "why", false))
+              .superUser()
+              .audits("give-up"),
           report("SecurityAdmin.users", a -> a.security().users(a.me)),
           report("SecurityAdmin.acls", a -> a.security().acls(a.me, AclFilter.ANY)),
           alterUser("bob").needs(ALTER, CLUSTER),
           alterUser("root").superUser(),
-          alter("SecurityAdmin.createAcls", "create-acls", a -> a.security().createAcls(a.me, List.of(), false)),
-          alter("SecurityAdmin.deleteAcls", "delete-acls", a -> a.security().deleteAcls(a.me, AclFilter.ANY, false)),
-          new Rule("SecurityAdmin.quotas", a -> a.security().quotas(a.me)).needs(DESCRIBE_CONFIGS, CLUSTER),
-          new Rule("SecurityAdmin.alterQuotas", a -> a.security().alterQuotas(a.me, new QuotaEntity("bob", null, null), Map.of(), Set.of(), false))
-              .needs(ALTER_CONFIGS, CLUSTER).audits("alter-quotas"),
+          alter(
+              "SecurityAdmin.createAcls",
+              "create-acls",
+              a -> a.security().createAcls(a.me, List.of(), false)),
+          alter(
+              "SecurityAdmin.deleteAcls",
+              "delete-acls",
+              a -> a.security().deleteAcls(a.me, AclFilter.ANY, false)),
+          new Rule("SecurityAdmin.quotas", a -> a.security().quotas(a.me))
+              .needs(DESCRIBE_CONFIGS, CLUSTER),
+          new Rule(
+                  "SecurityAdmin.alterQuotas",
+                  a ->
+                      a.security()
+                          .alterQuotas(
+                              a.me, new QuotaEntity("bob", null, null), Map.of(), Set.of(), false))
+              .needs(ALTER_CONFIGS, CLUSTER)
+              .audits("alter-quotas"),
           new Rule("Log.nextProducerId", a -> a.node.log().nextProducerId(a.me))
-              .needs(WRITE, Resource.topic("*")).or(IDEMPOTENT_WRITE, CLUSTER),
+              .needs(WRITE, Resource.topic("*"))
+              .or(IDEMPOTENT_WRITE, CLUSTER),
           new Rule("Log.partition", a -> a.node.log().partition(a.me, PARTITION))
-              .needs(DESCRIBE, TOPIC).or(READ, TOPIC).or(WRITE, TOPIC),
+              .needs(DESCRIBE, TOPIC)
+              .or(READ, TOPIC)
+              .or(WRITE, TOPIC),
           new Rule("Log.replica", a -> a.node.log().replica(a.me, PARTITION))
-              .needs(DESCRIBE, TOPIC).or(READ, TOPIC).or(WRITE, TOPIC),
-          new Rule("PartitionLog.append", a -> appended(result -> a.partition.append(BATCH, null, result))).needs(WRITE, TOPIC),
-          new Rule("PartitionLog.append", a -> appended(result -> a.partition.append(BATCH, null, 1, () -> {}, result))).needs(WRITE, TOPIC),
+              .needs(DESCRIBE, TOPIC)
+              .or(READ, TOPIC)
+              .or(WRITE, TOPIC),
+          new Rule(
+                  "PartitionLog.append",
+                  a -> appended(result -> a.partition.append(BATCH, null, result)))
+              .needs(WRITE, TOPIC),
+          new Rule(
+                  "PartitionLog.append",
+                  a -> appended(result -> a.partition.append(BATCH, null, 1, () -> {}, result)))
+              .needs(WRITE, TOPIC),
           new Rule("PartitionLog.refused", GuardRulesTest::refused).needs(WRITE, TOPIC),
           new Rule("PartitionLog.read", a -> a.partition.read(0, 1)).needs(READ, TOPIC),
-          new Rule("PartitionLog.firstAtOrAfter", a -> a.partition.firstAtOrAfter(0)).needs(DESCRIBE, TOPIC),
-          new Rule("PartitionLog.maxTimestamp", a -> a.partition.maxTimestamp()).needs(DESCRIBE, TOPIC),
-          new Rule("Groups.commit", a -> a.node.groups().commit(a.me, OffsetCommit.plain("billing", Map.of(OFFSET, new CommittedOffset(1, 1, "")))))
-              .needs(READ, GROUP).needs(READ, TOPIC),
-          new Rule("Groups.committed", a -> a.node.groups().committed(a.me, OffsetQuery.of("billing", List.of(OFFSET))))
-              .needs(DESCRIBE, GROUP).needs(DESCRIBE, TOPIC),
-          new Rule("Groups.heartbeat", a -> a.node.groups().heartbeat(a.me, GroupHeartbeat.join("billing", "m", List.of("orders"), 1)))
-              .needs(READ, GROUP).needs(DESCRIBE, TOPIC),
-          new Rule("GroupAdmin.describe", a -> a.groups().describe(a.me, "billing")).needs(DESCRIBE, GROUP),
-          new Rule("GroupAdmin.resetOffsets", a -> a.groups().resetOffsets(a.me, "billing", List.of(new OffsetReset("orders", null, new OffsetReset.Latest())), false))
-              .needs(READ, GROUP).needs(READ, TOPIC).audits("reset-offsets"),
-          new Rule("GroupAdmin.deleteOffsets", a -> a.groups().deleteOffsets(a.me, "billing", "orders", null, false))
-              .needs(DELETE, GROUP).needs(READ, TOPIC).audits("delete-offsets"),
+          new Rule("PartitionLog.firstAtOrAfter", a -> a.partition.firstAtOrAfter(0))
+              .needs(DESCRIBE, TOPIC),
+          new Rule("PartitionLog.maxTimestamp", a -> a.partition.maxTimestamp())
+              .needs(DESCRIBE, TOPIC),
+          new Rule(
+                  "Groups.commit",
+                  a ->
+                      a.node
+                          .groups()
+                          .commit(
+                              a.me,
+                              OffsetCommit.plain(
+                                  "billing", Map.of(OFFSET, new CommittedOffset(1, 1, "")))))
+              .needs(READ, GROUP)
+              .needs(READ, TOPIC),
+          new Rule(
+                  "Groups.committed",
+                  a -> a.node.groups().committed(a.me, OffsetQuery.of("billing", List.of(OFFSET))))
+              .needs(DESCRIBE, GROUP)
+              .needs(DESCRIBE, TOPIC),
+          new Rule(
+                  "Groups.heartbeat",
+                  a ->
+                      a.node
+                          .groups()
+                          .heartbeat(
+                              a.me, GroupHeartbeat.join("billing", "m", List.of("orders"), 1)))
+              .needs(READ, GROUP)
+              .needs(DESCRIBE, TOPIC),
+          new Rule("GroupAdmin.describe", a -> a.groups().describe(a.me, "billing"))
+              .needs(DESCRIBE, GROUP),
+          new Rule(
+                  "GroupAdmin.resetOffsets",
+                  a ->
+                      a.groups()
+                          .resetOffsets(
+                              a.me,
+                              "billing",
+                              List.of(new OffsetReset("orders", null, new OffsetReset.Latest())),
+                              false))
+              .needs(READ, GROUP)
+              .needs(READ, TOPIC)
+              .audits("reset-offsets"),
+          new Rule(
+                  "GroupAdmin.deleteOffsets",
+                  a -> a.groups().deleteOffsets(a.me, "billing", "orders", null, false))
+              .needs(DELETE, GROUP)
+              .needs(READ, TOPIC)
+              .audits("delete-offsets"),
           new Rule("GroupAdmin.delete", a -> a.groups().delete(a.me, "billing", false))
-              .needs(DELETE, GROUP).audits("delete-group"));
+              .needs(DELETE, GROUP)
+              .audits("delete-group"));
 
   private static Rule report(String method, Function<Api, Object> call) {
     return new Rule(method, call).needs(DESCRIBE, CLUSTER);
@@ -239,12 +357,15 @@ class GuardRulesTest {
 
   private static Rule alterTopic(List<ConfigUpdate> configs, Integer factor) {
     TopicChange change = new TopicChange(ID, TopicChange.ANY_VERSION, configs, factor);
-    return new Rule("Admin.alterTopic", a -> a.admin().alterTopic(a.me, change, false)).audits("alter-topic");
+    return new Rule("Admin.alterTopic", a -> a.admin().alterTopic(a.me, change, false))
+        .audits("alter-topic");
   }
 
   private static Rule alterUser(String name) {
-    var change = new SecurityAdmin.UserChange(name, SecurityAdmin.Precondition.NONE, List.of(), Set.of());
-    return new Rule("SecurityAdmin.alterUser", a -> a.security().alterUser(a.me, change, false)).audits("alter-user");
+    var change =
+        new SecurityAdmin.UserChange(name, SecurityAdmin.Precondition.NONE, List.of(), Set.of());
+    return new Rule("SecurityAdmin.alterUser", a -> a.security().alterUser(a.me, change, false))
+        .audits("alter-user");
   }
 
   private static Object appended(Consumer<Consumer<AppendResult>> append) {
@@ -265,7 +386,14 @@ class GuardRulesTest {
   }
 
   private static Acl denial(Acl acl) {
-    return new Acl(acl.resourceType(), acl.patternType(), acl.name(), acl.principal(), acl.host(), acl.operation(), Permission.DENY);
+    return new Acl(
+        acl.resourceType(),
+        acl.patternType(),
+        acl.name(),
+        acl.principal(),
+        acl.host(),
+        acl.operation(),
+        Permission.DENY);
   }
 
   /// Calls the rule's method, and checks that a denial is clean.
@@ -275,7 +403,11 @@ class GuardRulesTest {
     node.setAcls(acls);
     Object result = rule.call.apply(api);
     if (result instanceof CompletionStage<?> stage) {
-      result = stage.handle((value, failure) -> failure == null ? value : failure).toCompletableFuture().join();
+      result =
+          stage
+              .handle((value, failure) -> failure == null ? value : failure)
+              .toCompletableFuture()
+              .join();
     }
     while (result instanceof Throwable failure && failure.getCause() != null) {
       result = failure.getCause();
@@ -288,7 +420,9 @@ class GuardRulesTest {
             || result instanceof AccessDeniedException
             || result instanceof LogRead.Failed
             || result instanceof AppendResult.Refused;
-    assertThat(node.calls.contains(rule.method)).as("%s: %s", rule.method, result).isNotEqualTo(isDenied);
+    assertThat(node.calls.contains(rule.method))
+        .as("%s: %s", rule.method, result)
+        .isNotEqualTo(isDenied);
     if (isDenied) {
       assertThat(String.valueOf(result)).doesNotContain("orders", "billing");
     } else {
@@ -308,7 +442,9 @@ class GuardRulesTest {
   void everyMethodHasARule() {
     Set<String> ruled = new HashSet<>(FILTERED);
     RULES.forEach(rule -> ruled.add(rule.method));
-    OPEN.forEach((type, names) -> Stream.of(names.split(" ", -1)).forEach(name -> ruled.add(type + "." + name)));
+    OPEN.forEach(
+        (type, names) ->
+            Stream.of(names.split(" ", -1)).forEach(name -> ruled.add(type + "." + name)));
     List<String> all = INTERFACES.stream().flatMap(type -> methods(type).stream()).toList();
 
     assertThat(all).hasSameElementsAs(ruled);
@@ -316,13 +452,27 @@ class GuardRulesTest {
     assertThat(all.stream().filter(name -> Collections.frequency(all, name) > 1))
         .containsExactly("PartitionLog.append", "PartitionLog.append");
     assertThat(methods(LogService.class).stream().map(name -> name.replace("LogService.", "")))
-        .containsExactlyInAnyOrder("log", "admin", "groups", "provideGroups", "peers", "metrics", "security", "clusterTls");
+        .containsExactlyInAnyOrder(
+            "log",
+            "admin",
+            "groups",
+            "provideGroups",
+            "peers",
+            "metrics",
+            "security",
+            "clusterTls");
   }
 
   @Test
   void noGuardInheritsADefaultMethod() {
     assertThat(
-            Stream.of(GuardedAdmin.class, GuardedSecurityAdmin.class, GuardedLog.class, GuardedPartition.class, GuardedGroups.class, GuardedGroupAdmin.class)
+            Stream.of(
+                    GuardedAdmin.class,
+                    GuardedSecurityAdmin.class,
+                    GuardedLog.class,
+                    GuardedPartition.class,
+                    GuardedGroups.class,
+                    GuardedGroupAdmin.class)
                 .flatMap(guard -> Stream.of(guard.getMethods()))
                 .filter(Method::isDefault))
         .isEmpty();
@@ -334,7 +484,9 @@ class GuardRulesTest {
       assertThat(RULES)
           .allSatisfy(
               rule -> {
-                assertThat(isAllowed(node, rule, ALICE, rule.needed)).as(rule.method).isNotEqualTo(rule.needsSuperUser);
+                assertThat(isAllowed(node, rule, ALICE, rule.needed))
+                    .as(rule.method)
+                    .isNotEqualTo(rule.needsSuperUser);
                 for (Acl other : rule.alternatives) {
                   List<Acl> acls = List.of(other, denial(rule.needed.getFirst()));
                   assertThat(isAllowed(node, rule, ALICE, acls)).as(rule.method).isTrue();
@@ -360,18 +512,25 @@ class GuardRulesTest {
                   List<Acl> acls = new ArrayList<>(EVERYTHING);
                   acls.add(denial(missing));
                   rule.alternatives.forEach(other -> acls.add(denial(other)));
-                  assertThat(isAllowed(node, rule, ALICE, acls)).as("%s without %s", rule.method, missing).isFalse();
+                  assertThat(isAllowed(node, rule, ALICE, acls))
+                      .as("%s without %s", rule.method, missing)
+                      .isFalse();
                 }
               });
       assertThat(node.audit(AuditLog.CHANGES_FILE)).isEmpty();
-      assertThat(node.audit(AuditLog.ACCESS_FILE)).isNotEmpty().allMatch(event -> event.get("outcome").equals("denied"));
+      assertThat(node.audit(AuditLog.ACCESS_FILE))
+          .isNotEmpty()
+          .allMatch(event -> event.get("outcome").equals("denied"));
     }
   }
 
   @Test
   void modeLogDeniesNothingAndCountsEveryRule() {
     try (RecordingNode node = new RecordingNode(dataDir, "authorization.mode = log")) {
-      node.secured.addListener("kafka", new HostPort("127.0.0.1", 1), new ListenerSecurity(null, ListenerSecurity.Method.NONE, "", null));
+      node.secured.addListener(
+          "kafka",
+          new HostPort("127.0.0.1", 1),
+          new ListenerSecurity(null, ListenerSecurity.Method.NONE, "", null));
       for (Rule rule : RULES) {
         double before = denials(node);
         assertThat(isAllowed(node, rule, ALICE, List.of())).as(rule.method).isTrue();
@@ -398,7 +557,8 @@ class GuardRulesTest {
       assertThat(node.audit(AuditLog.CHANGES_FILE))
           .allMatch(event -> event.get("principal").equals("User:alice"))
           .extracting(event -> event.get("operation"))
-          .containsExactlyElementsOf(RULES.stream().map(rule -> rule.event).filter(Objects::nonNull).toList());
+          .containsExactlyElementsOf(
+              RULES.stream().map(rule -> rule.event).filter(Objects::nonNull).toList());
     }
   }
 

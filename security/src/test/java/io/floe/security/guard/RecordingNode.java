@@ -1,9 +1,5 @@
 package io.floe.security.guard;
 
-import io.floe.api.admin.VerificationReport;
-import io.floe.security.AuditFiles;
-import org.pcollections.TreePVector;
-import java.lang.reflect.Array;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.log.LogService;
@@ -12,6 +8,7 @@ import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.SecurityAdmin;
 import io.floe.api.admin.TrimResult;
+import io.floe.api.admin.VerificationReport;
 import io.floe.api.group.GroupAdmin;
 import io.floe.api.group.GroupDescription;
 import io.floe.api.group.GroupListing;
@@ -40,7 +37,9 @@ import io.floe.model.metadata.WriterId;
 import io.floe.model.security.Acl;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
+import io.floe.security.AuditFiles;
 import io.floe.security.SecuredNode;
+import java.lang.reflect.Array;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -60,6 +59,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
+import org.pcollections.TreePVector;
 
 /// A [SecuredNode] around a node that only records which of its methods are called. It has the
 /// topics `orders` and `secret`, each with one segment.
@@ -98,9 +98,11 @@ final class RecordingNode implements LogService, AutoCloseable {
     results.put("Log.replica", new PartitionReplica(partition, 7));
     results.put("Admin.security", recording(SecurityAdmin.class));
     results.put("Admin.deleteRecords", Map.of(PARTITION, new TrimResult.Trimmed(5)));
-    results.put("Admin.verifyReplicas", new VerificationReport("run", true, 0, 0, 0, 0, List.of(), 0));
+    results.put(
+        "Admin.verifyReplicas", new VerificationReport("run", true, 0, 0, 0, 0, List.of(), 0));
     results.put("Admin.backupMetadata", Optional.empty());
-    results.put("SecurityAdmin.deleteAcls", new SecurityAdmin.AclDeletion(AdminResult.DONE, List.of()));
+    results.put(
+        "SecurityAdmin.deleteAcls", new SecurityAdmin.AclDeletion(AdminResult.DONE, List.of()));
     results.put("Groups.admin", recording(GroupAdmin.class));
     results.put("Groups.committed", Map.of());
     results.put("Groups.heartbeat", new Membership("m", 1, 1, null));
@@ -130,7 +132,12 @@ final class RecordingNode implements LogService, AutoCloseable {
             new SegmentState.Open());
     PartitionRecord only = new PartitionRecord(0, 0, TreePVector.singleton(segment));
     return new TopicRecord(
-        new TopicId(new UUID(1, number)), name, 1, TreePMap.empty(), TreePVector.singleton(only), 0);
+        new TopicId(new UUID(1, number)),
+        name,
+        1,
+        TreePMap.empty(),
+        TreePVector.singleton(only),
+        0);
   }
 
   static SegmentId segment(TopicRecord topic) {
@@ -174,7 +181,8 @@ final class RecordingNode implements LogService, AutoCloseable {
 
   /// Replaces all ACLs by some that allow Alice one operation.
   void allowOnly(AclOperation operation, Resource... resources) {
-    setAcls(Stream.of(resources).map(each -> Acl.allow(ALICE.principal(), operation, each)).toList());
+    setAcls(
+        Stream.of(resources).map(each -> Acl.allow(ALICE.principal(), operation, each)).toList());
   }
 
   /// Stops the node, and reads a file of its audit log.

@@ -1,12 +1,13 @@
 package io.floe.security.health;
 
-import io.floe.security.settings.ListenerSecurity.Method;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.floe.actors.node.HostPort;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSource;
 import io.floe.api.tls.TlsFiles;
 import io.floe.security.settings.ListenerSecurity;
+import io.floe.security.settings.ListenerSecurity.Method;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +32,8 @@ class SecurityHealthTest {
 
   private void expires(String name, int days) {
     double seconds = (double) NOW.plus(Duration.ofDays(days)).getEpochSecond();
-    certificates.add(sink -> sink.value(Metric.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS, seconds, name));
+    certificates.add(
+        sink -> sink.value(Metric.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS, seconds, name));
   }
 
   private List<String> findings() {

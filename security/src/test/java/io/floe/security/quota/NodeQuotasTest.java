@@ -5,13 +5,13 @@ import static io.floe.model.security.QuotaKind.CONNECTIONS;
 import static io.floe.model.security.QuotaKind.FETCH_BYTES;
 import static io.floe.model.security.QuotaKind.PARTITION_MUTATIONS;
 import static io.floe.model.security.QuotaKind.PRODUCE_BYTES;
-
-import io.floe.security.ReportedValues;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.floe.api.Caller;
 import io.floe.api.metrics.Metric;
 import io.floe.model.security.QuotaEntity;
 import io.floe.model.security.QuotaKind;
+import io.floe.security.ReportedValues;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +70,9 @@ class NodeQuotasTest {
       // A higher rate than before, so that the strictest entity does not pass for the right one.
       int rate = 1_000 * (ENTITIES.size() - i);
       limits.put(ENTITIES.get(i), Map.of(PRODUCE_BYTES, (double) rate));
-      assertThat(fresh().charge(ALICE, PRODUCE_BYTES, 2L * rate)).as("%s", ENTITIES.get(i)).isEqualTo(1_000);
+      assertThat(fresh().charge(ALICE, PRODUCE_BYTES, 2L * rate))
+          .as("%s", ENTITIES.get(i))
+          .isEqualTo(1_000);
     }
   }
 
@@ -83,7 +85,10 @@ class NodeQuotasTest {
       quotas.charge(ALICE, PRODUCE_BYTES, 2);
 
       assertThat(
-              Stream.of(new Caller("User:alice", "10.0.0.2", "http", "app"), ALICE.withClientId("other"), ALICE.withPrincipal("User:bob"))
+              Stream.of(
+                      new Caller("User:alice", "10.0.0.2", "http", "app"),
+                      ALICE.withClientId("other"),
+                      ALICE.withPrincipal("User:bob"))
                   .map(caller -> quotas.charge(caller, PRODUCE_BYTES, 0) > 0))
           .as("%s", entity)
           .containsExactly(true, entity.clientId() == null, entity.user() == null);
@@ -131,8 +136,10 @@ class NodeQuotasTest {
 
     assertThat(IntStream.range(0, 7).mapToObj(_ -> quotas.charge(ALICE, CONNECTIONS, 1)))
         .containsExactly(0L, 0L, 500L, 1_000L, 1_500L, 1_500L, 1_500L);
-    assertThat(quotas.charge(new Caller("User:alice", "10.0.0.2", "", ""), CONNECTIONS, 2)).isZero();
-    assertThat(quotas.charge(new Caller("User:alice", "10.0.0.3", "", ""), CONNECTIONS, 100)).isZero();
+    assertThat(quotas.charge(new Caller("User:alice", "10.0.0.2", "", ""), CONNECTIONS, 2))
+        .isZero();
+    assertThat(quotas.charge(new Caller("User:alice", "10.0.0.3", "", ""), CONNECTIONS, 100))
+        .isZero();
     pass(1_500);
     assertThat(quotas.charge(ALICE, CONNECTIONS, 1)).isZero();
   }

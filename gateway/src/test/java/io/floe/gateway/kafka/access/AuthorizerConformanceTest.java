@@ -1,22 +1,7 @@
 package io.floe.gateway.kafka.access;
 
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.metrics.internals.PluginMetricsImpl;
-import org.apache.kafka.common.network.ClientInformation;
-import org.apache.kafka.common.network.ListenerName;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.requests.RequestContext;
-import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.apache.kafka.common.utils.SecurityUtils;
-import org.apache.kafka.metadata.authorizer.StandardAcl;
-import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
-import org.apache.kafka.server.authorizer.Action;
-import org.apache.kafka.server.authorizer.AuthorizationResult;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.floe.api.Caller;
 import io.floe.api.security.Access;
 import io.floe.model.security.Acl;
@@ -39,6 +24,22 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.metrics.internals.PluginMetricsImpl;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.utils.SecurityUtils;
+import org.apache.kafka.metadata.authorizer.StandardAcl;
+import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
+import org.apache.kafka.server.authorizer.Action;
+import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.junit.jupiter.api.Test;
 import org.pcollections.PSortedSet;
 import org.pcollections.TreePSet;
@@ -49,13 +50,17 @@ class AuthorizerConformanceTest {
   private static final String ROOT = "User:root";
   private static final List<String> USERS = List.of("User:alice", "User:alice2", "User:bob", ROOT);
   private static final List<String> HOSTS = List.of("10.0.0.1", "10.0.0.12", "0:0:0:0:0:0:0:1");
-  private static final List<ResourceType> TYPES = List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.USER);
+  private static final List<ResourceType> TYPES =
+      List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.USER);
 
   /// Any but ALL can be asked for.
-  private static final List<AclOperation> ASKED = List.of(AclOperation.values()).subList(1, AclOperation.values().length);
+  private static final List<AclOperation> ASKED =
+      List.of(AclOperation.values()).subList(1, AclOperation.values().length);
 
   private final AtomicReference<PSortedSet<Acl>> acls = new AtomicReference<>();
-  private final Access floe = new NodeAccess(SecuritySettings.Mode.ENFORCE, Set.of(ROOT), acls::get, new NodeAudit(_ -> {}));
+  private final Access floe =
+      new NodeAccess(
+          SecuritySettings.Mode.ENFORCE, Set.of(ROOT), acls::get, new NodeAudit(_ -> {}));
   private final StandardAuthorizer kafka = new StandardAuthorizer();
   private final Map<String, Integer> seen = new TreeMap<>();
 
@@ -76,24 +81,39 @@ class AuthorizerConformanceTest {
   private void compare(int seed) {
     Random random = new Random(seed);
     // Few operations, so that ACLs meet.
-    List<AclOperation> operations = List.of(pick(random, ASKED), pick(random, ASKED), AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS);
+    List<AclOperation> operations =
+        List.of(
+            pick(random, ASKED),
+            pick(random, ASKED),
+            AclOperation.DESCRIBE,
+            AclOperation.DESCRIBE_CONFIGS);
     load(Stream.generate(() -> acl(random, operations)).limit(random.nextInt(120)).toList());
     for (int i = 0; i < 100; i++) {
       Caller caller = new Caller(pick(random, USERS), pick(random, HOSTS), "kafka", "");
       AclOperation operation = pick(random, operations);
       Resource resource = new Resource(pick(random, TYPES), name(random, 0, 5));
       String question = "seed %d: %s %s %s".formatted(seed, caller, operation, resource);
-      var pattern = new ResourcePattern(kafkas(resource.type()), resource.name(), kafkas(PatternType.LITERAL));
+      var pattern =
+          new ResourcePattern(
+              kafkas(resource.type()), resource.name(), kafkas(PatternType.LITERAL));
       Action action = new Action(kafkas(operation), pattern, 1, false, false);
-      boolean expected = kafka.authorize(context(caller), List.of(action)).getFirst() == AuthorizationResult.ALLOWED;
+      boolean expected =
+          kafka.authorize(context(caller), List.of(action)).getFirst()
+              == AuthorizationResult.ALLOWED;
       assertThat(floe.authorize(caller, operation, resource)).as(question).isEqualTo(expected);
       count("one", caller, expected);
 
       // Kafka asks this of WRITE only, and its answer ignores implied operations.
-      if (i < 30 && operation != AclOperation.DESCRIBE && operation != AclOperation.DESCRIBE_CONFIGS) {
+      if (i < 30
+          && operation != AclOperation.DESCRIBE
+          && operation != AclOperation.DESCRIBE_CONFIGS) {
         boolean isAny =
-            kafka.authorizeByResourceType(context(caller), kafkas(operation), kafkas(resource.type())) == AuthorizationResult.ALLOWED;
-        assertThat(floe.authorizeAny(caller, operation, resource.type())).as("any, " + question).isEqualTo(isAny);
+            kafka.authorizeByResourceType(
+                    context(caller), kafkas(operation), kafkas(resource.type()))
+                == AuthorizationResult.ALLOWED;
+        assertThat(floe.authorizeAny(caller, operation, resource.type()))
+            .as("any, " + question)
+            .isEqualTo(isAny);
         count("any", caller, isAny);
       }
     }
@@ -134,8 +154,8 @@ class AuthorizerConformanceTest {
         random.nextInt(3) == 0 ? Permission.DENY : Permission.ALLOW);
   }
 
-  /// Of few characters, so that names are often prefixes of each other. None sorts before `*`:
-  /// with such names, Kafka's search may never end.
+  /// Of few characters, so that names are often prefixes of each other. None sorts before `*`: with
+  /// such names, Kafka's search may never end.
   private static String name(Random random, int lengthMin, int lengthMax) {
     return Stream.generate(() -> pick(random, List.of("a", "a", "a", "b", "b", "*", "-")))
         .limit(random.nextInt(lengthMin, lengthMax + 1))
