@@ -166,6 +166,7 @@ class GuardRulesTest {
     }
   }
 
+  @SuppressWarnings("FutureReturnValueIgnored") // isAllowed awaits what a call returns.
   private static final List<Rule> RULES =
       List.of(
           new Rule(

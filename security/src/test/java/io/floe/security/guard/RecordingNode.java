@@ -144,6 +144,7 @@ final class RecordingNode implements LogService, AutoCloseable {
     return topic.partitions().getFirst().last().id();
   }
 
+  @SuppressWarnings("ReferenceEquality") // A proxy equals only itself.
   private <T> T recording(Class<T> type) {
     return type.cast(
         Proxy.newProxyInstance(

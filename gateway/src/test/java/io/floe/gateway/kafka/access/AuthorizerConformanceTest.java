@@ -78,6 +78,23 @@ class AuthorizerConformanceTest {
     assertThat(seen).hasSize(4).allSatisfy((_, count) -> assertThat(count).isGreaterThan(SEEDS));
   }
 
+  @Test
+  void unlikeInKafkaAWildcardDenialCoversANameThatBeginsWithTheWildcard() {
+    Resource group = Resource.group("*a");
+    Acl denial =
+        new Acl(
+            ResourceType.GROUP,
+            PatternType.LITERAL,
+            "*",
+            Acl.ANY_USER,
+            "*",
+            AclOperation.READ,
+            Permission.DENY);
+    acls.set(TreePSet.from(List.of(Acl.allow("User:alice", AclOperation.READ, group), denial)));
+
+    assertThat(floe.authorize(new Caller("User:alice"), AclOperation.READ, group)).isFalse();
+  }
+
   private void compare(int seed) {
     Random random = new Random(seed);
     // Few operations, so that ACLs meet.
@@ -91,7 +108,9 @@ class AuthorizerConformanceTest {
     for (int i = 0; i < 100; i++) {
       Caller caller = new Caller(pick(random, USERS), pick(random, HOSTS), "kafka", "");
       AclOperation operation = pick(random, operations);
-      Resource resource = new Resource(pick(random, TYPES), name(random, 0, 5));
+      // Kafka overlooks wildcard ACLs for a longer name that begins with the wildcard.
+      String name = name(random, 0, 5).replaceFirst("^\\*.*", "*");
+      Resource resource = new Resource(pick(random, TYPES), name);
       String question = "seed %d: %s %s %s".formatted(seed, caller, operation, resource);
       var pattern =
           new ResourcePattern(
