@@ -49,6 +49,7 @@ final class StoredClusterTest {
 
   private static final boolean IS_FULL = Boolean.getBoolean("floe.test.full");
   private static final String FIRST_RELEASE = "f4bb073f";
+  private static final String LAST_RELEASE = "a90b9309";
   private static final String APPEND_TIME = "message.timestamp.type=LogAppendTime";
 
   @TempDir private Path directory;
@@ -57,7 +58,7 @@ final class StoredClusterTest {
   private final List<String> expected = new ArrayList<>();
 
   @ParameterizedTest
-  @MethodSource(Release.ALL)
+  @MethodSource("oneNodeReleases")
   void opensOneNode(Release release) throws Exception {
     expected.addAll(Fixture.unpack(release.file(RecordRelease.ONE_NODE), directory));
     List<String> start = new ArrayList<>(List.of("start", "--cluster", "127.0.0.1:0"));
@@ -86,6 +87,14 @@ final class StoredClusterTest {
   @MethodSource("threeNodeReleases")
   void opensThreeKilledNodes(Release release) throws Exception {
     openThreeNodes(release.file(RecordRelease.THREE_KILLED));
+  }
+
+  /// The short test run leaves out the releases in between.
+  static List<Release> oneNodeReleases() throws IOException {
+    List<String> ends = List.of(FIRST_RELEASE, LAST_RELEASE);
+    return Release.all().stream()
+        .filter(release -> IS_FULL || ends.contains(release.toString()))
+        .toList();
   }
 
   /// The short test run checks clusters of the first release only, which have the longest upgrade.

@@ -2,8 +2,8 @@ package io.floe.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.multijvm.Commands.Result;
 import io.floe.cli.process.NodeProcess;
+import io.floe.multijvm.Commands.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -37,8 +37,9 @@ final class SecurityToolsMultiJvmTest {
     assertThat(Files.readString(first.log())).contains("cannot store users below feature level 3");
     assertThat(floe("cluster upgrade finalize --yes").ok().out()).contains("feature level 3");
 
-    String credentials = "SCRAM-SHA-256=[password=%s],SCRAM-SHA-512=[iterations=8192,password=%1$s]";
-    tool(admin(), CONFIGS, "--alter --user alice --add-config " + credentials.formatted(PASSWORD))
+    String credentials =
+        "SCRAM-SHA-256=[password=%s],SCRAM-SHA-512=[iterations=8192,password=%1$s]".formatted(PASSWORD);
+    tool(admin(), CONFIGS, "--alter --user alice --add-config " + credentials)
         .ok();
     tool(admin(), CONFIGS, "--alter --user alice --add-config producer_byte_rate=1048576").ok();
     tool(admin(), CONFIGS, "--alter --ip-defaults --add-config connection_creation_rate=500").ok();
@@ -69,7 +70,9 @@ final class SecurityToolsMultiJvmTest {
     Path alice = directory.resolve("alice.properties");
     Files.writeString(
         alice,
-        Files.readString(admin()).replace(adminPassword, PASSWORD).replace("\"admin\"", "\"alice\""));
+        Files.readString(admin())
+            .replace(adminPassword, PASSWORD)
+            .replace("\"admin\"", "\"alice\""));
     Result denied = tool(alice, ACLS, "--list");
     assertThat(denied.out() + denied.err()).contains("ClusterAuthorizationException");
 
@@ -92,7 +95,11 @@ final class SecurityToolsMultiJvmTest {
         "",
         name,
         arguments(
-            words, "--bootstrap-server", nodes.bootstrap(), "--command-config", profile.toString()));
+            words,
+            "--bootstrap-server",
+            nodes.bootstrap(),
+            "--command-config",
+            profile.toString()));
   }
 
   private static String[] arguments(String words, String... more) {

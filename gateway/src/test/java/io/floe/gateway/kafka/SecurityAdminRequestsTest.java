@@ -15,9 +15,17 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.gateway.GatewayFixture;
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.security.Acl;
+import io.floe.model.security.Resource;
 import io.floe.model.security.ScramCredential;
+import io.floe.model.security.SecurityState;
+import io.floe.security.SecuredNode;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
@@ -40,6 +49,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.DuplicateResourceException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
@@ -63,8 +73,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/// ACLs, SCRAM users and quotas through Kafka's admin client, on a node that enforces none.
+/// ACLs, SCRAM users and quotas through Kafka's admin client.
 final class SecurityAdminRequestsTest {
   private static final String PRODUCE = "producer_byte_rate";
   private static final String FETCH = "consumer_byte_rate";
@@ -388,6 +399,52 @@ final class SecurityAdminRequestsTest {
     assertThat(errorsOf(ApiKeys.ALTER_CLIENT_QUOTAS, twice))
         .containsExactly(Errors.INVALID_REQUEST);
     assertThat(quotas(false)).isEmpty();
+  }
+
+  @Test
+  void reportsDenialsAsClusterAuthorizationFailed(@TempDir Path directory) throws Exception {
+    stop();
+    Config enforcing =
+        ConfigFactory.parseString(
+                "floe.security.authorization { mode = enforce, super-users = [\"User:root\"] }")
+            .withFallback(ConfigFactory.defaultReference())
+            .resolve();
+    List<SecuredNode> secured = new ArrayList<>();
+    fixture =
+        GatewayFixture.startOn(
+            log -> {
+              secured.add(SecuredNode.start(log, enforcing, directory, UnaryOperator.identity()));
+              return secured.getFirst();
+            });
+    admin = Admin.create(fixture.client());
+    try (var _ = secured.getFirst()) {
+      for (KafkaFuture<?> denied :
+          List.of(
+              admin.describeAcls(AclBindingFilter.ANY).values(),
+              admin.createAcls(List.of(onTopic(LITERAL, "t"))).all(),
+              admin.deleteAcls(List.of(AclBindingFilter.ANY)).all(),
+              admin.describeUserScramCredentials().all(),
+              admin.alterUserScramCredentials(List.of(set("a", SCRAM_SHA_256, 4096))).all(),
+              describe(false),
+              setQuotas(entity("user", "a"), new Op(PRODUCE, 1.0)))) {
+        assertFails(ClusterAuthorizationException.class, "", denied);
+      }
+      assertThat(fixture.log.metadata().security()).isEqualTo(SecurityState.EMPTY);
+
+      // The request is allowed now, but the node API denies one of its users.
+      Acl alter =
+          Acl.allow(Acl.ANY_USER, io.floe.model.security.AclOperation.ALTER, Resource.CLUSTER);
+      fixture.log.apply(new MetadataCommand.CreateAcls(List.of(alter)));
+      var results = alterUsers(set("root", SCRAM_SHA_256, 4096), set("a", SCRAM_SHA_256, 4096));
+      assertFails(ClusterAuthorizationException.class, "superuser", results.get("root"));
+      assertThat(admin.describeUserScramCredentials().users().get()).containsExactly("a");
+    }
+  }
+
+  @Test
+  void refusesAFilterThatNoCommandCouldHold() {
+    AclBindingFilter filter = onTopic(LITERAL, "x".repeat(30_000)).toFilter();
+    assertFails(InvalidRequestException.class, "too long", admin.deleteAcls(List.of(filter)).all());
   }
 
   @Test
