@@ -38,9 +38,9 @@ final class SecurityToolsMultiJvmTest {
     assertThat(floe("cluster upgrade finalize --yes").ok().out()).contains("feature level 3");
 
     String credentials =
-        "SCRAM-SHA-256=[password=%s],SCRAM-SHA-512=[iterations=8192,password=%1$s]".formatted(PASSWORD);
-    tool(admin(), CONFIGS, "--alter --user alice --add-config " + credentials)
-        .ok();
+        "SCRAM-SHA-256=[password=%s],SCRAM-SHA-512=[iterations=8192,password=%1$s]"
+            .formatted(PASSWORD);
+    tool(admin(), CONFIGS, "--alter --user alice --add-config " + credentials).ok();
     tool(admin(), CONFIGS, "--alter --user alice --add-config producer_byte_rate=1048576").ok();
     tool(admin(), CONFIGS, "--alter --ip-defaults --add-config connection_creation_rate=500").ok();
     Result refused = tool(admin(), CONFIGS, "--alter --client c --add-config request_percentage=5");

@@ -60,12 +60,7 @@ public final class Server implements AutoCloseable {
     boolean isStarted = false;
     try {
       node = FloeNode.start(listeners.bind());
-      api =
-          SecuredNode.start(
-              node.log(),
-              settings.config(),
-              settings.dataDir(),
-              ServerSecurity.subjects(settings.config()));
+      api = secure(node, settings);
       ServerSecurity.reportPorts(api, settings, listeners);
       serve(listeners, api);
       isStarted = true;
@@ -95,6 +90,19 @@ public final class Server implements AutoCloseable {
     mistakes.addAll(InvalidSettingsException.collect(() -> NativeServerSettings.of(config)));
     mistakes.addAll(ServerSecurity.mistakes(settings));
     return mistakes.stream().distinct().toList();
+  }
+
+  private static SecuredNode secure(FloeNode node, ServerSettings settings)
+      throws NodeStartException {
+    try {
+      return SecuredNode.start(
+          node.log(),
+          settings.config(),
+          settings.dataDir(),
+          ServerSecurity.subjects(settings.config()));
+    } catch (IllegalStateException e) {
+      throw new NodeStartException("the node did not start: " + e.getMessage(), e);
+    }
   }
 
   private static void serve(Listeners listeners, LogService api) throws NodeStartException {
