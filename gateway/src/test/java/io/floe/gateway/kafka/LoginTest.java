@@ -299,8 +299,8 @@ final class LoginTest {
   void namesTheCauseOfARefusedCertificate() throws Exception {
     CertificateAuthority trusted = node.secrets.clientAuthority();
     // With another name, the client would not even offer its certificate.
-    CertificateAuthority foreign =
-        CertificateAuthority.create("Floe client CA", Instant.now().plus(HOUR));
+    String name = trusted.certificate().getSubjectX500Principal().getName().replace("CN=", "");
+    CertificateAuthority foreign = CertificateAuthority.create(name, Instant.now().plus(HOUR));
     record Case(TlsFiles files, String why) {}
     for (Case each :
         List.of(
