@@ -47,6 +47,12 @@ sharedMemory:
   # restarts no pod. Raise it first, in an upgrade of its own, to scale beyond it.
   nodes: 8
 
+security:
+  # A Secret made from the output of `floe security init --kubernetes`. It switches on TLS, logins and
+  # ACLs on every port, and encrypts the traffic between nodes. Empty: no security.
+  secret: ""
+
+# For a cluster without security.secret, which has a key of its own.
 replication:
   # A Secret whose entry "key" has at least 16 random bytes. Empty: replication is not authenticated.
   keySecret: ""
@@ -74,8 +80,8 @@ networkPolicy:
   # every pod of the namespace.
   clients:
     - podSelector: {}
-  # Who else may reach the HTTP port, such as Prometheus. That port also has the admin API, which is
-  # not authenticated.
+  # Who else may reach the HTTP port, such as Prometheus. That port also has the admin API, which has
+  # no login without security.secret.
   httpClients: []
 
 http:
@@ -89,9 +95,12 @@ podMonitor:
   interval: 15s
   # Labels that your Prometheus selects PodMonitors by.
   labels: {}
+  # With security.secret: a Secret with the entries "username" and "password" of a user that may
+  # describe the cluster.
+  credentialsSecret: ""
 
-# A second Kafka listener for clients outside Kubernetes, with one Service for each pod. Clients are
-# not authenticated.
+# A second Kafka listener for clients outside Kubernetes, with one Service for each pod. With
+# security.secret, the certificate needs their host (--alt-names); without it, they do not log in.
 external:
   enabled: false
   # NodePort or LoadBalancer.

@@ -23,6 +23,9 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{/* The entries of the ConfigMap. None depends on `replicas`, so that scaling restarts no pod. */}}
 {{- define "floe.files" -}}
 floe.conf: |
+  {{- if .Values.security.secret }}
+  include required("/etc/floe-security/security.conf")
+  {{- end }}
   floe.node.data-dir = "/var/lib/floe"
   floe.cluster.listen = "0.0.0.0:25520"
   floe.cluster.advertised-host = ${POD_NAME}".{{ include "floe.domain" . }}"
@@ -65,7 +68,16 @@ values.conf: {{ .Values.config | quote }}
 {{- if and (gt $replicas 0) (lt $replicas (int .Values.seeds)) -}}
 {{- fail (printf "seeds is %d, more than replicas (%d): a new cluster would wait for seeds that never start" (int .Values.seeds) $replicas) -}}
 {{- end -}}
+{{- if and .Values.security.secret .Values.replication.keySecret -}}
+{{- fail "replication.keySecret cannot be combined with security.secret, which holds the replication key" -}}
+{{- end -}}
+{{- if and .Values.podMonitor.enabled (ne (empty .Values.security.secret) (empty .Values.podMonitor.credentialsSecret)) -}}
+{{- fail "podMonitor.credentialsSecret and security.secret need each other: metrics have a login exactly when security is on" -}}
+{{- end -}}
 {{- with .Values.external -}}
+{{- if and .enabled $.Values.security.secret (not .host) -}}
+{{- fail "external.host is required with security.secret: clients check it against the certificate" -}}
+{{- end -}}
 {{- if and .enabled (eq .type "LoadBalancer") (not (contains "{ordinal}" .host)) -}}
 {{- fail "external.host needs {ordinal} with type LoadBalancer, as in floe-{ordinal}.example.com: each pod has its own load balancer" -}}
 {{- end -}}

@@ -16,6 +16,17 @@ spec:
     - port: http
       path: /metrics
       interval: {{ .Values.podMonitor.interval }}
+      {{- if .Values.security.secret }}
+      scheme: https
+      tlsConfig:
+        ca:
+          secret: {name: {{ quote .Values.security.secret }}, key: ca.pem}
+        # Prometheus connects to a pod's IP address, which no certificate has.
+        serverName: {{ include "floe.name" . }}.{{ .Release.Namespace }}.svc
+      basicAuth:
+        username: {name: {{ quote .Values.podMonitor.credentialsSecret }}, key: username}
+        password: {name: {{ quote .Values.podMonitor.credentialsSecret }}, key: password}
+      {{- end }}
       relabelings:
         # A pod keeps its name, but not its IP address.
         - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}

@@ -1,4 +1,5 @@
 {{- include "floe.validate" . -}}
+{{- $scheme := ternary "HTTP" "HTTPS" (empty .Values.security.secret) -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -81,6 +82,11 @@ spec:
               value: /etc/floe/floe.conf
             - name: FLOE_JAVA_OPTS
               value: {{ quote .Values.javaOptions }}
+            {{- if .Values.security.secret }}
+            # For `kubectl exec`. Whoever may run it can read the node's keys anyway.
+            - name: FLOE_PROFILE
+              value: /etc/floe-security/admin.properties
+            {{- end }}
             {{- with .Values.rackLabel }}
             - name: FLOE_SET_NODE_RACK
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ . }}']"}}
@@ -112,17 +118,17 @@ spec:
           # /livez answers during recovery and while the node waits for its cluster, so only a
           # process that hangs is restarted.
           startupProbe:
-            httpGet: {path: /livez, port: http}
+            httpGet: {path: /livez, port: http, scheme: {{ $scheme }}}
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 60
           livenessProbe:
-            httpGet: {path: /livez, port: http}
+            httpGet: {path: /livez, port: http, scheme: {{ $scheme }}}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /readyz, port: http}
+            httpGet: {path: /readyz, port: http, scheme: {{ $scheme }}}
             periodSeconds: 5
             timeoutSeconds: 5
           resources: {{ toJson .Values.resources }}
@@ -139,6 +145,9 @@ spec:
             {{- if .Values.replication.keySecret }}
             - {name: key, mountPath: /etc/floe-key, readOnly: true}
             {{- end }}
+            {{- if .Values.security.secret }}
+            - {name: security, mountPath: /etc/floe-security, readOnly: true}
+            {{- end }}
       volumes:
         - name: config
           configMap:
@@ -152,6 +161,12 @@ spec:
           emptyDir: {}
         {{- with .Values.replication.keySecret }}
         - name: key
+          secret:
+            secretName: {{ quote . }}
+            defaultMode: 288 # 0440
+        {{- end }}
+        {{- with .Values.security.secret }}
+        - name: security
           secret:
             secretName: {{ quote . }}
             defaultMode: 288 # 0440

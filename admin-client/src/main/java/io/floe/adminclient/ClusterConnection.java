@@ -115,6 +115,9 @@ public final class ClusterConnection implements AutoCloseable {
 
   /// The records that the options ask for, as they come. Order is kept within a partition.
   public RemoteRecords consume(ConsumeOptions options) {
+    if (isSecured()) {
+      topics().requireReadable(options.topic());
+    }
     return RemoteRecords.open(common, options);
   }
 

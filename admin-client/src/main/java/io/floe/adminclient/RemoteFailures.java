@@ -1,5 +1,6 @@
 package io.floe.adminclient;
 
+import org.apache.kafka.common.acl.AclOperation;
 import io.floe.adminclient.RemoteException.Kind;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
@@ -86,10 +87,9 @@ final class RemoteFailures {
     return new RemoteException(action + ": " + message(root), kind(root), cause);
   }
 
-  static RemoteException mayNotWrite(String topic) {
+  static RemoteException needs(String action, AclOperation onTopic) {
     return new RemoteException(
-        "produce to %s: permission denied: the user needs WRITE on the topic%s"
-            .formatted(topic, GRANT),
+        action + ": permission denied: the user needs " + onTopic + " on the topic" + GRANT,
         Kind.DENIED);
   }
 

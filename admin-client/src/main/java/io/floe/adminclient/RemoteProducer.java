@@ -1,5 +1,6 @@
 package io.floe.adminclient;
 
+import org.apache.kafka.common.acl.AclOperation;
 import io.floe.adminclient.RemoteException.Kind;
 import java.time.Duration;
 import java.util.HashMap;
@@ -97,11 +98,11 @@ public final class RemoteProducer implements AutoCloseable {
                 if (failure == null) {
                   result.complete(new Position(place.partition(), place.offset()));
                 } else {
-                  result.completeExceptionally(failure(action, topic, failure));
+                  result.completeExceptionally(failure(action, failure));
                 }
               });
     } catch (KafkaException e) {
-      result.completeExceptionally(failure(action, topic, e));
+      result.completeExceptionally(failure(action, e));
     } catch (IllegalArgumentException | IllegalStateException e) {
       result.completeExceptionally(
           new RemoteException(action + ": " + e.getMessage(), Kind.INVALID, e));
@@ -110,9 +111,9 @@ public final class RemoteProducer implements AutoCloseable {
   }
 
   /// A producer that may not write is first refused a producer id, which is a right on the cluster.
-  private static RemoteException failure(String action, String topic, Throwable cause) {
+  private static RemoteException failure(String action, Throwable cause) {
     RemoteException failure = RemoteFailures.of(action, cause);
-    return failure.kind() == Kind.DENIED ? RemoteFailures.mayNotWrite(topic) : failure;
+    return failure.kind() == Kind.DENIED ? RemoteFailures.needs(action, AclOperation.WRITE) : failure;
   }
 
   /// Returns when the fate of every record sent so far is known.

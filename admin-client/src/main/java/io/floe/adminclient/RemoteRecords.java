@@ -46,6 +46,8 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
   /// The same in a group: one that dies keeps its partitions for 45 s, by Kafka's default.
   private static final Duration GROUP_TIMEOUT = Duration.ofSeconds(60);
 
+  private static final Duration ACCESS_TIMEOUT = Duration.ofSeconds(3);
+
   private final KafkaConsumer<byte[], byte[]> consumer;
   private final ReentrantLock consuming = new ReentrantLock();
   private final String action;
@@ -136,6 +138,9 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
         ends.putAll(latest);
         // In an empty partition nobody will ever commit anything.
         consumer.beginningOffsets(partitions).forEach(ends::remove);
+        if (ends.isEmpty()) {
+          requireGroupAccess(partitions);
+        }
       }
       return;
     }
@@ -167,6 +172,15 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
     if (isUntilEnd) {
       ends.putAll(latest);
       dropFinished();
+    }
+  }
+
+  /// With nothing to read, the consumer would end without ever asking for its group.
+  private void requireGroupAccess(List<TopicPartition> partitions) {
+    try {
+      var _ = consumer.committed(Set.copyOf(partitions), ACCESS_TIMEOUT);
+    } catch (TimeoutException _) {
+      // A denial comes at once; only the coordinator is missing.
     }
   }
 

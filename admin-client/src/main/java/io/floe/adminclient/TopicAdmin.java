@@ -245,17 +245,26 @@ public final class TopicAdmin {
   /// Fails if the user may not write to the topic. A producer without acknowledgements would not
   /// notice.
   public void requireWritable(String topic) {
+    requireAllowed("produce to " + topic, topic, AclOperation.WRITE);
+  }
+
+  /// Fails if the user may not read the topic. A consumer would not notice while it is empty.
+  void requireReadable(String topic) {
+    requireAllowed("consume " + topic, topic, AclOperation.READ);
+  }
+
+  private void requireAllowed(String action, String topic, AclOperation operation) {
     var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
     Set<AclOperation> allowed =
         RemoteFailures.await(
-                "look for topic " + topic,
+                action,
                 admin.describeTopics(List.of(topic), options).topicNameValues().get(topic))
             .authorizedOperations();
     // A node that reports rights at all reports the one that this request needed.
     if (allowed != null
         && allowed.contains(AclOperation.DESCRIBE)
-        && !allowed.contains(AclOperation.WRITE)) {
-      throw RemoteFailures.mayNotWrite(topic);
+        && !allowed.contains(operation)) {
+      throw RemoteFailures.needs(action, operation);
     }
   }
 

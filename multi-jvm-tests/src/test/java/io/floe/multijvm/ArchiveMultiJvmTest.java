@@ -118,6 +118,24 @@ final class ArchiveMultiJvmTest {
     assertThat(node.terminate(Nodes.STOP_LIMIT)).isZero();
   }
 
+  /// The runtime has only some of the JDK's modules, and the image's health check speaks no TLS.
+  @Test
+  void securesANodeThatPassesTheImagesHealthCheck() throws Exception {
+    Path work = archive.writableDirectory();
+    NodeProcess node =
+        launch(archive.asUser(work, words("floe start --secure --http 127.0.0.1:0 " + FREE_PORTS)));
+    String http = String.valueOf(node.awaitReady(Nodes.READY_LIMIT).http());
+    HttpProbe.await(http + "/readyz", 200);
+
+    String profile = "FLOE_PROFILE=" + work.resolve("data/security/admin.properties");
+    assertThat(archive.runAsUser(profile, "floe", "user", "list").ok().out()).contains("admin");
+    assertThat(archive.runAsUser(profile, "floe", "doctor", "--http", http).ok().out()).isNotEmpty();
+    List<String> health = new ArrayList<>(array("HEALTHCHECK"));
+    health.addFirst("FLOE_HEALTH_PORT=" + http.replaceFirst(".*:", ""));
+    assertThat(archive.runAsUser(health.toArray(String[]::new)).ok().out()).contains("ready");
+    assertThat(node.terminate(Nodes.STOP_LIMIT)).isZero();
+  }
+
   @Test
   void offersNoCommandThatNeedsACheckout() throws Exception {
     String help = archive.runAsUser("floe", "--help").ok().out();
@@ -148,6 +166,9 @@ final class ArchiveMultiJvmTest {
     assertThat(complete("floe d")).containsExactlyInAnyOrder("debug", "demo", "doctor");
     assertThat(complete("floe topic create --part")).containsExactly("--partitions");
     assertThat(complete("floe start --conf")).containsExactly("--config");
+    assertThat(complete("floe s")).containsExactlyInAnyOrder("security", "segment", "start");
+    assertThat(complete("floe user create --pass")).containsExactly("--password-stdin");
+    assertThat(complete("floe acl allow --operation wr")).containsExactly("write");
   }
 
   private static List<String> complete(String line) throws InterruptedException {

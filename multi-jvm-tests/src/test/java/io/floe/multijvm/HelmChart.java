@@ -97,10 +97,22 @@ final class HelmChart {
   }
 
   Pod pod(int ordinal, Path root) throws IOException {
+    return pod(ordinal, root, Map.of());
+  }
+
+  /// @param secrets the directories that Secrets were made from; any other holds a replication key
+  Pod pod(int ordinal, Path root, Map<String, Path> secrets) throws IOException {
     for (JsonNode mount : container().path("volumeMounts")) {
       Path directory = Files.createDirectories(Path.of(root + mount.path("mountPath").asText()));
       JsonNode volume = volume(mount.path("name").asText());
-      if (volume.has("secret")) {
+      Path secret = secrets.get(volume.at("/secret/secretName").asText());
+      if (secret != null) {
+        try (var entries = Files.list(secret)) {
+          for (Path entry : entries.toList()) {
+            Files.copy(entry, directory.resolve(entry.getFileName()));
+          }
+        }
+      } else if (volume.has("secret")) {
         Files.writeString(directory.resolve("key"), "a key of more than sixteen bytes");
       } else if (volume.has("configMap")) {
         JsonNode data = get("ConfigMap/" + volume.at("/configMap/name").asText()).path("data");

@@ -1,8 +1,17 @@
 package io.floe.multijvm;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.SSLSocket;
+import io.floe.api.tls.TlsMaterial;
+import io.floe.api.tls.TlsFiles;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.Base64;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.floe.cli.process.Launcher;
@@ -193,6 +202,12 @@ final class HelmChartMultiJvmTest {
         Map.of(
             "replicas: 2",
             "seeds is 3, more than replicas (2)",
+            "{security: {secret: s}, replication: {keySecret: k}}",
+            "cannot be combined with security.secret",
+            "{security: {secret: s}, podMonitor: {enabled: true}}",
+            "podMonitor.credentialsSecret and security.secret need each other",
+            "{security: {secret: s}, external: {enabled: true}}",
+            "external.host is required",
             "replica: 5",
             "replica",
             "external: {enabled: true, type: LoadBalancer}",
@@ -260,6 +275,87 @@ final class HelmChartMultiJvmTest {
       } finally {
         nodes.forEach(NodeProcess::close);
       }
+    }
+  }
+
+  @Test
+  void podsFoundASecuredClusterFromTheSecretOfSecurityInit() throws Exception {
+    HelmChart chart =
+        HelmChart.render(
+            """
+            security: {secret: floe-security}
+            podMonitor: {enabled: true, credentialsSecret: scraper}
+            javaOptions: -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
+            """);
+    JsonNode scrape = chart.get("PodMonitor/floe").at("/spec/podMetricsEndpoints/0");
+    assertFields(
+        scrape,
+        "/scheme=https",
+        "/tlsConfig/ca/secret/name=floe-security",
+        "/basicAuth/password/name=scraper");
+    assertFields(
+        chart.container(),
+        "/startupProbe/httpGet/scheme=HTTPS",
+        "/livenessProbe/httpGet/scheme=HTTPS",
+        "/readinessProbe/httpGet/scheme=HTTPS");
+    Path out = dir.resolve("secrets");
+    String service = "floe.logs.svc.cluster.local";
+    Commands.floe("", "security", "init", "--kubernetes=" + service, "--out=" + out).ok();
+    Path secret = out.resolve("nodes/floe");
+    List<NodeProcess> nodes = new ArrayList<>();
+    try (Network network = Networks.open()) {
+      assumeTrue(network.canDrop(), network.describe());
+      String inside = hostsOption(network, "inside", "floe-%d" + DOMAIN + " " + service);
+      List<HelmChart.Pod> pods = new ArrayList<>();
+      try {
+        for (int ordinal = 0; ordinal < 3; ordinal++) {
+          pods.add(chart.pod(ordinal, dir.resolve("pod-" + ordinal), Map.of("floe-security", secret)));
+          pods.getLast().environment().merge("FLOE_JAVA_OPTS", inside, (a, b) -> a + " " + b);
+          nodes.add(start(network, ordinal, pods.getLast()));
+        }
+        for (NodeProcess node : nodes) {
+          node.awaitReady(TestCluster.READY_LIMIT);
+        }
+
+        // The kubelet and Prometheus both put the pod's IP address into the Host header.
+        String pod = network.address(1);
+        SSLSocketFactory tls =
+            TlsMaterial.load(
+                    new TlsFiles(null, null, secret.resolve(scrape.at("/tlsConfig/ca/secret/key").asText())))
+                .context()
+                .getSocketFactory();
+        String name = scrape.at("/tlsConfig/serverName").asText();
+        String login = "admin:" + Files.readString(secret.resolve("admin.password")).strip();
+        assertThat(getOverTls(tls, name, pod, "/livez", "")).isEqualTo(200);
+        assertThat(getOverTls(tls, name, pod, "/metrics", "")).isEqualTo(401);
+        assertThat(getOverTls(tls, name, pod, "/metrics", login)).isEqualTo(200);
+
+        List<String> exec = new ArrayList<>(network.enter(2));
+        exec.addAll(pods.get(1).with("topic", "create", "t", "--partitions=3"));
+        Commands.run("", exec).ok();
+        String profile = "--profile=" + out.resolve("clients/admin.properties");
+        client(inside, "a\nb\n", "produce", "t", profile);
+      } finally {
+        nodes.forEach(NodeProcess::close);
+      }
+    }
+  }
+
+  /// @param serverName what the certificate must have
+  /// @param login `USER:PASSWORD`, or empty
+  private static int getOverTls(
+      SSLSocketFactory tls, String serverName, String address, String path, String login)
+      throws IOException {
+    try (SSLSocket socket =
+        (SSLSocket) tls.createSocket(new Socket(InetAddress.ofLiteral(address), 9640), serverName, 9640, true)) {
+      SSLParameters parameters = socket.getSSLParameters();
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+      socket.setSSLParameters(parameters);
+      String basic = Base64.getEncoder().encodeToString(login.getBytes(UTF_8));
+      String authorization = login.isEmpty() ? "" : "Authorization: Basic " + basic + "\r\n";
+      String request = "GET %s HTTP/1.0\r\nHost: %s:9640\r\n%s\r\n";
+      socket.getOutputStream().write(request.formatted(path, address, authorization).getBytes(UTF_8));
+      return HttpProbe.receive(socket).status();
     }
   }
 
