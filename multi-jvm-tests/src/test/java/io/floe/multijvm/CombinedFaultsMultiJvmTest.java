@@ -1,5 +1,6 @@
 package io.floe.multijvm;
 
+import org.junit.jupiter.api.Tag;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.fault.FaultKind;
 import io.floe.multijvm.fault.Schedule;
@@ -25,6 +26,16 @@ final class CombinedFaultsMultiJvmTest {
 
   @Test
   void keepsAcknowledgedRecordsAndTopics() throws Exception {
+    run(ClusterOptions.of(3));
+  }
+
+  @Test
+  @Tag("full")
+  void keepsThemWithSecurityOn() throws Exception {
+    run(ClusterOptions.of(3).secured());
+  }
+
+  private void run(ClusterOptions options) throws Exception {
     List<Schedule.Step> steps =
         List.of(
             new Schedule.Step(1, FaultKind.KILL_LEADER, QUIET, 0, DOWN),
@@ -37,7 +48,7 @@ final class CombinedFaultsMultiJvmTest {
     Schedule schedule = new Schedule(1, steps.subList(0, Suite.scale(4, steps.size())));
     NemesisRun.requireClean(
         fixture.withPartitions(
-            ClusterOptions.of(3).withFaultyDisks().with("floe.metadata.replace-wiped-after", "5s")),
+            options.withFaultyDisks().with("floe.metadata.replace-wiped-after", "5s")),
         new BothWorkload(new TopicWorkload(200), new LogWorkload(200)),
         schedule);
   }

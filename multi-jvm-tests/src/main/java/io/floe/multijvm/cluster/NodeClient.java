@@ -1,5 +1,6 @@
 package io.floe.multijvm.cluster;
 
+import java.net.Socket;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.Serial;
@@ -22,10 +23,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: one thread.
 public final class NodeClient implements AutoCloseable {
+  private final Endpoint node;
   private final String host;
   private final int port;
   private final int timeoutMillis;
   private @Nullable SocketChannel channel;
+
+  /// The channel's socket, or the TLS socket on top of it.
+  private @Nullable Socket socket;
+
   private int correlation;
 
   /// Nothing was sent.
@@ -37,9 +43,10 @@ public final class NodeClient implements AutoCloseable {
     }
   }
 
-  /// @param address `host:port`
   /// @param timeout for connecting, and for each answer
-  public NodeClient(String address, Duration timeout) {
+  public NodeClient(Endpoint node, Duration timeout) {
+    this.node = node;
+    String address = node.addresses();
     int colon = address.lastIndexOf(':');
     host = address.substring(0, colon);
     port = Integer.parseInt(address.substring(colon + 1));
@@ -52,17 +59,10 @@ public final class NodeClient implements AutoCloseable {
   /// @throws IOException when nobody knows
   public <R extends AbstractResponse> R ask(
       AbstractRequest.Builder<?> builder, Class<R> responseType) throws IOException {
-    ApiKeys api = builder.apiKey();
-    AbstractRequest request = builder.build(api.latestVersion(false));
-    RequestHeader header = new RequestHeader(api, request.version(), "floe-tests", ++correlation);
-    ByteBuffer bytes = request.serializeWithHeader(header);
-    SocketChannel connected = connected();
+    Socket connected = connected();
     boolean isAnswered = false;
     try {
-      byte[] frame = new byte[Integer.BYTES + bytes.remaining()];
-      ByteBuffer.wrap(frame).putInt(bytes.remaining()).put(bytes.duplicate());
-      connected.socket().getOutputStream().write(frame);
-      R response = responseType.cast(AbstractResponse.parseResponse(answer(connected), header));
+      R response = responseType.cast(exchange(connected, builder, ++correlation));
       isAnswered = true;
       return response;
     } finally {
@@ -73,18 +73,24 @@ public final class NodeClient implements AutoCloseable {
     }
   }
 
-  private static ByteBuffer answer(SocketChannel connected) throws IOException {
-    DataInputStream in = new DataInputStream(connected.socket().getInputStream());
-    int size = in.readInt();
-    byte[] body = new byte[size];
+  static AbstractResponse exchange(Socket socket, AbstractRequest.Builder<?> builder, int correlation)
+      throws IOException {
+    ApiKeys api = builder.apiKey();
+    AbstractRequest request = builder.build(api.latestVersion(false));
+    RequestHeader header = new RequestHeader(api, request.version(), "floe-tests", correlation);
+    ByteBuffer bytes = request.serializeWithHeader(header);
+    byte[] frame = new byte[Integer.BYTES + bytes.remaining()];
+    ByteBuffer.wrap(frame).putInt(bytes.remaining()).put(bytes.duplicate());
+    socket.getOutputStream().write(frame);
+    DataInputStream in = new DataInputStream(socket.getInputStream());
+    byte[] body = new byte[in.readInt()];
     in.readFully(body);
-    return ByteBuffer.wrap(body);
+    return AbstractResponse.parseResponse(ByteBuffer.wrap(body), header);
   }
 
-  private SocketChannel connected() throws NotSentException {
-    SocketChannel old = channel;
-    if (old != null && isWhole(old)) {
-      return old;
+  private Socket connected() throws NotSentException {
+    if (channel != null && socket != null && isWhole(channel)) {
+      return socket;
     }
     close();
     try {
@@ -93,7 +99,8 @@ public final class NodeClient implements AutoCloseable {
       fresh.setOption(StandardSocketOptions.TCP_NODELAY, true);
       fresh.socket().connect(new InetSocketAddress(host, port), timeoutMillis);
       fresh.socket().setSoTimeout(timeoutMillis);
-      return fresh;
+      socket = node.logIn(fresh.socket());
+      return socket;
     } catch (IOException e) {
       close();
       throw new NotSentException(e);

@@ -64,7 +64,12 @@ public final class NodeView implements AutoCloseable {
 
   /// @param timeout for each call
   public NodeView(String address, Duration timeout) {
-    client = new NodeClient(address, timeout);
+    this(new Endpoint(address, null), timeout);
+  }
+
+  /// @param timeout for each call
+  public NodeView(Endpoint node, Duration timeout) {
+    client = new NodeClient(node, timeout);
     waitMillis = Math.toIntExact(timeout.toMillis() * ANSWER_SHARE_PERCENT / 100);
   }
 

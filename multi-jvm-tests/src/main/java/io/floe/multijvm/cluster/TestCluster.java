@@ -1,5 +1,10 @@
 package io.floe.multijvm.cluster;
 
+import io.floe.client.ClientLog;
+import java.util.function.IntFunction;
+import io.floe.adminclient.Profile;
+import io.floe.adminclient.ClusterConnection;
+import io.floe.client.ClientSettings;
 import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
 import io.floe.cli.process.Launcher;
@@ -32,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 ///   directory/  node-1/ …  data of the nodes
+///               security/  certificates and keys, if it is secured
 ///               logs/      node-1.log …, appended by each start
 /// ```
 ///
@@ -50,6 +56,7 @@ public final class TestCluster implements AutoCloseable {
   private final Map<Integer, Path> launchers = new HashMap<>();
   private final Set<Integer> paused = new HashSet<>();
   private final List<String> seeds = new ArrayList<>();
+  private final @Nullable ClusterSecurity security;
   private volatile @Nullable HostsFile names;
 
   /// @param directory for data and logs; it is there
@@ -58,6 +65,7 @@ public final class TestCluster implements AutoCloseable {
     this.directory = directory;
     this.options = options;
     Files.createDirectories(directory.resolve("logs"));
+    security = options.isSecured() ? new ClusterSecurity(directory.resolve("security")) : null;
     for (int id = 1; id <= options.seedCount(); id++) {
       seeds.add(clusterAddress(id));
     }
@@ -98,6 +106,31 @@ public final class TestCluster implements AutoCloseable {
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
     }
+  }
+
+  /// A node, for the Kafka clients of a workload.
+  public Endpoint endpoint(int id) {
+    return new Endpoint(kafka(id), security);
+  }
+
+  /// All nodes that run, for the Kafka clients of a workload.
+  public Endpoint endpoint() {
+    return new Endpoint(addresses(this::kafka), security);
+  }
+
+  /// A new native client of a workload.
+  public ClientLog nativeLog() {
+    ClientSettings settings = ClientSettings.create();
+    return (security == null ? settings : security.secure(settings)).connectTo(addresses(this::nativeClients));
+  }
+
+  private String addresses(IntFunction<String> address) {
+    return ids().stream().map(address::apply).collect(Collectors.joining(","));
+  }
+
+  /// Connects to a node as its operator.
+  public ClusterConnection connect(int id) {
+    return ClusterConnection.connect(kafka(id), security == null ? Profile.NONE : security.admin());
   }
 
   /// `host:port` for Floe's own clients.
@@ -168,6 +201,9 @@ public final class TestCluster implements AutoCloseable {
       arguments.addAll(List.of("--seeds", String.join(",", seeds)));
     } else {
       arguments.addAll(namedArguments(id));
+    }
+    if (security != null) {
+      arguments.addAll(security.nodeArguments(id, network.address(id)));
     }
     options
         .settings()
@@ -241,7 +277,11 @@ public final class TestCluster implements AutoCloseable {
               }
             });
     awaitAllReady();
-    return Duration.ofNanos(System.nanoTime() - beganNanos);
+    Duration formed = Duration.ofNanos(System.nanoTime() - beganNanos);
+    if (security != null) {
+      Tool.retry(this, 1, READY_LIMIT, security::createUser);
+    }
+    return formed;
   }
 
   /// Waits until each node that was launched accepts clients.

@@ -26,7 +26,7 @@ public final class Tool {
       throws IOException, InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     while (true) {
-      try (ClusterConnection log = ClusterConnection.connect(cluster.kafka(via))) {
+      try (ClusterConnection log = cluster.connect(via)) {
         return task.apply(log);
       } catch (RemoteException e) {
         if (System.nanoTime() > end) {

@@ -67,7 +67,7 @@ public final class Faults {
     long end = System.nanoTime() + LEADER_LIMIT.toNanos();
     while (System.nanoTime() < end) {
       for (int id : cluster.ids()) {
-        try (NodeView view = new NodeView(cluster.kafka(id), ASK)) {
+        try (NodeView view = new NodeView(cluster.endpoint(id), ASK)) {
           return view.writers().entrySet().stream()
               .filter(writer -> cluster.ids().contains(writer.getKey()))
               .max(Map.Entry.comparingByValue())
@@ -175,7 +175,7 @@ public final class Faults {
   }
 
   private boolean saysThatItLeads(int id) {
-    try (NodeView view = new NodeView(cluster.kafka(id), ASK)) {
+    try (NodeView view = new NodeView(cluster.endpoint(id), ASK)) {
       return view.quorum().leader() == id;
     } catch (IOException notNow) {
       return false;

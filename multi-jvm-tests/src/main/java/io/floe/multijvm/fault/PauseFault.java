@@ -33,7 +33,7 @@ final class PauseFault implements Fault {
   public void inject() throws IOException, InterruptedException {
     cluster.pause(victim);
     stateAtFirst = stateOf();
-    try (NodeView view = new NodeView(cluster.kafka(victim), Duration.ofSeconds(1))) {
+    try (NodeView view = new NodeView(cluster.endpoint(victim), Duration.ofSeconds(1))) {
       hasAnswered = view.answers();
     }
   }

@@ -102,7 +102,7 @@ final class RepairFault implements Fault {
     int other = cluster.ids().iterator().next();
     long end = System.nanoTime() + TAKEN_OVER_LIMIT.toNanos();
     while (System.nanoTime() < end) {
-      try (NodeView view = new NodeView(cluster.kafka(other), ASK)) {
+      try (NodeView view = new NodeView(cluster.endpoint(other), ASK)) {
         if (!view.writers().containsKey(target)) {
           return;
         }

@@ -95,7 +95,7 @@ final class RollFault implements Fault {
   /// Leaves the writer stopped, unless the leader does not answer before.
   private Optional<Segment> openedWhileStopped(int writer, int leader)
       throws IOException, InterruptedException {
-    try (NodeView view = new NodeView(cluster.kafka(leader), ASK)) {
+    try (NodeView view = new NodeView(cluster.endpoint(leader), ASK)) {
       List<String> topics = view.topicNames();
       cluster.pause(writer);
       // At once: what was proposed before the pause is not committed yet.

@@ -91,7 +91,7 @@ final class SealFault implements Fault {
 
   /// Topics of which the writer has partitions, a few of them: they are asked for all the time.
   private List<String> topicsOf(int writer, int other) throws IOException {
-    try (NodeView view = new NodeView(cluster.kafka(other), ASK)) {
+    try (NodeView view = new NodeView(cluster.endpoint(other), ASK)) {
       return view.newestSegments(view.topicNames()).stream()
           .filter(segment -> segment.writer() == writer)
           .map(segment -> segment.partition().substring(0, segment.partition().lastIndexOf('-')))
@@ -106,7 +106,7 @@ final class SealFault implements Fault {
     long end = System.nanoTime() + SEAL_LIMIT.toNanos();
     while (System.nanoTime() < end) {
       for (int other : others) {
-        try (NodeView view = new NodeView(cluster.kafka(other), ASK)) {
+        try (NodeView view = new NodeView(cluster.endpoint(other), ASK)) {
           Optional<Segment> sealing =
               view.newestSegments(topics).stream()
                   .filter(segment -> others.contains(segment.sealer()))
@@ -125,7 +125,7 @@ final class SealFault implements Fault {
 
   /// What a node that is left knows of a segment. When a newer one has followed it is sealed.
   private String stateAt(int node, List<String> topics, long id) throws IOException {
-    try (NodeView view = new NodeView(cluster.kafka(node), ASK)) {
+    try (NodeView view = new NodeView(cluster.endpoint(node), ASK)) {
       return view.newestSegments(topics).stream()
           .filter(segment -> segment.id() == id)
           .map(Segment::state)

@@ -1,5 +1,6 @@
 package io.floe.multijvm.fault;
 
+import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.cluster.TestCluster;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -18,22 +19,21 @@ final class Tripwire implements AutoCloseable {
 
   /// Waits for a node that starts over in its process, as after a long pause: it does not listen
   /// meanwhile.
-  ///
-  /// @param address `host:port` where the node listens
-  Tripwire(String address) throws IOException, InterruptedException {
+  Tripwire(Endpoint node) throws IOException, InterruptedException {
     long end = System.nanoTime() + TestCluster.READY_LIMIT.toNanos();
-    Socket open = connect(address);
+    Socket open = connect(node);
     while (open == null) {
       if (System.nanoTime() > end) {
-        throw new ConnectException("nobody listens on " + address);
+        throw new ConnectException("nobody listens on " + node.addresses());
       }
       Thread.sleep(RETRY_MILLIS);
-      open = connect(address);
+      open = connect(node);
     }
     socket = open;
   }
 
-  private static @Nullable Socket connect(String address) throws IOException {
+  private static @Nullable Socket connect(Endpoint node) throws IOException {
+    String address = node.addresses();
     int colon = address.lastIndexOf(':');
     Socket socket = new Socket();
     try {
@@ -41,12 +41,15 @@ final class Tripwire implements AutoCloseable {
           new InetSocketAddress(
               address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))),
           TIMEOUT_MILLIS);
-      return socket;
-    } catch (ConnectException e) {
-      socket.close();
-      return null;
+      // A secured node would close a connection that has not logged in.
+      socket.setSoTimeout(TIMEOUT_MILLIS);
+      return node.logIn(socket);
     } catch (IOException e) {
+      boolean isStarting = e instanceof ConnectException || socket.isConnected();
       socket.close();
+      if (isStarting) {
+        return null;
+      }
       throw e;
     }
   }

@@ -121,7 +121,7 @@ final class FailoverRun {
       Map<TopicPartition, Integer> leaders = new HashMap<>();
       clients.partitions().forEach(partition -> leaders.put(partition, -1));
       int node = cluster.ids().iterator().next();
-      try (NodeView view = new NodeView(cluster.kafka(node), CALL)) {
+      try (NodeView view = new NodeView(cluster.endpoint(node), CALL)) {
         for (String topic : topics) {
           view.leaders(topic)
               .forEach((index, leader) -> leaders.put(new TopicPartition(topic, index), leader));

@@ -42,6 +42,7 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  floe dev matrix --minutes 12 --report report.md",
+      "  floe dev matrix --secure",
       "  floe dev matrix --seed 17 --minutes 2 --faults kill,partition",
       "  floe dev matrix --minutes 0 --restarts 20",
       "  floe dev matrix --minutes 0 --failovers 10",
@@ -103,6 +104,13 @@ public final class MatrixCommand implements Callable<Integer> {
       description = "Nodes, all of them seeds (default: ${DEFAULT-VALUE}).",
       defaultValue = "3")
   int nodes;
+
+  @Option(
+      names = "--secure",
+      description =
+          "Secure the clusters: TLS, SCRAM and ACLs for clients, mutual TLS and aes-gcm between"
+              + " nodes.")
+  boolean isSecured;
 
   @Option(
       names = "--restarts",
@@ -263,12 +271,13 @@ public final class MatrixCommand implements Callable<Integer> {
   private String replay(long ofSeed, int length, String name) {
     return String.format(
         Locale.ROOT,
-        "./floe dev matrix --seed %d --minutes %d --faults %s --workload %s --nodes %d",
+        "./floe dev matrix --seed %d --minutes %d --faults %s --workload %s --nodes %d%s",
         ofSeed,
         length,
         String.join(",", faults),
         name,
-        nodes);
+        nodes,
+        isSecured ? " --secure" : "");
   }
 
   private MatrixRun.Result run(String name, Schedule schedule, String replay)
@@ -313,6 +322,7 @@ public final class MatrixCommand implements Callable<Integer> {
     // The time is for faults, not for waiting until a wiped node is let in.
     ClusterOptions options =
         ClusterOptions.of(nodes).with("floe.metadata.replace-wiped-after", "5s");
+    options = isSecured ? options.secured() : options;
     boolean areDisksFaulty = chosen().stream().anyMatch(FaultKind::needsFaultyDisks);
     return new TestCluster(network, place, areDisksFaulty ? options.withFaultyDisks() : options);
   }

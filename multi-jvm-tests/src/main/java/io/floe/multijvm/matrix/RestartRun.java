@@ -74,7 +74,7 @@ public final class RestartRun {
     long entries;
     try (History history = History.to(file)) {
       cluster.form(nodes);
-      try (NodeView view = new NodeView(cluster.kafka(1), CALL)) {
+      try (NodeView view = new NodeView(cluster.endpoint(1), CALL)) {
         for (int topic = 0; topic < TOPICS; topic++) {
           change(history, view, 1, TopicCheck.CREATE, topic);
         }
@@ -82,7 +82,7 @@ public final class RestartRun {
       beganNanos = System.nanoTime();
       alterMany(history, nodes, commands);
       took = Duration.ofNanos(System.nanoTime() - beganNanos);
-      try (NodeView view = new NodeView(cluster.kafka(1), CALL)) {
+      try (NodeView view = new NodeView(cluster.endpoint(1), CALL)) {
         entries = view.quorum().highWatermark();
       }
       progress.accept(
@@ -91,7 +91,7 @@ public final class RestartRun {
         for (int node = 1; node <= nodes; node++) {
           restart(node, round);
           starts.add(cluster.node(node).startTime().toMillis());
-          try (NodeView view = new NodeView(cluster.kafka(node), CALL)) {
+          try (NodeView view = new NodeView(cluster.endpoint(node), CALL)) {
             readAll(history, view, node, TopicCheck.DESCRIBE);
             change(history, view, node, TopicCheck.ALTER, (round * nodes + node) % TOPICS);
           }
@@ -100,7 +100,7 @@ public final class RestartRun {
       }
       awaitAgreement(findings);
       for (int node = 1; node <= nodes; node++) {
-        try (NodeView view = new NodeView(cluster.kafka(node), CALL)) {
+        try (NodeView view = new NodeView(cluster.endpoint(node), CALL)) {
           readAll(history, view, node, TopicCheck.FINAL);
         }
       }
@@ -145,7 +145,7 @@ public final class RestartRun {
               .name("client-" + topic)
               .start(
                   () -> {
-                    try (NodeView view = new NodeView(cluster.kafka(node), CALL)) {
+                    try (NodeView view = new NodeView(cluster.endpoint(node), CALL)) {
                       while (left.getAndDecrement() > 0) {
                         if (!change(history, view, node, TopicCheck.ALTER, mine)) {
                           left.incrementAndGet();
@@ -204,7 +204,7 @@ public final class RestartRun {
     while (true) {
       Map<Integer, String> shown = new TreeMap<>();
       for (int id : cluster.ids()) {
-        try (NodeView view = new NodeView(cluster.kafka(id), CALL)) {
+        try (NodeView view = new NodeView(cluster.endpoint(id), CALL)) {
           shown.put(id, view.brokers() + " " + view.topics() + " " + view.values(names()));
         } catch (IOException e) {
           // Two nodes that restart within seconds of each other can make Pekko's cluster remove the

@@ -1,5 +1,8 @@
 package io.floe.multijvm.workload;
 
+import java.util.function.Supplier;
+import io.floe.client.ClientLog;
+import io.floe.multijvm.cluster.Endpoint;
 import com.typesafe.config.ConfigFactory;
 import io.floe.multijvm.check.Finding;
 import io.floe.multijvm.check.GroupCheck;
@@ -37,8 +40,8 @@ final class GroupClients implements Workload.Running {
   /// A member that could not say that it leaves keeps its partitions for 45 s.
   private static final Duration CATCH_UP_LIMIT = Duration.ofMinutes(2);
 
-  private final String bootstrap;
-  private final String nativeBootstrap;
+  private final Endpoint bootstrap;
+  private final Supplier<ClientLog> nativeLogs;
   private final History history;
   private final List<TopicPartition> partitions;
   private final List<String> groups = new ArrayList<>();
@@ -50,10 +53,10 @@ final class GroupClients implements Workload.Running {
   private volatile boolean isStopped;
 
   /// @param bootstrap of Kafka's clients
-  /// @param nativeBootstrap of Floe's
-  GroupClients(String bootstrap, String nativeBootstrap, History history, LogWorkload.Shape shape) {
+  /// @param nativeLogs makes one of Floe's
+  GroupClients(Endpoint bootstrap, Supplier<ClientLog> nativeLogs, History history, LogWorkload.Shape shape) {
     this.bootstrap = bootstrap;
-    this.nativeBootstrap = nativeBootstrap;
+    this.nativeLogs = nativeLogs;
     this.history = history;
     partitions =
         shape.topics().stream()
@@ -62,15 +65,10 @@ final class GroupClients implements Workload.Running {
                     IntStream.range(0, topic.partitions())
                         .mapToObj(i -> new TopicPartition(topic.name(), i)))
             .toList();
-    admin =
-        Admin.create(
-            Map.of(
-                AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
-                bootstrap,
-                AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
-                4_000,
-                AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG,
-                2_000));
+    Map<String, Object> settings = bootstrap.settings();
+settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 4_000);
+settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, 2_000);
+admin = Admin.create(settings);
     asker = Thread.ofPlatform().daemon().name("group-asker").unstarted(this::ask);
   }
 
@@ -90,7 +88,7 @@ final class GroupClients implements Workload.Running {
     for (int i = 1; i <= MEMBERS; i++) {
       members.add(
           new NativeMember(
-              mixed + "-" + i, streams, nativeBootstrap, mixed, topics, history, seeds.nextLong()));
+              mixed + "-" + i, streams, nativeLogs.get(), mixed, topics, history, seeds.nextLong()));
     }
     members.add(kafka(mixed, MEMBERS + 1, GroupProtocol.CONSUMER, topics, seeds));
     members.forEach(Member::start);

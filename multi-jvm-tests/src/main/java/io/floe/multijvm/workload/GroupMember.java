@@ -1,5 +1,6 @@
 package io.floe.multijvm.workload;
 
+import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.check.Finding;
 import io.floe.multijvm.check.GroupCheck;
 import io.floe.multijvm.history.History;
@@ -38,7 +39,7 @@ final class GroupMember implements Member {
   private static final int STAY_MAX_SECONDS = 40;
 
   private final String process;
-  private final String bootstrap;
+  private final Endpoint bootstrap;
   private final String group;
   private final GroupProtocol protocol;
   private final Set<String> topics;
@@ -55,7 +56,7 @@ final class GroupMember implements Member {
 
   GroupMember(
       String process,
-      String bootstrap,
+      Endpoint bootstrap,
       String group,
       GroupProtocol protocol,
       Set<String> topics,

@@ -28,14 +28,10 @@ public record GroupWorkload(LogWorkload.Shape shape) implements Workload {
   @Override
   public Running start(TestCluster cluster, History history, long seed) {
     return new GroupClients(
-            addresses(cluster, cluster::kafka),
-            addresses(cluster, cluster::nativeClients),
+            cluster.endpoint(),
+            cluster::nativeLog,
             history,
             shape)
         .start(seed);
-  }
-
-  private static String addresses(TestCluster cluster, IntFunction<String> address) {
-    return cluster.ids().stream().map(address::apply).collect(Collectors.joining(","));
   }
 }

@@ -1,5 +1,6 @@
 package io.floe.multijvm.workload;
 
+import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.check.Finding;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.history.History;
@@ -32,7 +33,7 @@ public final class LogClients implements Workload.Running {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
   private static final Duration READ_LIMIT = Duration.ofMinutes(2);
 
-  private final String bootstrap;
+  private final Endpoint bootstrap;
   private final History history;
   private final long pauseMillis;
   private final LogWorkload.Shape shape;
@@ -44,7 +45,7 @@ public final class LogClients implements Workload.Running {
     this.shape = shape;
     this.history = history;
     this.pauseMillis = pauseMillis;
-    bootstrap = cluster.ids().stream().map(cluster::kafka).collect(Collectors.joining(","));
+    bootstrap = cluster.endpoint();
   }
 
   LogClients start(long seed) throws IOException, InterruptedException {
@@ -78,7 +79,7 @@ public final class LogClients implements Workload.Running {
     NewTopic wanted =
         new NewTopic(topic.name(), topic.partitions(), (short) 3).configs(topic.configs());
     try (Admin admin =
-        Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap))) {
+        Admin.create(bootstrap.settings())) {
       for (int attempt = 1; ; attempt++) {
         try {
           admin.createTopics(List.of(wanted)).all().get();

@@ -1,5 +1,6 @@
 package io.floe.multijvm.workload;
 
+import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.check.Finding;
 import io.floe.multijvm.check.LogCheck;
 import io.floe.multijvm.history.History;
@@ -54,7 +55,7 @@ final class LogProducer {
 
   LogProducer(
       String process,
-      String bootstrap,
+      Endpoint bootstrap,
       History history,
       List<TopicPartition> partitions,
       long pauseMillis,
@@ -69,8 +70,7 @@ final class LogProducer {
     this.partitions = List.copyOf(partitions);
     this.pauseMillis = pauseMillis;
     random = new Random(seed);
-    Map<String, Object> settings = new HashMap<>();
-    settings.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
+    Map<String, Object> settings = bootstrap.settings();
     settings.put(ProducerConfig.CLIENT_ID_CONFIG, process);
     settings.put(ProducerConfig.ACKS_CONFIG, "all");
     settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);

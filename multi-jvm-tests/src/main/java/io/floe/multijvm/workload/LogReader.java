@@ -1,5 +1,6 @@
 package io.floe.multijvm.workload;
 
+import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.check.Finding;
 import io.floe.multijvm.check.LogCheck;
 import io.floe.multijvm.history.History;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: one thread starts and ends it.
 final class LogReader {
   private final String process;
-  private final String bootstrap;
+  private final Endpoint bootstrap;
   private final History history;
   private final List<TopicPartition> partitions;
   private final Map<TopicPartition, Long> positions = new ConcurrentHashMap<>();
@@ -40,7 +41,7 @@ final class LogReader {
   private final Thread thread;
   private volatile boolean isStopped;
 
-  LogReader(String process, String bootstrap, History history, List<TopicPartition> partitions) {
+  LogReader(String process, Endpoint bootstrap, History history, List<TopicPartition> partitions) {
     this.process = process;
     this.bootstrap = bootstrap;
     this.history = history;
@@ -53,9 +54,8 @@ final class LogReader {
   }
 
   /// Settings of a consumer that notices soon when a node is away, and back.
-  static Map<String, Object> settings(String bootstrap, String process) {
-    Map<String, Object> settings = new HashMap<>();
-    settings.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
+  static Map<String, Object> settings(Endpoint bootstrap, String process) {
+    Map<String, Object> settings = bootstrap.settings();
     settings.put(ConsumerConfig.CLIENT_ID_CONFIG, process);
     settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
     settings.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, 4_000);
@@ -67,7 +67,7 @@ final class LogReader {
     return settings;
   }
 
-  private static KafkaConsumer<byte[], byte[]> consumer(String bootstrap, String process) {
+  private static KafkaConsumer<byte[], byte[]> consumer(Endpoint bootstrap, String process) {
     Map<String, Object> settings = settings(bootstrap, process);
     // An offset that was there and is answered "out of range" must be seen.
     settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
@@ -164,7 +164,7 @@ final class LogReader {
   /// @throws IOException when it does not come to the ends in time
   static void readAll(
       String process,
-      String bootstrap,
+      Endpoint bootstrap,
       History history,
       List<TopicPartition> partitions,
       Duration limit)

@@ -59,11 +59,10 @@ final class NativeMember implements Member {
   private final Set<Finding> findings = new HashSet<>();
   private volatile boolean isStopped;
 
-  /// @param bootstrap of native clients
   NativeMember(
       String process,
       ActorSystem<?> system,
-      String bootstrap,
+      ClientLog log,
       String group,
       Set<String> topics,
       History history,
@@ -74,7 +73,7 @@ final class NativeMember implements Member {
     this.topics = Set.copyOf(topics);
     this.history = history;
     random = new Random(seed);
-    log = ClientSettings.connect(bootstrap);
+    this.log = log;
     thread = Thread.ofPlatform().daemon().name(process).unstarted(this::run);
   }
 

@@ -1,5 +1,6 @@
 package io.floe.multijvm.workload;
 
+import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.cluster.NodeView;
 import io.floe.multijvm.cluster.TestCluster;
 import java.io.IOException;
@@ -43,7 +44,7 @@ interface TopicClient extends AutoCloseable {
 
   /// A client that talks to one node only.
   static TopicClient of(TestCluster cluster, int node, Duration timeout) {
-    NodeView view = new NodeView(cluster.kafka(node), timeout);
+    NodeView view = new NodeView(cluster.endpoint(node), timeout);
     return new TopicClient() {
       @Override
       public Errors create(String topic, String value) throws IOException {
@@ -76,7 +77,7 @@ interface TopicClient extends AutoCloseable {
   ///
   /// @param bootstrap the node that it asks at first
   static TopicClient kafka(TestCluster cluster, int bootstrap, Duration timeout) {
-    return new KafkaAdmin(cluster.kafka(bootstrap), timeout);
+    return new KafkaAdmin(cluster.endpoint(bootstrap), timeout);
   }
 
   /// Kafka's `Admin`, told to do everything once: a creation that it repeated by itself would find
@@ -87,19 +88,13 @@ interface TopicClient extends AutoCloseable {
     private final Admin admin;
     private final Duration timeout;
 
-    KafkaAdmin(String bootstrap, Duration timeout) {
+    KafkaAdmin(Endpoint bootstrap, Duration timeout) {
       this.timeout = timeout;
-      admin =
-          Admin.create(
-              Map.of(
-                  AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
-                  bootstrap,
-                  AdminClientConfig.RETRIES_CONFIG,
-                  0,
-                  AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
-                  (int) timeout.toMillis(),
-                  AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG,
-                  (int) timeout.toMillis()));
+      Map<String, Object> settings = bootstrap.settings();
+settings.put(AdminClientConfig.RETRIES_CONFIG, 0);
+settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
+settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
+admin = Admin.create(settings);
     }
 
     @FunctionalInterface

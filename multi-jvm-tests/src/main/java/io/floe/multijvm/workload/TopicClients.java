@@ -161,7 +161,7 @@ final class TopicClients implements Workload.Running {
   }
 
   private void readAll(int node, Set<String> topics) {
-    try (NodeView view = new NodeView(cluster.kafka(node), AGREE_LIMIT)) {
+    try (NodeView view = new NodeView(cluster.endpoint(node), AGREE_LIMIT)) {
       Map<String, Long> operations = new TreeMap<>();
       for (String topic : topics) {
         operations.put(topic, history.invoke("final-" + node, node, TopicCheck.FINAL, topic, ""));
@@ -196,7 +196,7 @@ final class TopicClients implements Workload.Running {
   }
 
   private @Nullable Map<String, String> topics(int node, Map<Integer, String> shown) {
-    try (NodeView view = new NodeView(cluster.kafka(node), CALL_LIMIT)) {
+    try (NodeView view = new NodeView(cluster.endpoint(node), CALL_LIMIT)) {
       Map<String, String> topics = view.topics();
       shown.put(node, view.brokers() + " " + topics);
       return topics;
