@@ -28,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Errors: [RemoteException] of kind INVALID. Its message names the file and quotes no secret.
 public final class Profile {
-  /// Plaintext, without a login.
-  public static final Profile NONE = new Profile(null, Map.of(), List.of());
-
   private static final int BYTES_MAX = 1 << 20;
   private static final String PROTOCOL = "security.protocol";
   private static final List<String> PROTOCOLS =
@@ -42,6 +39,9 @@ public final class Profile {
   private static final Pattern LIBRDKAFKA_KEY =
       Pattern.compile(
           "sasl\\.(username|password|mechanisms)|ssl\\.(ca|certificate|key)\\.location");
+
+  /// Plaintext, without a login.
+  public static final Profile NONE = new Profile(null, Map.of(), List.of());
 
   private final @Nullable Path file;
   private final Map<String, String> settings;

@@ -146,7 +146,7 @@ public final class ApiClient {
     if (connection instanceof HttpsURLConnection https && sockets != null && security != null) {
       https.setSSLSocketFactory(sockets);
       if (!security.verifiesHost()) {
-        https.setHostnameVerifier((_, _) -> !security.verifiesHost());
+        https.setHostnameVerifier((_, _) -> true);
       }
     }
     if (authorization != null) {

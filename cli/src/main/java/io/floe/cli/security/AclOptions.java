@@ -118,6 +118,12 @@ final class AclOptions {
       throw CommandFailure.usage(
           "give --user, --operation, and at least one of --topic, --group and --cluster");
     }
+    for (String user : users) {
+      // The subject of a certificate has commas too.
+      if (isNew && user.matches("[^=:]*,[^=]*")) {
+        throw CommandFailure.usage("--user " + user + ": repeat --user for each user");
+      }
+    }
     List<Acl> acls = new ArrayList<>();
     for (Resource resource : resources()) {
       for (AclOperation operation : parsedOperations()) {

@@ -76,6 +76,7 @@ final class SecurityOptionsTest {
         "acl deny --user a --operation write --group g | write does not apply to --group",
         "acl deny --user a --operation read --topic team-* | is no pattern",
         "acl deny --user a --operation read --topic a,b | repeat --topic",
+        "acl deny --user a,b --operation read --topic t | repeat --user",
         "acl allow --user a --operation alter --cluster --prefix | --prefix needs",
         "quota set --produce 1MB | give --user",
         "quota set --user a | give --produce",

@@ -90,11 +90,21 @@ public final class FirstUser implements AutoCloseable {
     return first;
   }
 
-  /// Sets the first user's password to the one in its file, and creates the user if it is gone.
+  /// Sets the first user's password to the one in its file, and creates the user if it is gone. Does
+  /// nothing if that password is in force.
   ///
   /// Errors: as [#start].
   public static void reset(LogService node, SecuritySettings.FirstUser settings) {
     UserRecord user = read(settings);
+    SecurityState state = node.log().metadata().security();
+    UserRecord stored = state.users().get(user.name());
+    String password = password(settings.passwordFile());
+    if (!state.hasHadUsers()
+        || (stored != null
+            && stored.credentials().size() == user.credentials().size()
+            && stored.credentials().stream().allMatch(each -> ScramCredentials.verifies(each, password)))) {
+      return;
+    }
     var change = new UserChange(user.name(), Precondition.NONE, user.credentials(), Set.of());
     AdminResult result;
     try {

@@ -123,6 +123,16 @@ public final class PrivateFiles {
     }
   }
 
+  static void delete(Path file) {
+    try {
+      if (Files.deleteIfExists(file)) {
+        sync(parent(file));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   static String read(Path file) {
     try {
       return Files.readString(file);

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 ///
 /// Errors: `UncheckedIOException` and [io.floe.api.tls.TlsFileException].
 public record SingleNodeDirectory(Path root) {
+  private static final String NEW_FILE = "new";
   private static final Duration RENEWAL_MARGIN = Duration.ofDays(365);
 
   public static SingleNodeDirectory in(Path dataDir) {
@@ -30,9 +31,14 @@ public record SingleNodeDirectory(Path root) {
     return root.resolve(ClientProfiles.ADMIN_JAVA_FILE);
   }
 
-  /// Whether the set-up is complete, since the settings are the last file to appear.
+  /// Whether the node is secured. It also is if this process may not look into the directory.
   public boolean exists() {
-    return Files.exists(settingsFile());
+    return Files.isDirectory(root) && !Files.notExists(settingsFile());
+  }
+
+  /// Whether no start has yet come as far as [#updateProfiles].
+  public boolean isNew() {
+    return Files.exists(root.resolve(NEW_FILE));
   }
 
   /// Creates the secrets and the settings. The profiles follow when the port is known. The caller
@@ -46,6 +52,7 @@ public record SingleNodeDirectory(Path root) {
         root,
         temporary -> {
           secrets.write(authority(temporary));
+          PrivateFiles.write(temporary.resolve(NEW_FILE), "");
           secrets.writeNode(temporary, withLoopback(hosts));
         });
   }
@@ -99,6 +106,7 @@ public record SingleNodeDirectory(Path root) {
     }
     update(adminProfile(), Map.of("bootstrap.servers", bootstrap));
     update(kcat, Map.of("bootstrap.servers", bootstrap, "ssl.ca.location", caFile().toString()));
+    PrivateFiles.delete(root.resolve(NEW_FILE));
   }
 
   private Path caFile() {
