@@ -1,6 +1,5 @@
 package io.floe.adminclient;
 
-import org.apache.kafka.common.acl.AclOperation;
 import io.floe.adminclient.RemoteException.Kind;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
@@ -8,6 +7,7 @@ import java.util.function.Supplier;
 import javax.security.auth.login.LoginException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.DisconnectException;

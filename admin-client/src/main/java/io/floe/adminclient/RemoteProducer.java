@@ -1,6 +1,5 @@
 package io.floe.adminclient;
 
-import org.apache.kafka.common.acl.AclOperation;
 import io.floe.adminclient.RemoteException.Kind;
 import java.time.Duration;
 import java.util.HashMap;
@@ -12,6 +11,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -113,7 +113,9 @@ public final class RemoteProducer implements AutoCloseable {
   /// A producer that may not write is first refused a producer id, which is a right on the cluster.
   private static RemoteException failure(String action, Throwable cause) {
     RemoteException failure = RemoteFailures.of(action, cause);
-    return failure.kind() == Kind.DENIED ? RemoteFailures.needs(action, AclOperation.WRITE) : failure;
+    return failure.kind() == Kind.DENIED
+        ? RemoteFailures.needs(action, AclOperation.WRITE)
+        : failure;
   }
 
   /// Returns when the fate of every record sent so far is known.

@@ -257,8 +257,7 @@ public final class TopicAdmin {
     var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
     Set<AclOperation> allowed =
         RemoteFailures.await(
-                action,
-                admin.describeTopics(List.of(topic), options).topicNameValues().get(topic))
+                action, admin.describeTopics(List.of(topic), options).topicNameValues().get(topic))
             .authorizedOperations();
     // A node that reports rights at all reports the one that this request needed.
     if (allowed != null

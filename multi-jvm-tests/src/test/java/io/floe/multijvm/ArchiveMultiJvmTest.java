@@ -129,7 +129,8 @@ final class ArchiveMultiJvmTest {
 
     String profile = "FLOE_PROFILE=" + work.resolve("data/security/admin.properties");
     assertThat(archive.runAsUser(profile, "floe", "user", "list").ok().out()).contains("admin");
-    assertThat(archive.runAsUser(profile, "floe", "doctor", "--http", http).ok().out()).isNotEmpty();
+    assertThat(archive.runAsUser(profile, "floe", "doctor", "--http", http).ok().out())
+        .isNotEmpty();
     List<String> health = new ArrayList<>(array("HEALTHCHECK"));
     health.addFirst("FLOE_HEALTH_PORT=" + http.replaceFirst(".*:", ""));
     assertThat(archive.runAsUser(health.toArray(String[]::new)).ok().out()).contains("ready");

@@ -1,6 +1,5 @@
 package io.floe.multijvm;
 
-import org.junit.jupiter.api.Tag;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.fault.FaultKind;
 import io.floe.multijvm.fault.Schedule;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A short fault matrix: records and topic changes on one cluster, under faults of processes, the
-/// network and disks that follow each other closely.
+/// network and disks that follow each other closely. The full suite runs it with security on.
 final class CombinedFaultsMultiJvmTest {
   private static final Duration QUIET = Duration.ofSeconds(1);
 
@@ -26,16 +25,7 @@ final class CombinedFaultsMultiJvmTest {
 
   @Test
   void keepsAcknowledgedRecordsAndTopics() throws Exception {
-    run(ClusterOptions.of(3));
-  }
-
-  @Test
-  @Tag("full")
-  void keepsThemWithSecurityOn() throws Exception {
-    run(ClusterOptions.of(3).secured());
-  }
-
-  private void run(ClusterOptions options) throws Exception {
+    ClusterOptions options = Suite.isFull() ? ClusterOptions.of(3).secured() : ClusterOptions.of(3);
     List<Schedule.Step> steps =
         List.of(
             new Schedule.Step(1, FaultKind.KILL_LEADER, QUIET, 0, DOWN),

@@ -4,16 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.SSLSocket;
-import io.floe.api.tls.TlsMaterial;
-import io.floe.api.tls.TlsFiles;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.util.Base64;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.floe.api.tls.TlsFiles;
+import io.floe.api.tls.TlsMaterial;
 import io.floe.cli.process.Launcher;
 import io.floe.cli.process.NodeProcess;
 import io.floe.multijvm.cluster.TestCluster;
@@ -21,15 +15,21 @@ import io.floe.multijvm.net.Network;
 import io.floe.multijvm.net.Networks;
 import io.floe.multijvm.net.RunRegistry;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -309,7 +309,8 @@ final class HelmChartMultiJvmTest {
       List<HelmChart.Pod> pods = new ArrayList<>();
       try {
         for (int ordinal = 0; ordinal < 3; ordinal++) {
-          pods.add(chart.pod(ordinal, dir.resolve("pod-" + ordinal), Map.of("floe-security", secret)));
+          pods.add(
+              chart.pod(ordinal, dir.resolve("pod-" + ordinal), Map.of("floe-security", secret)));
           pods.getLast().environment().merge("FLOE_JAVA_OPTS", inside, (a, b) -> a + " " + b);
           nodes.add(start(network, ordinal, pods.getLast()));
         }
@@ -321,7 +322,8 @@ final class HelmChartMultiJvmTest {
         String pod = network.address(1);
         SSLSocketFactory tls =
             TlsMaterial.load(
-                    new TlsFiles(null, null, secret.resolve(scrape.at("/tlsConfig/ca/secret/key").asText())))
+                    new TlsFiles(
+                        null, null, secret.resolve(scrape.at("/tlsConfig/ca/secret/key").asText())))
                 .context()
                 .getSocketFactory();
         String name = scrape.at("/tlsConfig/serverName").asText();
@@ -347,14 +349,18 @@ final class HelmChartMultiJvmTest {
       SSLSocketFactory tls, String serverName, String address, String path, String login)
       throws IOException {
     try (SSLSocket socket =
-        (SSLSocket) tls.createSocket(new Socket(InetAddress.ofLiteral(address), 9640), serverName, 9640, true)) {
+        (SSLSocket)
+            tls.createSocket(
+                new Socket(InetAddress.ofLiteral(address), 9640), serverName, 9640, true)) {
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       socket.setSSLParameters(parameters);
       String basic = Base64.getEncoder().encodeToString(login.getBytes(UTF_8));
       String authorization = login.isEmpty() ? "" : "Authorization: Basic " + basic + "\r\n";
       String request = "GET %s HTTP/1.0\r\nHost: %s:9640\r\n%s\r\n";
-      socket.getOutputStream().write(request.formatted(path, address, authorization).getBytes(UTF_8));
+      socket
+          .getOutputStream()
+          .write(request.formatted(path, address, authorization).getBytes(UTF_8));
       return HttpProbe.receive(socket).status();
     }
   }

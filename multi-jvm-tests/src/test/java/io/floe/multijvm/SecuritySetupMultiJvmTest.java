@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.floe.adminclient.ClusterConnection;
 import io.floe.cli.process.Launcher;
 import io.floe.cli.process.NodeProcess;
 import io.floe.cli.process.ReadyLine;
@@ -64,11 +65,18 @@ final class SecuritySetupMultiJvmTest {
   @Test
   void oneNodeIsSecuredWithOneOptionAndStaysSo() throws Exception {
     assertFails(
-        sh(start("--secure --node-id 1 --seeds 127.0.0.1:1 --cluster=127.0.0.1:1")
-            .replace("--cluster 127.0.0.1:0", "")),
+        sh(
+            start("--secure --node-id 1 --seeds 127.0.0.1:1 --cluster=127.0.0.1:1")
+                .replace("--cluster 127.0.0.1:0", "")),
         2,
         "floe security init");
     assertThat(dir.resolve("my data")).doesNotExist();
+    // The directory has had a user, so the cluster creates no first one.
+    NodeProcess open = launch(start(""));
+    try (var cluster = ClusterConnection.connect(open.awaitReady(Nodes.READY_LIMIT).kafka())) {
+      cluster.users().create("early", "early");
+    }
+    open.kill();
     NodeProcess first = launch(start("--secure"));
     ReadyLine ready = first.awaitReady(Nodes.READY_LIMIT);
     String password = Files.readString(dir.resolve("my data/security/admin.password")).strip();
@@ -85,9 +93,13 @@ final class SecuritySetupMultiJvmTest {
                 .ok()
                 .lines())
         .containsExactly("hello");
-    assertThat(sh(ADMIN + "floe acl remove --user alice --operation write --topic orders --json").ok().out())
+    assertThat(
+            sh(ADMIN + "floe acl remove --user alice --operation write --topic orders --json")
+                .ok()
+                .out())
         .contains("\"operation\":\"WRITE\"");
-    assertFails(sh("echo x | floe produce orders --acks 0 --profile alice.properties"), 1, "needs WRITE");
+    assertFails(
+        sh("echo x | floe produce orders --acks 0 --profile alice.properties"), 1, "needs WRITE");
     sh(ADMIN + "floe quota set --user '*' --produce 1MiB --fetch 2MB").ok();
     assertThat(sh(ADMIN + "floe quota remove --user '*' --fetch --json").ok().out())
         .contains("\"user\":\"*\"", "\"perSecond\":2000000}")
@@ -95,7 +107,8 @@ final class SecuritySetupMultiJvmTest {
 
     String bundle = "floe debug bundle --output bundle.zip --http " + ready.http();
     assertFails(sh(bundle), 1, "uses TLS");
-    assertFails(sh(bundle + " --profile <(sed s/marker/wrong/ alice.properties)"), 1, "refused the login");
+    assertFails(
+        sh(bundle + " --profile <(sed s/marker/wrong/ alice.properties)"), 1, "refused the login");
     sh(ADMIN + bundle).ok();
     assertThat(unzipped(dir.resolve("bundle.zip")) + Files.readString(first.log()))
         .contains("my data/security/admin.password")
@@ -151,12 +164,14 @@ final class SecuritySetupMultiJvmTest {
               .ok()
               .out();
       assertThat(said)
-          .doesNotContain(Files.readString(dir.resolve("secrets/authority/admin.password")).strip());
+          .doesNotContain(
+              Files.readString(dir.resolve("secrets/authority/admin.password")).strip());
       sh("floe security add-node " + hosts.get(2) + " --node-id 3 --dir secrets").ok();
       List<NodeProcess> started = new ArrayList<>();
       try {
         for (int id = 1; id <= 3; id++) {
-          Files.move(dir.resolve("secrets/nodes/" + hosts.get(id - 1)), dir.resolve("machine-" + id));
+          Files.move(
+              dir.resolve("secrets/nodes/" + hosts.get(id - 1)), dir.resolve("machine-" + id));
           String enter = String.join(" ", network.enter(id));
           started.add(launch(enter + " floe start --config machine-" + id + "/floe.conf"));
         }
@@ -170,8 +185,9 @@ final class SecuritySetupMultiJvmTest {
             .ok();
         sh("floe security add-client app --dir secrets").ok();
         assertFails(
-            sh("floe doctor --profile secrets/clients/app/client.properties --http %s:9640"
-                .formatted(hosts.get(2))),
+            sh(
+                "floe doctor --profile secrets/clients/app/client.properties --http %s:9640"
+                    .formatted(hosts.get(2))),
             1,
             "CN=app");
       } finally {

@@ -4,8 +4,12 @@ package io.floe.multijvm;
 final class Suite {
   private Suite() {}
 
+  static boolean isFull() {
+    return Boolean.getBoolean("floe.test.full");
+  }
+
   /// The number of rounds, kills or records for the suite that runs.
   static int scale(int inDefault, int inFull) {
-    return Boolean.getBoolean("floe.test.full") ? inFull : inDefault;
+    return isFull() ? inFull : inDefault;
   }
 }

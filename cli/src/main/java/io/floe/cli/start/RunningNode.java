@@ -1,6 +1,5 @@
 package io.floe.cli.start;
 
-import com.typesafe.config.Config;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.FloeNode;
 import io.floe.actors.node.HostPort;
@@ -12,8 +11,6 @@ import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.ExitCodes;
 import io.floe.cli.process.ReadyLine;
 import io.floe.http.HttpSettings;
-import io.floe.security.authentication.FirstUser;
-import io.floe.security.settings.SecuritySettings;
 import io.floe.server.Server;
 import io.floe.server.ServerSettings;
 import java.io.IOException;
@@ -137,16 +134,6 @@ public final class RunningNode implements AutoCloseable {
   /// The settings that start this node again on the same addresses.
   ServerSettings restartSettings() {
     return server.restartSettings();
-  }
-
-  /// Sets the first user's password to the one in its file.
-  void resetFirstUser(Config config) {
-    try {
-      FirstUser.reset(
-          server.api(), Objects.requireNonNull(SecuritySettings.of(config).firstUser()));
-    } catch (IllegalArgumentException | IllegalStateException e) {
-      throw new CommandFailure(String.valueOf(e.getMessage()), e);
-    }
   }
 
   /// Waits until another node may go without harm: until all count this one as a member, the node

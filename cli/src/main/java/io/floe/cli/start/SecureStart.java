@@ -2,9 +2,11 @@ package io.floe.cli.start;
 
 import com.typesafe.config.Config;
 import io.floe.actors.node.HostPort;
+import io.floe.cli.config.NodeConfiguration;
 import io.floe.cli.output.CommandFailure;
-import io.floe.cli.process.ReadyLine;
 import io.floe.cli.security.SetupFailures;
+import io.floe.security.authentication.FirstUser;
+import io.floe.security.settings.SecuritySettings;
 import io.floe.security.setup.ClusterSecrets;
 import io.floe.security.setup.Hosts;
 import io.floe.security.setup.SingleNodeDirectory;
@@ -130,19 +132,29 @@ final class SecureStart {
     }
   }
 
-  /// Makes the first user's profiles name the address that the node has now.
-  ///
-  /// @param isReset whether its password was reset
-  static void updateProfiles(ServerSettings settings, ReadyLine ready, boolean isReset) {
-    SingleNodeDirectory directory = SingleNodeDirectory.in(settings.dataDir());
-    if (!directory.exists() || !settings.config().getBoolean("floe.security.enabled")) {
-      return;
+  /// Resets the first user's password if that is due, and makes its profiles name the address that
+  /// the node has now.
+  static void finish(NodeConfiguration configuration, RunningNode node) {
+    Config config = configuration.server().config();
+    SingleNodeDirectory directory = SingleNodeDirectory.in(configuration.server().dataDir());
+    boolean isSecured = directory.exists() && config.getBoolean("floe.security.enabled");
+    // A node that has had users before it was secured creates no first user by itself.
+    boolean isReset = configuration.resetsPassword() || (isSecured && directory.isNew());
+    if (isReset) {
+      try {
+        FirstUser.reset(
+            node.api(), Objects.requireNonNull(SecuritySettings.of(config).firstUser()));
+      } catch (IllegalArgumentException | IllegalStateException e) {
+        throw new CommandFailure(String.valueOf(e.getMessage()), e);
+      }
     }
-    String first =
-        Objects.requireNonNull(ready.advertised()).advertisedListeners().split(",", 2)[0];
-    SetupFailures.run(() -> directory.updateProfiles(first.replaceFirst(".*://", ""), isReset));
-    LOG.info(
-        "the node is secured; its administrator connects with --profile {}",
-        directory.adminProfile());
+    if (isSecured) {
+      String listeners = Objects.requireNonNull(node.ready().advertised()).advertisedListeners();
+      String bootstrap = listeners.split(",", 2)[0].replaceFirst(".*://", "");
+      SetupFailures.run(() -> directory.updateProfiles(bootstrap, isReset));
+      LOG.info(
+          "the node is secured; its administrator connects with --profile {}",
+          directory.adminProfile());
+    }
   }
 }

@@ -118,10 +118,7 @@ public final class StartCommand implements Callable<Integer> {
       logging.setNodeId(node.ready().nodeId());
       end.owns(node);
       http.attach(node.api(), node.node()::isMember);
-      if (configuration.resetsPassword()) {
-        node.resetFirstUser(settings.config());
-      }
-      SecureStart.updateProfiles(settings, node.ready(), configuration.resetsPassword());
+      SecureStart.finish(configuration, node);
       node.awaitMembership(MEMBERSHIP_TIMEOUT);
       try (StandardOutput out = StandardOutput.open()) {
         out.line(

@@ -34,9 +34,11 @@ final class SecretsTest {
   @Test
   void showsWhereFloeKeepsItsSecrets() {
     List<String> secretByName =
-        new KnownKeys().floe().keySet().stream()
-            .filter(key -> !ConfigurationLoader.isWithoutEffect(key) && Secrets.isSecretName(key))
-            .toList();
+        new KnownKeys()
+            .floe().keySet().stream()
+                .filter(
+                    key -> !ConfigurationLoader.isWithoutEffect(key) && Secrets.isSecretName(key))
+                .toList();
 
     assertThat(secretByName).as("a node has no secret in a setting").isEmpty();
     assertThat(Secrets.isSecretName("floe.security.first-user.password-file")).isFalse();

@@ -78,7 +78,14 @@ final class ProfilesOnANodeTest {
     server =
         Server.start(
             new ServerSettings(
-                    dir.resolve("data"), null, any, List.of(), false, any, true, NodeConfig.of(config))
+                    dir.resolve("data"),
+                    null,
+                    any,
+                    List.of(),
+                    false,
+                    any,
+                    true,
+                    NodeConfig.of(config))
                 .withKafka(any)
                 .withNative(ServerSettings.OFF));
     admin = connect(SECURED, scram("admin", SECRETS.password()));

@@ -41,7 +41,8 @@ final class SecurityOptionsTest {
 
   @Test
   void combinesEveryOperationWithEveryResource() {
-    assertThat(acls("--user User:a --operation Read,DESCRIBE_CONFIGS --topic t --group g --host ::1"))
+    assertThat(
+            acls("--user User:a --operation Read,DESCRIBE_CONFIGS --topic t --group g --host ::1"))
         .hasSize(4)
         .allMatch(acl -> acl.principal().equals("User:a") && acl.host().equals("0:0:0:0:0:0:0:1"));
   }

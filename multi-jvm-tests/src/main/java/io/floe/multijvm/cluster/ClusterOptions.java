@@ -34,7 +34,8 @@ public record ClusterOptions(
   }
 
   public static ClusterOptions of(int seedCount) {
-    return new ClusterOptions(seedCount, Map.of(), List.of(), Map.of(), false, Boolean.getBoolean(SECURE_PROPERTY));
+    return new ClusterOptions(
+        seedCount, Map.of(), List.of(), Map.of(), false, Boolean.getBoolean(SECURE_PROPERTY));
   }
 
   public ClusterOptions with(String key, String value) {

@@ -138,7 +138,8 @@ public final class ClusterSecurity {
     var _ = NodeClient.exchange(secured, new SaslHandshakeRequest.Builder(handshake), 0);
     SaslClient scram =
         new ScramSaslClientFactory()
-            .createSaslClient(new String[] {MECHANISM}, null, "kafka", host, Map.of(), this::answer);
+            .createSaslClient(
+                new String[] {MECHANISM}, null, "kafka", host, Map.of(), this::answer);
     byte[] token = scram.evaluateChallenge(new byte[0]);
     while (!scram.isComplete()) {
       var step = new SaslAuthenticateRequestData().setAuthBytes(token);

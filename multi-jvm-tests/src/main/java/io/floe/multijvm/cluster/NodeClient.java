@@ -1,10 +1,10 @@
 package io.floe.multijvm.cluster;
 
-import java.net.Socket;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.Serial;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -73,8 +73,8 @@ public final class NodeClient implements AutoCloseable {
     }
   }
 
-  static AbstractResponse exchange(Socket socket, AbstractRequest.Builder<?> builder, int correlation)
-      throws IOException {
+  static AbstractResponse exchange(
+      Socket socket, AbstractRequest.Builder<?> builder, int correlation) throws IOException {
     ApiKeys api = builder.apiKey();
     AbstractRequest request = builder.build(api.latestVersion(false));
     RequestHeader header = new RequestHeader(api, request.version(), "floe-tests", correlation);

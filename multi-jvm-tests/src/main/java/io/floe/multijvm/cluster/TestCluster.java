@@ -1,14 +1,13 @@
 package io.floe.multijvm.cluster;
 
-import io.floe.client.ClientLog;
-import java.util.function.IntFunction;
-import io.floe.adminclient.Profile;
-import io.floe.adminclient.ClusterConnection;
-import io.floe.client.ClientSettings;
 import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
+import io.floe.adminclient.ClusterConnection;
+import io.floe.adminclient.Profile;
 import io.floe.cli.process.Launcher;
 import io.floe.cli.process.NodeProcess;
+import io.floe.client.ClientLog;
+import io.floe.client.ClientSettings;
 import io.floe.multijvm.net.Network;
 import io.floe.multijvm.net.RunRegistry;
 import io.floe.testsupport.disk.DiskFaults;
@@ -28,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -121,7 +121,8 @@ public final class TestCluster implements AutoCloseable {
   /// A new native client of a workload.
   public ClientLog nativeLog() {
     ClientSettings settings = ClientSettings.create();
-    return (security == null ? settings : security.secure(settings)).connectTo(addresses(this::nativeClients));
+    return (security == null ? settings : security.secure(settings))
+        .connectTo(addresses(this::nativeClients));
   }
 
   private String addresses(IntFunction<String> address) {

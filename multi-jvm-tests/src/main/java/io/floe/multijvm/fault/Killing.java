@@ -24,7 +24,8 @@ final class Killing {
     List<Doomed> doomed = new ArrayList<>();
     try {
       for (int victim : new TreeSet<>(victims)) {
-        doomed.add(new Doomed(victim, cluster.node(victim), new Tripwire(cluster.endpoint(victim))));
+        doomed.add(
+            new Doomed(victim, cluster.node(victim), new Tripwire(cluster.endpoint(victim))));
       }
       // All signals before any wait: they shall die together.
       for (Doomed one : doomed) {

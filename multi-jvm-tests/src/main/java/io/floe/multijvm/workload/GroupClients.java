@@ -1,11 +1,10 @@
 package io.floe.multijvm.workload;
 
-import java.util.function.Supplier;
-import io.floe.client.ClientLog;
-import io.floe.multijvm.cluster.Endpoint;
 import com.typesafe.config.ConfigFactory;
+import io.floe.client.ClientLog;
 import io.floe.multijvm.check.Finding;
 import io.floe.multijvm.check.GroupCheck;
+import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.history.History;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -54,7 +54,11 @@ final class GroupClients implements Workload.Running {
 
   /// @param bootstrap of Kafka's clients
   /// @param nativeLogs makes one of Floe's
-  GroupClients(Endpoint bootstrap, Supplier<ClientLog> nativeLogs, History history, LogWorkload.Shape shape) {
+  GroupClients(
+      Endpoint bootstrap,
+      Supplier<ClientLog> nativeLogs,
+      History history,
+      LogWorkload.Shape shape) {
     this.bootstrap = bootstrap;
     this.nativeLogs = nativeLogs;
     this.history = history;
@@ -66,9 +70,9 @@ final class GroupClients implements Workload.Running {
                         .mapToObj(i -> new TopicPartition(topic.name(), i)))
             .toList();
     Map<String, Object> settings = bootstrap.settings();
-settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 4_000);
-settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, 2_000);
-admin = Admin.create(settings);
+    settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 4_000);
+    settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, 2_000);
+    admin = Admin.create(settings);
     asker = Thread.ofPlatform().daemon().name("group-asker").unstarted(this::ask);
   }
 
@@ -88,7 +92,13 @@ admin = Admin.create(settings);
     for (int i = 1; i <= MEMBERS; i++) {
       members.add(
           new NativeMember(
-              mixed + "-" + i, streams, nativeLogs.get(), mixed, topics, history, seeds.nextLong()));
+              mixed + "-" + i,
+              streams,
+              nativeLogs.get(),
+              mixed,
+              topics,
+              history,
+              seeds.nextLong()));
     }
     members.add(kafka(mixed, MEMBERS + 1, GroupProtocol.CONSUMER, topics, seeds));
     members.forEach(Member::start);

@@ -1,8 +1,8 @@
 package io.floe.multijvm.workload;
 
-import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.check.Finding;
 import io.floe.multijvm.check.GroupCheck;
+import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.history.History;
 import java.time.Duration;
 import java.util.Collection;

@@ -6,8 +6,6 @@ import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.history.Event;
 import io.floe.multijvm.history.History;
 import java.util.List;
-import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 
 /// Consumer groups, one of each of Kafka's protocols and one of Floe's own client, that read and
 /// commit what a [LogWorkload] beside this one writes. That one has to be started first, and
@@ -27,11 +25,6 @@ public record GroupWorkload(LogWorkload.Shape shape) implements Workload {
 
   @Override
   public Running start(TestCluster cluster, History history, long seed) {
-    return new GroupClients(
-            cluster.endpoint(),
-            cluster::nativeLog,
-            history,
-            shape)
-        .start(seed);
+    return new GroupClients(cluster.endpoint(), cluster::nativeLog, history, shape).start(seed);
   }
 }

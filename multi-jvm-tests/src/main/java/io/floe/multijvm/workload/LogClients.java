@@ -1,19 +1,16 @@
 package io.floe.multijvm.workload;
 
-import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.check.Finding;
+import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.history.History;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -78,8 +75,7 @@ public final class LogClients implements Workload.Running {
   private void create(LogWorkload.Topic topic) throws IOException, InterruptedException {
     NewTopic wanted =
         new NewTopic(topic.name(), topic.partitions(), (short) 3).configs(topic.configs());
-    try (Admin admin =
-        Admin.create(bootstrap.settings())) {
+    try (Admin admin = Admin.create(bootstrap.settings())) {
       for (int attempt = 1; ; attempt++) {
         try {
           admin.createTopics(List.of(wanted)).all().get();

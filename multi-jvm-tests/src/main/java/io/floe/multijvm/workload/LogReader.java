@@ -1,8 +1,8 @@
 package io.floe.multijvm.workload;
 
-import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.check.Finding;
 import io.floe.multijvm.check.LogCheck;
+import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.history.History;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

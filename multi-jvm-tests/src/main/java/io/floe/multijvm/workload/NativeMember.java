@@ -1,7 +1,6 @@
 package io.floe.multijvm.workload;
 
 import io.floe.client.ClientLog;
-import io.floe.client.ClientSettings;
 import io.floe.client.Consumer;
 import io.floe.client.ConsumerMessage.CommittableMessage;
 import io.floe.client.ConsumerMessage.CommittableOffset;

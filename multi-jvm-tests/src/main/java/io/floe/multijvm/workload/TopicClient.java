@@ -91,10 +91,10 @@ interface TopicClient extends AutoCloseable {
     KafkaAdmin(Endpoint bootstrap, Duration timeout) {
       this.timeout = timeout;
       Map<String, Object> settings = bootstrap.settings();
-settings.put(AdminClientConfig.RETRIES_CONFIG, 0);
-settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
-settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
-admin = Admin.create(settings);
+      settings.put(AdminClientConfig.RETRIES_CONFIG, 0);
+      settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
+      settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
+      admin = Admin.create(settings);
     }
 
     @FunctionalInterface

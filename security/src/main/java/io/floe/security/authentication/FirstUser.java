@@ -90,8 +90,8 @@ public final class FirstUser implements AutoCloseable {
     return first;
   }
 
-  /// Sets the first user's password to the one in its file, and creates the user if it is gone. Does
-  /// nothing if that password is in force.
+  /// Sets the first user's password to the one in its file, and creates the user if it is gone.
+  /// Does nothing if that password is in force.
   ///
   /// Errors: as [#start].
   public static void reset(LogService node, SecuritySettings.FirstUser settings) {
@@ -102,7 +102,8 @@ public final class FirstUser implements AutoCloseable {
     if (!state.hasHadUsers()
         || (stored != null
             && stored.credentials().size() == user.credentials().size()
-            && stored.credentials().stream().allMatch(each -> ScramCredentials.verifies(each, password)))) {
+            && stored.credentials().stream()
+                .allMatch(each -> ScramCredentials.verifies(each, password)))) {
       return;
     }
     var change = new UserChange(user.name(), Precondition.NONE, user.credentials(), Set.of());

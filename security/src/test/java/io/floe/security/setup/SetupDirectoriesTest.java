@@ -90,7 +90,8 @@ final class SetupDirectoriesTest {
 
   @Test
   void refusesHostsThatNoNodeCanHaveAndWritesNothing() {
-    for (String host : List.of("", "..", "../x", "a:9092", "0.0.0.0", "1.2.3", "*.a", "a_b", "a\"")) {
+    for (String host :
+        List.of("", "..", "../x", "a:9092", "0.0.0.0", "1.2.3", "*.a", "a_b", "a\"")) {
       assertThatThrownBy(() -> cluster("ok", host)).hasMessageContaining("'" + host + "' is not");
     }
     assertThatThrownBy(() -> cluster("a", "A")).hasMessageContaining("twice");
