@@ -357,10 +357,9 @@ final class HelmChartMultiJvmTest {
       socket.setSSLParameters(parameters);
       String basic = Base64.getEncoder().encodeToString(login.getBytes(UTF_8));
       String authorization = login.isEmpty() ? "" : "Authorization: Basic " + basic + "\r\n";
-      String request = "GET %s HTTP/1.0\r\nHost: %s:9640\r\n%s\r\n";
-      socket
-          .getOutputStream()
-          .write(request.formatted(path, address, authorization).getBytes(UTF_8));
+      String request =
+          "GET %s HTTP/1.0\r\nHost: %s:9640\r\n%s\r\n".formatted(path, address, authorization);
+      socket.getOutputStream().write(request.getBytes(UTF_8));
       return HttpProbe.receive(socket).status();
     }
   }
