@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,33 @@ public final class SecurityCheck {
   /// One message for each mistake found so far.
   public List<String> mistakes() {
     return List.copyOf(mistakes);
+  }
+
+  /// Warnings about settings that no listener uses. They are no mistakes, because an operator may
+  /// put the files in place before the listeners change.
+  public List<String> unused() {
+    List<String> warnings = new ArrayList<>();
+    if (settings.isEnabled()) {
+      return warnings;
+    }
+    if (settings.tls() != null && !anyListenerSets("tls", "on", "true", "yes")) {
+      warnings.add(
+          TLS + " has no effect: set floe.security.enabled, or a listener's security.tls = on");
+    }
+    if (settings.oauth() != null && !anyListenerSets("authentication", "credentials", "any")) {
+      warnings.add(
+          OAUTH
+              + " has no effect: set floe.security.enabled, or a listener's"
+              + " security.authentication = credentials");
+    }
+    return warnings;
+  }
+
+  private boolean anyListenerSets(String key, String... values) {
+    return config.getConfig("floe").entrySet().stream()
+        .filter(entry -> entry.getKey().endsWith(".security." + key))
+        .map(entry -> String.valueOf(entry.getValue().unwrapped()).toLowerCase(Locale.ROOT))
+        .anyMatch(List.of(values)::contains);
   }
 
   /// Checks the files of `floe.security`, and that a secured node secures its traffic with others.

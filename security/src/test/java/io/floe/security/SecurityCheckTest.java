@@ -175,6 +175,20 @@ final class SecurityCheckTest {
   }
 
   @Test
+  void warnsAboutSettingsThatNoListenerUses() {
+    String open =
+        """
+        security.enabled = false
+        security.oauth { jwks-url = "https://localhost/keys", issuer = i, audience = a }
+        """;
+    String listener = "gateway.listeners.x.security { tls = on, authentication = credentials }";
+
+    assertThat(new SecurityCheck(config(open)).unused()).hasSize(2);
+    assertThat(new SecurityCheck(config(open + listener)).unused()).isEmpty();
+    assertThat(new SecurityCheck(secured).unused()).isEmpty();
+  }
+
+  @Test
   void reportsAllMistakesAtOnce() {
     Config config =
         config(

@@ -50,10 +50,7 @@ public final class Server implements AutoCloseable {
   ///
   /// Errors: `IllegalArgumentException` for invalid settings of a listener or of security.
   public static Server start(ServerSettings settings) throws NodeStartException, ListenException {
-    List<String> mistakes = ServerSecurity.mistakes(settings);
-    if (!mistakes.isEmpty()) {
-      throw new IllegalArgumentException(String.join("; ", mistakes));
-    }
+    ServerSecurity.requireValid(settings);
     Listeners listeners = new Listeners(settings);
     FloeNode node = null;
     SecuredNode api = null;

@@ -20,14 +20,27 @@ import java.util.List;
 import java.util.ServiceLoader;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The security settings of a [Server] and of its listeners.
 final class ServerSecurity {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerSecurity.class);
   private static final String RULES = "floe.security.authentication.principal-mapping-rules";
   private static final String NAMED_LISTENERS = "floe.gateway.listeners";
   private static final String WALRUS_LISTEN = "floe.walrus.listen";
 
   private ServerSecurity() {}
+
+  /// Also warns about settings without effect. Errors: `IllegalArgumentException` with all
+  /// mistakes.
+  static void requireValid(ServerSettings settings) {
+    List<String> mistakes = mistakes(settings);
+    if (!mistakes.isEmpty()) {
+      throw new IllegalArgumentException(String.join("; ", mistakes));
+    }
+    new SecurityCheck(settings.config()).unused().forEach(LOG::warn);
+  }
 
   /// One message for each mistake. Starts, binds and writes nothing.
   static List<String> mistakes(ServerSettings settings) {

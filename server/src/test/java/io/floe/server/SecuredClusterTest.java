@@ -252,6 +252,7 @@ final class SecuredClusterTest {
                   log.stream()
                       .anyMatch(line -> line.startsWith("Cannot join") && line.contains(cause)));
         }
+        assertThat(log).noneMatch(line -> line.matches("node \\d joined"));
         assertThat(secure.nodes.getFirst().api().log().metadata().nodes()).hasSize(1);
         assertThat(plain.nodes.getFirst().api().log().metadata().nodes()).hasSize(2);
       } finally {

@@ -120,9 +120,10 @@ public final class ClusterTls implements SSLEngineProvider {
   }
 
   private synchronized void closeUntrusted(TlsMaterial material) {
+    boolean hasClosed = false;
     for (SSLEngine engine : List.copyOf(engines)) {
       if (!engine.isOutboundDone() && isDistrusted(material, engine.getSession())) {
-        LOG.atInfo().log("Closing a cluster connection whose certificate is no longer trusted");
+        hasClosed = true;
         engine.closeOutbound();
         try {
           engine.closeInbound();
@@ -131,6 +132,9 @@ public final class ClusterTls implements SSLEngineProvider {
         }
         engines.remove(engine);
       }
+    }
+    if (hasClosed) {
+      LOG.atInfo().log("Closed the cluster connections whose certificates are no longer trusted");
     }
   }
 
