@@ -1,0 +1,54 @@
+package io.floe.client;
+
+import io.floe.api.group.CommittedOffset;
+import io.floe.api.group.GroupHeartbeat;
+import io.floe.api.group.GroupPartition;
+import io.floe.api.group.OffsetCommit;
+import io.floe.api.group.OffsetQuery;
+import io.floe.api.wire.Request;
+import io.floe.api.wire.Wire;
+import io.floe.model.PartitionId;
+import io.floe.model.batch.BatchBuilder;
+import io.floe.model.batch.Compression;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Valid requests.
+final class NativeRequests {
+  static final String TOPIC = "orders";
+  static final String GROUP = "billing";
+
+  private NativeRequests() {}
+
+  /// One of each type, for a partition of [#TOPIC] that has a record.
+  static List<Request> all(PartitionId partition) {
+    GroupPartition inGroup = new GroupPartition(TOPIC, 0);
+    return List.of(
+        new Request.Hello(Wire.VERSION_MIN, Wire.VERSION_MAX, "raw"),
+        new Request.Authenticate("SCRAM-SHA-256", "n,,n=alice,r=nonce"),
+        new Request.Ping(),
+        new Request.Cancel(),
+        new Request.Topics(false),
+        new Request.CheckTopic(TOPIC),
+        new Request.ProducerId(),
+        produce(partition, 1),
+        new Request.Locate(partition, Request.Position.EARLIEST, 0),
+        new Request.Locate(partition, Request.Position.LATEST, 0),
+        new Request.Fetch(partition, 0, -1, 1 << 10),
+        new Request.Await(partition, 0),
+        new Request.Commit(OffsetCommit.plain(GROUP, Map.of(inGroup, CommittedOffset.of(1)))),
+        new Request.Committed(OffsetQuery.of(GROUP, List.of(inGroup))),
+        new Request.Heartbeat(GroupHeartbeat.join(GROUP, "member", Set.of(TOPIC), 60_000)));
+  }
+
+  static Request.Produce produce(PartitionId partition, int valueBytes) {
+    return new Request.Produce(
+        partition,
+        new BatchBuilder(Compression.NONE, 1 << 20)
+            .begin(0)
+            .append(1, null, ByteBuffer.allocate(valueBytes))
+            .build());
+  }
+}

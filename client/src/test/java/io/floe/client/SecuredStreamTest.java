@@ -1,0 +1,348 @@
+package io.floe.client;
+
+import static io.floe.client.ClientSecurityException.Reason.AUTHENTICATION;
+import static io.floe.client.ClientSecurityException.Reason.AUTHORIZATION;
+import static io.floe.client.ClientSecurityException.Reason.TLS;
+import static io.floe.client.NativeRequests.GROUP;
+import static io.floe.client.NativeRequests.TOPIC;
+import static io.floe.client.SecuredListener.SECRETS;
+import static io.floe.client.StreamFixture.eventually;
+import static io.floe.client.StreamFixture.failureOf;
+import static io.floe.client.StreamFixture.get;
+import static io.floe.client.StreamFixture.numbers;
+import static io.floe.model.security.AclOperation.DESCRIBE;
+import static io.floe.model.security.AclOperation.READ;
+import static io.floe.model.security.AclOperation.WRITE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.floe.model.security.QuotaEntity;
+import io.floe.model.security.QuotaKind;
+import io.floe.model.security.Resource;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Streams against a secured listener.
+@Tag("full")
+final class SecuredStreamTest {
+  private static final Resource ORDERS = Resource.topic(TOPIC);
+  private static final Credentials.Password ALICE = Credentials.password("alice", "secret");
+  private static ActorSystem<Void> system;
+
+  @TempDir Path directory;
+  private SecuredListener node;
+  private final List<ClientLog> clients = new ArrayList<>();
+
+  @BeforeAll
+  static void startSystem() {
+    system = ActorSystem.create(Behaviors.empty(), "secured", ConfigFactory.load());
+  }
+
+  @AfterAll
+  static void stopSystem() {
+    system.terminate();
+  }
+
+  private void start(String settings) throws Exception {
+    node = new SecuredListener(directory, settings);
+    node.log.createTopic(TOPIC, 1);
+    node.log.groups.partitionsOf.put(TOPIC, 1);
+    node.setPassword(ALICE.user(), ALICE.password());
+  }
+
+  @AfterEach
+  void stop() {
+    clients.forEach(ClientLog::close);
+    node.close();
+  }
+
+  /// No timeout can end a stream before the test gives up.
+  private static ClientSettings settings() {
+    return Remote.client().withAnswerTimeout(Duration.ofMinutes(10));
+  }
+
+  private ClientLog connect(ClientSettings settings) {
+    clients.add(settings.connectTo(node.server.address().toString()));
+    return clients.getLast();
+  }
+
+  private ClientLog alice() {
+    return connect(settings().withTls(node.tls()).withCredentials(ALICE));
+  }
+
+  private static ConsumerSettings<String, String> consumer(ClientLog log) {
+    return ConsumerSettings.create(system, log, Deserializer.string(), Deserializer.string());
+  }
+
+  private static CompletionStage<Done> write(ClientLog log, Source<Integer, ?> values) {
+    return values
+        .map(value -> ProducerRecord.<String, String>of(TOPIC, value.toString()))
+        .runWith(
+            Producer.plainSink(
+                ProducerSettings.create(system, log, Serializer.string(), Serializer.string())),
+            system);
+  }
+
+  private static CompletionStage<List<String>> read(ClientLog log, long count) {
+    return Consumer.plainSource(consumer(log), Subscriptions.topics(TOPIC))
+        .map(record -> String.valueOf(record.value()))
+        .take(count)
+        .runWith(Sink.seq(), system);
+  }
+
+  private static CompletionStage<Done> consumeInGroup(ClientLog log) {
+    return Consumer.committableSource(consumer(log).withGroupId(GROUP), Subscriptions.topics(TOPIC))
+        .runWith(Sink.ignore(), system);
+  }
+
+  private static void assertFails(
+      CompletionStage<?> stream, ClientSecurityException.Reason reason, String... parts) {
+    ClientSecurityException failure = failureOf(stream, ClientSecurityException.class);
+    assertThat(failure).hasMessageContainingAll(parts);
+    assertThat(failure.reason()).isEqualTo(reason);
+  }
+
+  private void assertAllFail(
+      ClientSettings settings, ClientSecurityException.Reason reason, String cause) {
+    ClientLog log = connect(settings);
+    assertFails(read(log, 1), reason, cause);
+    assertFails(write(log, Source.single(1)), reason, cause);
+    assertFails(consumeInGroup(log), reason, cause);
+  }
+
+  @Test
+  void writesAndReadsWithEachKindOfLogin() throws Exception {
+    start(SecuredListener.TOKENS);
+    // SASLprep would change both, and SCRAM escapes the name.
+    Credentials.Password odd = Credentials.password("\u2168=a,b", "p\u00e4ss\u00a0\u2168");
+    node.setPassword(odd.user(), odd.password());
+    node.allow("*", WRITE, ORDERS);
+    node.allow("*", READ, ORDERS);
+    ClientSettings tls = settings().withTls(node.tls());
+    Path token = directory.resolve("token");
+    Files.writeString(token, SecuredListener.token("carol", Duration.ofHours(1)) + "\n");
+    List<ClientSettings> logins =
+        List.of(
+            tls.withCredentials(odd),
+            tls.withCredentials(ALICE.withMechanism("SCRAM-SHA-256")),
+            settings().withTls(node.tls("bob")),
+            settings().withTls(ClientTls.of(SecuredListener.context(node.tls("bob")))),
+            ClientSettings.create(
+                ConfigFactory.parseMap(
+                        Map.of(
+                            "tls.ca-file", String.valueOf(node.tls().caFile()),
+                            "credentials.token-file", token.toString()))
+                    .withFallback(ConfigFactory.load().getConfig(ClientSettings.CONFIG_PATH))));
+    int written = 0;
+    for (ClientSettings login : logins) {
+      ClientLog log = connect(login);
+      get(write(log, Source.range(written, written + 4_999)));
+      written += 5_000;
+      assertThat(get(read(log, written))).isEqualTo(numbers(0, written));
+    }
+  }
+
+  @Test
+  void aRefusedLoginFailsEachKindOfStream() throws Exception {
+    start(SecuredListener.TOKENS);
+    ClientSettings tls = settings().withTls(node.tls());
+    assertAllFail(
+        tls.withCredentials(Credentials.password("alice", "wrong")),
+        AUTHENTICATION,
+        "password is wrong");
+    assertAllFail(tls, AUTHENTICATION, "neither credentials nor a certificate");
+    assertAllFail(
+        tls.withCredentials(
+            Credentials.token(() -> SecuredListener.token("alice", Duration.ofHours(-1)))),
+        AUTHENTICATION,
+        "expired");
+    assertAllFail(
+        tls.withCredentials(Credentials.token(() -> List.<String>of().getFirst())),
+        AUTHENTICATION,
+        "the token supplier failed");
+  }
+
+  @Test
+  void aRefusedClientTriesAgainOnlyForANewStream() throws Exception {
+    start(SecuredListener.TOKENS);
+    AtomicInteger logins = new AtomicInteger();
+    AtomicBoolean isValid = new AtomicBoolean();
+    Credentials tokens =
+        Credentials.token(
+            () -> {
+              logins.incrementAndGet();
+              return SecuredListener.token("admin", Duration.ofHours(isValid.get() ? 1 : -1));
+            });
+    ClientLog log = connect(settings().withTls(node.tls()).withCredentials(tokens));
+    assertFails(read(log, 1), AUTHENTICATION, "expired");
+    int attempts = logins.get();
+    // Several times the client's pause between attempts.
+    StreamFixture.pause(500);
+    assertThat(logins).hasValue(attempts);
+    isValid.set(true);
+    get(write(log, Source.single(0)));
+    assertThat(get(read(log, 1))).containsExactly("0");
+  }
+
+  @Test
+  void aTlsFailureNamesItsCause() throws Exception {
+    start("");
+    assertAllFail(settings().withCredentials(ALICE), TLS, "requires TLS");
+    assertAllFail(
+        settings().withTls(ClientTls.trusting(node.directory.resolve("cluster-ca.pem"))),
+        TLS,
+        "not from a trusted CA");
+    assertAllFail(
+        settings().withTls(node.tls(SECRETS.clusterAuthority(), "admin")),
+        TLS,
+        "this end's certificate");
+    assertAllFail(
+        settings().withTls(ClientTls.of(node.expiredCertificate("admin"))), TLS, "expired");
+    for (ClientTls tls : List.of(node.tls(), ClientTls.of(SecuredListener.context(node.tls())))) {
+      try (ClientLog log =
+          settings().withTls(tls).connectTo("localhost:" + node.server.address().port())) {
+        assertFails(read(log, 1), TLS, "not for this host name");
+      }
+    }
+  }
+
+  @Test
+  void neverSettlesForAListenerWithoutTlsOrWithoutALogin() throws Exception {
+    start("floe.native.security { tls = off, principal = \"User:admin\" }");
+    assertAllFail(settings().withTls(node.tls()), TLS, "plaintext");
+    assertAllFail(settings().withCredentials(ALICE), AUTHENTICATION, "the listener takes none");
+  }
+
+  @Test
+  void aDenialFailsTheStreamAndNamesWhatItAskedFor() throws Exception {
+    start("");
+    ClientLog log = alice();
+    assertFails(read(log, 1), AUTHORIZATION, TOPIC, "User:alice", "describe");
+    assertFails(write(log, Source.single(1)), AUTHORIZATION, "User:alice", "write");
+    node.allow("alice", WRITE, Resource.topic("other"));
+    assertFails(write(log, Source.single(1)), AUTHORIZATION, TOPIC, "describe");
+    node.allow("alice", DESCRIBE, ORDERS);
+    assertFails(read(log, 1), AUTHORIZATION, TOPIC, "read");
+    assertFails(write(log, Source.single(1)), AUTHORIZATION, TOPIC, "write");
+    assertFails(consumeInGroup(log), AUTHORIZATION, GROUP, "read");
+    node.log.partition(TOPIC, 0).fill(1, 1);
+    node.allow("alice", READ, ORDERS);
+    assertFails(
+        Consumer.committableSource(
+                consumer(log).withGroupId(GROUP),
+                Subscriptions.assignment(Set.of(new TopicPartition(TOPIC, 0))))
+            .map(ConsumerMessage.CommittableMessage::committableOffset)
+            .take(1)
+            .runWith(Committer.sink(CommitterSettings.create(system)), system),
+        AUTHORIZATION,
+        GROUP);
+  }
+
+  @Test
+  void aRevocationOrADeletedUserFailsRunningStreams() throws Exception {
+    start("");
+    ClientLog log = alice();
+    node.allow("alice", READ, ORDERS);
+    CompletionStage<?> revoked = read(log, 1);
+    eventually(() -> node.log.openWaits.get() == 1);
+    node.revoke("alice", READ, ORDERS);
+    assertFails(revoked, AUTHORIZATION, TOPIC, "read");
+
+    node.allow("alice", READ, ORDERS);
+    node.allow("alice", READ, Resource.group(GROUP));
+    eventually(() -> node.log.openWaits.get() == 0);
+    List<CompletionStage<?>> streams = List.of(read(log, 1), consumeInGroup(log));
+    eventually(() -> node.log.openWaits.get() == 2);
+    node.deleteUser("alice");
+    streams.forEach(stream -> assertFails(stream, AUTHENTICATION, "login"));
+  }
+
+  @Test
+  void extendsItsSessionAndOutlivesANewCertificateUnderLoad() throws Exception {
+    start(
+        SecuredListener.TOKENS
+            + "floe.security { authentication.session-lifetime = 3s, reload-interval = 1s }");
+    AtomicInteger logins = new AtomicInteger();
+    Credentials tokens =
+        Credentials.token(
+            () -> {
+              if (logins.incrementAndGet() == 3) {
+                throw new IllegalStateException("the issuer is down for a moment");
+              }
+              return SecuredListener.token("admin", Duration.ofHours(1));
+            });
+    node.allow("alice", READ, ORDERS);
+    ClientLog writer = connect(settings().withTls(node.tls()).withCredentials(tokens));
+    AtomicBoolean isDone = new AtomicBoolean();
+    AtomicInteger sent = new AtomicInteger();
+    CompletableFuture<Done> writing =
+        write(
+                writer,
+                Source.range(0, Integer.MAX_VALUE - 1)
+                    .throttle(5_000, Duration.ofSeconds(1))
+                    .takeWhile(_ -> !isDone.get())
+                    .map(_ -> sent.getAndIncrement()))
+            .toCompletableFuture();
+    AtomicInteger received = new AtomicInteger();
+    CompletableFuture<Done> reading =
+        Consumer.plainSource(consumer(alice()), Subscriptions.topics(TOPIC))
+            .runForeach(
+                record -> assertThat(record.value()).isEqualTo("" + received.getAndIncrement()),
+                system)
+            .toCompletableFuture();
+    eventually(() -> received.get() > 0);
+
+    SECRETS
+        .clientAuthority()
+        .issue("renewed", List.of("127.0.0.1"), false, SecuredListener.tomorrow())
+        .write(node.directory.resolve("listener.pem"), node.directory.resolve("listener.key"));
+    eventually(() -> servedSubject().equals("CN=renewed"));
+    eventually(() -> logins.get() >= 4 || writing.isDone());
+    isDone.set(true);
+    get(writing);
+    eventually(() -> received.get() == sent.get() || reading.isDone());
+    assertThat(reading).isNotDone();
+    assertThat(node.log.partition(TOPIC, 0).values()).isEqualTo(numbers(0, sent.get()));
+  }
+
+  private String servedSubject() {
+    try (RawClient client = new RawClient(node.server).tls(SecuredListener.context(node.tls()))) {
+      return client.serverSubject();
+    } catch (java.io.IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Test
+  void throttledStreamsFinishWithoutLossOrDuplicates() throws Exception {
+    start("");
+    node.allow("alice", WRITE, ORDERS);
+    node.allow("alice", READ, ORDERS);
+    node.limit(new QuotaEntity("alice", null, null), QuotaKind.PRODUCE_BYTES, 100_000);
+    node.limit(new QuotaEntity("alice", null, null), QuotaKind.FETCH_BYTES, 100_000);
+    ClientLog log = alice();
+    CompletionStage<List<String>> reading = read(log, 20_000);
+    get(write(log, Source.range(0, 19_999)));
+    assertThat(get(reading)).isEqualTo(numbers(0, 20_000));
+  }
+}
