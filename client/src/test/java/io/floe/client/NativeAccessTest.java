@@ -7,10 +7,10 @@ import static io.floe.model.security.AclOperation.READ;
 import static io.floe.model.security.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.metrics.Metric;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
 import io.floe.model.PartitionId;
-import io.floe.model.TopicId;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.QuotaEntity;
 import io.floe.model.security.QuotaKind;
@@ -165,7 +165,7 @@ final class NativeAccessTest {
       assertThat(granted.changed()).map(Reply.Topic::name).containsExactly(TOPIC);
       assertThat(granted.gone()).isEmpty();
       node.revoke(USER, DESCRIBE, ORDERS);
-      assertThat(topics(client, true).gone()).containsExactly(new TopicId[] {id.topic()});
+      assertThat(topics(client, true).gone()).containsExactly(id.topic());
     }
   }
 
@@ -233,10 +233,11 @@ final class NativeAccessTest {
 
   @Test
   void closesConnectionsBeyondTheRateOfTheirAddress() throws Exception {
-    node.limit(new QuotaEntity(null, null, "127.0.0.1"), QuotaKind.CONNECTIONS, 0.001);
-    try (RawClient _ = new RawClient(node.server);
-        RawClient second = new RawClient(node.server)) {
-      assertThat(second.isClosedByNode()).isTrue();
+    node.limit(new QuotaEntity(null, null, "127.0.0.1"), QuotaKind.CONNECTIONS, 1);
+    for (int i = 0; i < 60; i++) {
+      new RawClient(node.server).close();
     }
+    StreamFixture.eventually(
+        () -> node.metric(Metric.CONNECTIONS_REJECTED_TOTAL, "connection-rate") > 0);
   }
 }

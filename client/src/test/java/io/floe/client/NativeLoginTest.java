@@ -265,11 +265,18 @@ final class NativeLoginTest {
 
   @Test
   @Tag("full")
-  void closesAConnectionWhoseSessionHasExpired() throws Exception {
-    start(PLAINTEXT + "floe.security.authentication.session-lifetime = 2s");
-    node.setPassword("alice", PASSWORD);
-    try (RawClient client = loggedIn("alice")) {
-      assertThat(client.isClosedByNode()).isTrue();
+  void closesAConnectionWhoseSessionHasExpiredUnlessItLoggedInAgain() throws Exception {
+    start(SecuredListener.TOKENS);
+    try (RawClient warm = tls(node.tls()).login("OAUTHBEARER", token("alice", HOUR))) {
+      assertThat(warm.ask(new Request.Ping())).isInstanceOf(Reply.Pong.class);
+    }
+    String brief = token("alice", Duration.ofSeconds(5));
+    try (RawClient renewed = tls(node.tls()).login("OAUTHBEARER", brief);
+        RawClient expired = tls(node.tls()).login("OAUTHBEARER", brief)) {
+      assertThat(renewed.ask(new Request.Authenticate("OAUTHBEARER", token("alice", HOUR))))
+          .isInstanceOf(Reply.Authenticated.class);
+      assertThat(expired.isClosedByNode()).isTrue();
+      assertThat(renewed.ask(new Request.Ping())).isInstanceOf(Reply.Pong.class);
     }
   }
 

@@ -40,6 +40,10 @@ final class RawClient implements AutoCloseable {
     return this;
   }
 
+  String serverSubject() throws IOException {
+    return ((SSLSocket) socket).getSession().getPeerPrincipal().getName();
+  }
+
   RawClient asMember() throws IOException {
     write(ByteBuffer.allocate(4).putInt(Wire.MEMBER_PREAMBLE).array());
     return this;

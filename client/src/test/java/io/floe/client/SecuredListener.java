@@ -14,9 +14,12 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.log.LogService;
 import io.floe.api.admin.Admin;
+import io.floe.api.metrics.Metric;
+import io.floe.api.metrics.MetricSink;
 import io.floe.api.tls.TlsFiles;
 import io.floe.api.tls.TlsMaterial;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.model.metrics.DurationHistogram;
 import io.floe.model.security.Acl;
 import io.floe.model.security.AclFilter;
 import io.floe.model.security.AclOperation;
@@ -196,6 +199,25 @@ final class SecuredListener implements AutoCloseable {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keys.getKeyManagers(), new TrustManager[] {material(tls()).trust()}, null);
     return context;
+  }
+
+  /// The sum of a metric's series that have a label value.
+  double metric(Metric wanted, String label) {
+    double[] sum = {0};
+    node.metrics()
+        .collect(
+            new MetricSink() {
+              @Override
+              public void value(Metric metric, double value, String... labels) {
+                if (metric == wanted && List.of(labels).contains(label)) {
+                  sum[0] += value;
+                }
+              }
+
+              @Override
+              public void histogram(Metric metric, DurationHistogram histogram, String... labels) {}
+            });
+    return sum[0];
   }
 
   List<String> audit() {

@@ -16,16 +16,17 @@ import static io.floe.model.security.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.floe.api.metrics.Metric;
 import io.floe.model.security.QuotaEntity;
 import io.floe.model.security.QuotaKind;
 import io.floe.model.security.Resource;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -250,7 +251,7 @@ final class SecuredStreamTest {
     assertFails(
         Consumer.committableSource(
                 consumer(log).withGroupId(GROUP),
-                Subscriptions.assignment(Set.of(new TopicPartition(TOPIC, 0))))
+                Subscriptions.assignment(new TopicPartition(TOPIC, 0), StartAt.earliest()))
             .map(ConsumerMessage.CommittableMessage::committableOffset)
             .take(1)
             .runWith(Committer.sink(CommitterSettings.create(system)), system),
@@ -317,7 +318,11 @@ final class SecuredStreamTest {
         .issue("renewed", List.of("127.0.0.1"), false, SecuredListener.tomorrow())
         .write(node.directory.resolve("listener.pem"), node.directory.resolve("listener.key"));
     eventually(() -> servedSubject().equals("CN=renewed"));
-    eventually(() -> logins.get() >= 4 || writing.isDone());
+    // Only the steps of logins on open connections are counted so.
+    eventually(
+        () ->
+            (logins.get() >= 4 && node.metric(Metric.REQUESTS_TOTAL, "Authenticate") >= 3)
+                || writing.isDone());
     isDone.set(true);
     get(writing);
     eventually(() -> received.get() == sent.get() || reading.isDone());
@@ -328,7 +333,7 @@ final class SecuredStreamTest {
   private String servedSubject() {
     try (RawClient client = new RawClient(node.server).tls(SecuredListener.context(node.tls()))) {
       return client.serverSubject();
-    } catch (java.io.IOException e) {
+    } catch (IOException e) {
       throw new AssertionError(e);
     }
   }

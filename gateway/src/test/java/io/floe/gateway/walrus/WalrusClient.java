@@ -8,15 +8,25 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import javax.net.ssl.SSLContext;
 
 /// A Walrus client, from the protocol's description: `u32` little-endian length, then UTF-8 text,
 /// the same both ways.
 final class WalrusClient implements AutoCloseable {
-  private final Socket socket = new Socket();
+  private final Socket socket;
   private final DataInputStream in;
   private final OutputStream out;
 
   WalrusClient(InetSocketAddress server) throws IOException {
+    this(server, new Socket());
+  }
+
+  WalrusClient(InetSocketAddress server, SSLContext tls) throws IOException {
+    this(server, tls.getSocketFactory().createSocket());
+  }
+
+  private WalrusClient(InetSocketAddress server, Socket socket) throws IOException {
+    this.socket = socket;
     socket.setTcpNoDelay(true);
     socket.connect(server, 5_000);
     socket.setSoTimeout(20_000);

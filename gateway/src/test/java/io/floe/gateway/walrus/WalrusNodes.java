@@ -50,6 +50,9 @@ final class WalrusNodes implements AutoCloseable {
 
   volatile boolean isOtherLive = true;
 
+  /// Runs before each call between the nodes.
+  volatile Runnable beforeCall = () -> {};
+
   WalrusNodes(String config) throws IOException {
     this.config = config;
     log.register(MemoryLog.NODE, "127.0.0.1", 1);
@@ -98,6 +101,10 @@ final class WalrusNodes implements AutoCloseable {
   /// What a node does for clients of all nodes.
   WriterSide side(NodeId node) {
     return Objects.requireNonNull(sides.get(node));
+  }
+
+  LogService service(NodeId node) {
+    return new View(node);
   }
 
   InetSocketAddress address(NodeId node) {
@@ -213,6 +220,7 @@ final class WalrusNodes implements AutoCloseable {
         @Override
         public CompletionStage<ByteBuffer> call(
             NodeId node, PeerService service, ByteBuffer request, Duration timeout) {
+          beforeCall.run();
           PeerRpc.Handler handler = handlers.get(node);
           if (handler == null) {
             return CompletableFuture.failedStage(new PeerRpcException("nobody there", true));

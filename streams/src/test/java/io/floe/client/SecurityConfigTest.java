@@ -1,0 +1,67 @@
+package io.floe.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class SecurityConfigTest {
+  private static final Config DEFAULTS = ConfigFactory.load().getConfig(ClientSettings.CONFIG_PATH);
+
+  private static ClientSettings of(String text) {
+    return ClientSettings.create(ConfigFactory.parseString(text).withFallback(DEFAULTS));
+  }
+
+  @Test
+  void hasNeitherTlsNorCredentialsByDefaultOrInASectionWithoutTheirKeys() {
+    ClientSettings plain =
+        ClientSettings.create(DEFAULTS.withoutPath("tls").withoutPath("credentials"));
+    assertThat(plain).isEqualTo(of(""));
+    assertThat(plain.tls()).isNull();
+    assertThat(plain.credentials()).isNull();
+  }
+
+  @Test
+  void aFileTurnsTlsOn() {
+    assertThat(of("tls.enabled = on").tls()).isEqualTo(ClientTls.trustingJdk());
+    assertThat(of("tls { ca-file = a, certificate-file = b, key-file = c }").tls())
+        .isEqualTo(ClientTls.trusting(Path.of("a")).withCertificate(Path.of("b"), Path.of("c")));
+  }
+
+  @Test
+  void readsAPasswordAndNeverShowsIt(@TempDir Path directory) throws Exception {
+    Path file = Files.writeString(directory.resolve("password"), "marker \n");
+    ClientSettings settings =
+        of("credentials { user = a, mechanism = SCRAM-SHA-256, password-file = \"" + file + "\" }")
+            .withClientName("other");
+    assertThat(settings.credentials())
+        .isEqualTo(Credentials.password("a", "marker ").withMechanism("SCRAM-SHA-256"));
+    assertThat(settings.toString()).doesNotContain("marker");
+  }
+
+  @Test
+  void refusesSettingsThatItWouldHaveToIgnore() {
+    Map.of(
+            "tls { enabled = off, ca-file = a }", "tls.enabled is off",
+            "tls.key-file = a", "must be set together",
+            "tls.ca-file = absent.pem", "absent.pem: there is no such file",
+            "credentials.user = a", "credentials needs",
+            "credentials.password = marker", "credentials needs",
+            "credentials { user = a, token-file = b }", "credentials needs",
+            "credentials { user = a, password = marker, password-file = b }", "credentials needs",
+            "credentials { user = a, password = marker, mechanism = PLAIN }", "must be SCRAM",
+            "credentials.token-file = a", "only over TLS")
+        .forEach(
+            (text, cause) ->
+                assertThatIllegalArgumentException()
+                    .isThrownBy(() -> of(text).connectTo("127.0.0.1:1").close())
+                    .withMessageContaining(cause)
+                    .withMessageNotContaining("marker"));
+  }
+}
