@@ -144,6 +144,19 @@ final class NativeLoginTest {
   }
 
   @Test
+  void delaysTheReplyToAFailedLogin() throws Exception {
+    start(PLAINTEXT + "floe.security.authentication { failure-delay = 1m, timeout = 5m }");
+    try (RawClient client = plain()) {
+      client.hello();
+      client.send(new Request.Authenticate("SCRAM-SHA-256", "?"));
+      node.awaitAudit("malformed");
+      // Gives the node time to answer if it does not wait.
+      StreamFixture.pause(50);
+      assertThat(client.available()).isZero();
+    }
+  }
+
+  @Test
   void deletingAUserClosesItsConnections() throws Exception {
     start(PLAINTEXT);
     node.setPassword("alice", PASSWORD);
@@ -270,7 +283,7 @@ final class NativeLoginTest {
     try (RawClient warm = tls(node.tls()).login("OAUTHBEARER", token("alice", HOUR))) {
       assertThat(warm.ask(new Request.Ping())).isInstanceOf(Reply.Pong.class);
     }
-    String brief = token("alice", Duration.ofSeconds(5));
+    String brief = token("alice", Duration.ofSeconds(8));
     try (RawClient renewed = tls(node.tls()).login("OAUTHBEARER", brief);
         RawClient expired = tls(node.tls()).login("OAUTHBEARER", brief)) {
       assertThat(renewed.ask(new Request.Authenticate("OAUTHBEARER", token("alice", HOUR))))

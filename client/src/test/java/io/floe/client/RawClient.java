@@ -11,6 +11,7 @@ import io.floe.api.wire.Wire;
 import io.floe.server.listener.NativeServer;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
@@ -24,7 +25,7 @@ final class RawClient implements AutoCloseable {
   private int correlation;
 
   RawClient(NativeServer server) throws IOException {
-    tcp = new Socket("127.0.0.1", server.address().port());
+    tcp = new Socket(InetAddress.getLoopbackAddress(), server.address().port());
     tcp.setSoTimeout(60_000);
     tcp.setTcpNoDelay(true);
     socket = tcp;
@@ -86,6 +87,10 @@ final class RawClient implements AutoCloseable {
 
   void shutdownOutput() throws IOException {
     socket.shutdownOutput();
+  }
+
+  int available() throws IOException {
+    return socket.getInputStream().available();
   }
 
   Reply receive() throws IOException {

@@ -16,6 +16,7 @@ import io.floe.actors.log.LogService;
 import io.floe.api.admin.Admin;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
+import io.floe.api.peer.PeerRpc;
 import io.floe.api.tls.TlsFiles;
 import io.floe.api.tls.TlsMaterial;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -92,20 +93,23 @@ final class SecuredListener implements AutoCloseable {
             .withFallback(SECRETS.writeNode(directory, List.of("127.0.0.1")))
             .withFallback(ConfigFactory.load())
             .resolve();
-    node = SecuredNode.start(withIdleAdmin(log), config, directory, name -> name.substring(3));
+    node =
+        SecuredNode.start(withIdleAdminAndPeers(log), config, directory, name -> name.substring(3));
     server = Remote.serve(node, config);
     log.nativeAddress = server.address();
   }
 
-  private static LogService withIdleAdmin(InMemoryLog log) {
+  private static LogService withIdleAdminAndPeers(InMemoryLog log) {
     ClassLoader loader = LogService.class.getClassLoader();
-    Object admin = Proxy.newProxyInstance(loader, new Class<?>[] {Admin.class}, (_, _, _) -> null);
     return (LogService)
         Proxy.newProxyInstance(
             loader,
             new Class<?>[] {LogService.class},
             (_, method, arguments) ->
-                method.getName().equals("admin") ? admin : method.invoke(log, arguments));
+                Set.of(Admin.class, PeerRpc.class).contains(method.getReturnType())
+                    ? Proxy.newProxyInstance(
+                        loader, new Class<?>[] {method.getReturnType()}, (_, _, _) -> null)
+                    : method.invoke(log, arguments));
   }
 
   void setPassword(String user, String password) {

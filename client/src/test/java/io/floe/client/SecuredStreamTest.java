@@ -287,7 +287,8 @@ final class SecuredStreamTest {
     Credentials tokens =
         Credentials.token(
             () -> {
-              if (logins.incrementAndGet() == 3) {
+              boolean isRenewal = Thread.currentThread().getName().equals("floe-client-task");
+              if (isRenewal && logins.incrementAndGet() == 2) {
                 throw new IllegalStateException("the issuer is down for a moment");
               }
               return SecuredListener.token("admin", Duration.ofHours(1));
@@ -321,7 +322,7 @@ final class SecuredStreamTest {
     // Only the steps of logins on open connections are counted so.
     eventually(
         () ->
-            (logins.get() >= 4 && node.metric(Metric.REQUESTS_TOTAL, "Authenticate") >= 3)
+            (logins.get() >= 3 && node.metric(Metric.REQUESTS_TOTAL, "Authenticate") >= 3)
                 || writing.isDone());
     isDone.set(true);
     get(writing);

@@ -248,7 +248,9 @@ final class WalrusNodes implements AutoCloseable {
 
         @Override
         public void serve(PeerService service, Handler handler) {
-          handlers.put(self, handler);
+          if (service == PeerService.WALRUS) {
+            handlers.put(self, handler);
+          }
         }
       };
     }

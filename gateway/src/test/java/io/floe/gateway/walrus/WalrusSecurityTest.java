@@ -285,14 +285,20 @@ final class WalrusSecurityTest {
 
   @Test
   @Tag("full")
-  void boundsConnectionsThatHaveNotLoggedIn() throws Exception {
-    start(
-        "floe.walrus.connections-max = 1\n"
-            + "floe.security.authentication { pending-per-address-max = 2, timeout = 4s }");
+  void connectionsWithoutALoginTakeNoSlot() throws Exception {
+    start("floe.walrus.connections-max = 1");
     SSLContext admin = certificate(SECRETS.clientAuthority(), "admin");
-    try (WalrusClient silent = new WalrusClient(address);
+    try (WalrusClient _ = new WalrusClient(address);
         WalrusClient client = new WalrusClient(address, admin)) {
       assertThat(client.ask("STATE orders")).startsWith("{");
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void closesAConnectionThatDoesNotLogInInTime() throws Exception {
+    start("floe.security.authentication.timeout = 1s");
+    try (WalrusClient silent = new WalrusClient(address)) {
       assertThat(silent.rest()).isEmpty();
     }
   }
