@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.typesafe.config.Config;
 import io.floe.actors.node.HostPort;
 import io.floe.cli.http.ApiClient;
 import io.floe.cli.process.Launcher;
+import io.floe.security.setup.ClusterSecrets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +55,8 @@ final class MonitoringMultiJvmTest {
 
   @Test
   void everyPanelHasDataAndAKilledNodeFiresOneAlert() throws Exception {
-    try (Cluster cluster = new Cluster(nodes, directory, 3, _ -> SETTINGS)) {
+    List<String> settings = withACertificate();
+    try (Cluster cluster = new Cluster(nodes, directory, 3, _ -> settings)) {
       cluster.form(3);
       List<String> targets = new ArrayList<>();
       for (int id = 1; id <= 3; id++) {
@@ -85,6 +88,19 @@ final class MonitoringMultiJvmTest {
                         "FloeUnderReplicated pending"));
       }
     }
+  }
+
+  /// TLS on the native listener, which this test does not use, gives the certificate panel its
+  /// data.
+  private List<String> withACertificate() {
+    Config secured =
+        ClusterSecrets.create().writeNode(directory.resolve("tls"), List.of("localhost"));
+    List<String> settings = new ArrayList<>(SETTINGS);
+    settings.add("--set=floe.native.security.tls=on");
+    for (String key : List.of("floe.security.tls.certificate-file", "floe.security.tls.key-file")) {
+      settings.add("--set=" + key + "=" + secured.getString(key));
+    }
+    return settings;
   }
 
   /// Leaves out slow syncs, which depend on what else this machine's disk is doing.
