@@ -1,5 +1,6 @@
 package io.floe.client;
 
+import static io.floe.client.ClientSecurity.NONE;
 import static io.floe.client.ClientSecurityException.Reason.AUTHENTICATION;
 import static io.floe.client.ClientSecurityException.Reason.AUTHORIZATION;
 import static io.floe.client.ClientSecurityException.Reason.TLS;
@@ -82,13 +83,13 @@ final class SecuredStreamTest {
     return Remote.client().withAnswerTimeout(Duration.ofMinutes(10));
   }
 
-  private ClientLog connect(ClientSettings settings) {
-    clients.add(settings.connectTo(node.server.address().toString()));
+  private ClientLog connect(ClientSecurity security) {
+    clients.add(settings().connectTo(node.server.address().toString(), security));
     return clients.getLast();
   }
 
   private ClientLog alice() {
-    return connect(settings().withTls(node.tls()).withCredentials(ALICE));
+    return connect(NONE.withTls(node.tls()).withCredentials(ALICE));
   }
 
   private static ConsumerSettings<String, String> consumer(ClientLog log) {
@@ -124,8 +125,8 @@ final class SecuredStreamTest {
   }
 
   private void assertAllFail(
-      ClientSettings settings, ClientSecurityException.Reason reason, String cause) {
-    ClientLog log = connect(settings);
+      ClientSecurity security, ClientSecurityException.Reason reason, String cause) {
+    ClientLog log = connect(security);
     assertFails(read(log, 1), reason, cause);
     assertFails(write(log, Source.single(1)), reason, cause);
     assertFails(consumeInGroup(log), reason, cause);
@@ -139,23 +140,23 @@ final class SecuredStreamTest {
     node.setPassword(odd.user(), odd.password());
     node.allow("*", WRITE, ORDERS);
     node.allow("*", READ, ORDERS);
-    ClientSettings tls = settings().withTls(node.tls());
+    ClientSecurity tls = NONE.withTls(node.tls());
     Path token = directory.resolve("token");
     Files.writeString(token, SecuredListener.token("carol", Duration.ofHours(1)) + "\n");
-    List<ClientSettings> logins =
+    List<ClientSecurity> logins =
         List.of(
             tls.withCredentials(odd),
             tls.withCredentials(ALICE.withMechanism("SCRAM-SHA-256")),
-            settings().withTls(node.tls("bob")),
-            settings().withTls(ClientTls.of(SecuredListener.context(node.tls("bob")))),
-            ClientSettings.create(
+            NONE.withTls(node.tls("bob")),
+            NONE.withTls(ClientTls.of(SecuredListener.context(node.tls("bob")))),
+            ClientSecurity.create(
                 ConfigFactory.parseMap(
                         Map.of(
                             "tls.ca-file", String.valueOf(node.tls().caFile()),
                             "credentials.token-file", token.toString()))
-                    .withFallback(ConfigFactory.load().getConfig(ClientSettings.CONFIG_PATH))));
+                    .withFallback(ConfigFactory.load().getConfig(ClientSecurity.CONFIG_PATH))));
     int written = 0;
-    for (ClientSettings login : logins) {
+    for (ClientSecurity login : logins) {
       ClientLog log = connect(login);
       get(write(log, Source.range(written, written + 4_999)));
       written += 5_000;
@@ -166,7 +167,7 @@ final class SecuredStreamTest {
   @Test
   void aRefusedLoginFailsEachKindOfStream() throws Exception {
     start(SecuredListener.TOKENS);
-    ClientSettings tls = settings().withTls(node.tls());
+    ClientSecurity tls = NONE.withTls(node.tls());
     assertAllFail(
         tls.withCredentials(Credentials.password("alice", "wrong")),
         AUTHENTICATION,
@@ -194,7 +195,7 @@ final class SecuredStreamTest {
               logins.incrementAndGet();
               return SecuredListener.token("admin", Duration.ofHours(isValid.get() ? 1 : -1));
             });
-    ClientLog log = connect(settings().withTls(node.tls()).withCredentials(tokens));
+    ClientLog log = connect(NONE.withTls(node.tls()).withCredentials(tokens));
     assertFails(read(log, 1), AUTHENTICATION, "expired");
     int attempts = logins.get();
     // Several times the client's pause between attempts.
@@ -208,20 +209,17 @@ final class SecuredStreamTest {
   @Test
   void aTlsFailureNamesItsCause() throws Exception {
     start("");
-    assertAllFail(settings().withCredentials(ALICE), TLS, "requires TLS");
+    assertAllFail(NONE.withCredentials(ALICE), TLS, "requires TLS");
     assertAllFail(
-        settings().withTls(ClientTls.trusting(node.directory.resolve("cluster-ca.pem"))),
+        NONE.withTls(ClientTls.trusting(node.directory.resolve("cluster-ca.pem"))),
         TLS,
         "not from a trusted CA");
     assertAllFail(
-        settings().withTls(node.tls(SECRETS.clusterAuthority(), "admin")),
-        TLS,
-        "this end's certificate");
-    assertAllFail(
-        settings().withTls(ClientTls.of(node.expiredCertificate("admin"))), TLS, "expired");
+        NONE.withTls(node.tls(SECRETS.clusterAuthority(), "admin")), TLS, "this end's certificate");
+    assertAllFail(NONE.withTls(ClientTls.of(node.expiredCertificate("admin"))), TLS, "expired");
     for (ClientTls tls : List.of(node.tls(), ClientTls.of(SecuredListener.context(node.tls())))) {
       try (ClientLog log =
-          settings().withTls(tls).connectTo("localhost:" + node.server.address().port())) {
+          settings().connectTo("localhost:" + node.server.address().port(), NONE.withTls(tls))) {
         assertFails(read(log, 1), TLS, "not for this host name");
       }
     }
@@ -230,8 +228,8 @@ final class SecuredStreamTest {
   @Test
   void neverSettlesForAListenerWithoutTlsOrWithoutALogin() throws Exception {
     start("floe.native.security { tls = off, principal = \"User:admin\" }");
-    assertAllFail(settings().withTls(node.tls()), TLS, "plaintext");
-    assertAllFail(settings().withCredentials(ALICE), AUTHENTICATION, "the listener takes none");
+    assertAllFail(NONE.withTls(node.tls()), TLS, "plaintext");
+    assertAllFail(NONE.withCredentials(ALICE), AUTHENTICATION, "the listener takes none");
   }
 
   @Test
@@ -294,7 +292,7 @@ final class SecuredStreamTest {
               return SecuredListener.token("admin", Duration.ofHours(1));
             });
     node.allow("alice", READ, ORDERS);
-    ClientLog writer = connect(settings().withTls(node.tls()).withCredentials(tokens));
+    ClientLog writer = connect(NONE.withTls(node.tls()).withCredentials(tokens));
     AtomicBoolean isDone = new AtomicBoolean();
     AtomicInteger sent = new AtomicInteger();
     CompletableFuture<Done> writing =

@@ -12,7 +12,9 @@ import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.model.JApiSemanticVersionLevel;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.io.IOException;
+import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodSignature;
@@ -25,9 +27,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +66,31 @@ final class JavaApiTest {
     Path today = OfferedApi.writeJar(TODAY, directory.resolve("today.jar"));
 
     assertThat(breaks(release.file(RecordRelease.JAVA_API), today)).isEmpty();
+  }
+
+  /// A record pattern names every component, so a new one stops it from compiling.
+  @ParameterizedTest
+  @MethodSource(Release.WITH_INTERFACES)
+  void recordsKeepTheirComponents(Release release) throws IOException {
+    Map<String, List<String>> released = new TreeMap<>();
+    try (ZipFile jar = new ZipFile(release.file(RecordRelease.JAVA_API).toFile())) {
+      for (ZipEntry entry : jar.stream().toList()) {
+        released.putAll(components(jar.getInputStream(entry).readAllBytes()));
+      }
+    }
+    Map<String, List<String>> today = new TreeMap<>();
+    TODAY.values().forEach(type -> today.putAll(components(type)));
+
+    assertThat(released).containsKey("io/floe/client/ClientSettings");
+    assertThat(today).containsAllEntriesOf(released);
+  }
+
+  private static Map<String, List<String>> components(byte[] classFile) {
+    ClassModel type = ClassFile.of().parse(classFile);
+    return type.findAttribute(Attributes.record())
+        .map(record -> record.components().stream().map(each -> each.name().stringValue()).toList())
+        .map(names -> Map.of(type.thisClass().asInternalName(), names))
+        .orElse(Map.of());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.floe.examples;
 
 import io.floe.client.ClientLog;
+import io.floe.client.ClientSecurity;
 import io.floe.client.ClientSettings;
 import io.floe.client.ClientTls;
 import io.floe.client.Consumer;
@@ -43,11 +44,11 @@ public final class SecuredTail {
 
   private static ClientLog connect(String bootstrap, Path caFile, String user, String password) {
     // snippet:secured-client
-    ClientLog log =
-        ClientSettings.create()
+    ClientSecurity security =
+        ClientSecurity.create()
             .withTls(ClientTls.trusting(caFile))
-            .withCredentials(Credentials.password(user, password))
-            .connectTo(bootstrap);
+            .withCredentials(Credentials.password(user, password));
+    ClientLog log = ClientSettings.create().connectTo(bootstrap, security);
     // end
     return log;
   }

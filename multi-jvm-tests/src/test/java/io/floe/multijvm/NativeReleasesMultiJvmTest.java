@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.cli.process.NodeProcess;
 import io.floe.client.ClientLog;
+import io.floe.client.ClientSecurity;
 import io.floe.client.ClientSecurityException;
 import io.floe.client.ClientSettings;
 import io.floe.client.ClientTls;
@@ -116,11 +117,11 @@ final class NativeReleasesMultiJvmTest {
     }
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "new", ConfigFactory.load());
     try {
-      ClientSettings plain = ClientSettings.create();
+      ClientSecurity plain = ClientSecurity.NONE;
       assertThat(first(system, plain, address, "orders")).isEqualTo("new");
       assertThatThrownBy(() -> first(system, plain, address, "absent"))
           .hasCauseInstanceOf(ConsumerException.UnknownPartition.class);
-      for (ClientSettings secured :
+      for (ClientSecurity secured :
           List.of(
               plain.withTls(ClientTls.trustingJdk()),
               plain.withCredentials(Credentials.password("a", "b")))) {
@@ -133,9 +134,9 @@ final class NativeReleasesMultiJvmTest {
   }
 
   private static String first(
-      ActorSystem<?> system, ClientSettings settings, String address, String topic)
+      ActorSystem<?> system, ClientSecurity security, String address, String topic)
       throws Exception {
-    try (ClientLog log = settings.connectTo(address)) {
+    try (ClientLog log = ClientSettings.create().connectTo(address, security)) {
       return Consumer.plainSource(
               ConsumerSettings.create(system, log, Deserializer.string(), Deserializer.string()),
               Subscriptions.topics(topic))

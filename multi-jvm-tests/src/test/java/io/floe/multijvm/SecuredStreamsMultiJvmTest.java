@@ -9,6 +9,7 @@ import io.floe.actors.node.FreePorts;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.client.ClientLog;
+import io.floe.client.ClientSecurity;
 import io.floe.client.ClientSecurityException;
 import io.floe.client.ClientSettings;
 import io.floe.client.ClientTls;
@@ -158,13 +159,17 @@ final class SecuredStreamsMultiJvmTest {
         .write(certificate, key);
     try (ClientLog admin =
             ClientSettings.create()
-                .withTls(tls())
-                .withCredentials(Credentials.password(ClusterSecrets.ADMIN, SECRETS.password()))
-                .connectTo(first().bootstrap());
+                .connectTo(
+                    first().bootstrap(),
+                    ClientSecurity.NONE
+                        .withTls(tls())
+                        .withCredentials(
+                            Credentials.password(ClusterSecrets.ADMIN, SECRETS.password())));
         ClientLog app =
             ClientSettings.create()
-                .withTls(tls().withCertificate(certificate, key))
-                .connectTo(first().bootstrap())) {
+                .connectTo(
+                    first().bootstrap(),
+                    ClientSecurity.NONE.withTls(tls().withCertificate(certificate, key)))) {
       write(admin, "outside");
       allowReading(Resource.topic("outside"));
       // Their coordinators are on different nodes, so some calls are forwarded.

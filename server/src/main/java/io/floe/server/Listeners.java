@@ -58,11 +58,14 @@ public final class Listeners {
         kafkaListeners().stream().map(Gateway.KafkaListener::advertised).toList();
     if (kafka.isEmpty()) {
       // Port 0 in a node's record says that it has no Kafka listener.
-      return advertised.node(new HostPort(settings.cluster().host(), 0), List.of());
+      return advertised.node(new HostPort(settings.cluster().host(), 0));
     }
-    return advertised.node(
-        new HostPort(kafka.getFirst().host(), kafka.getFirst().port()),
-        kafka.subList(1, kafka.size()));
+    return advertised.node(new HostPort(kafka.getFirst().host(), kafka.getFirst().port()));
+  }
+
+  /// The advertised addresses of the named Kafka listeners, once they are bound.
+  List<KafkaEndpoint> namedKafka() {
+    return kafkaListeners().stream().skip(1).map(Gateway.KafkaListener::advertised).toList();
   }
 
   /// A listener on the host of the cluster listener is advertised under that one's name.

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.FloeNode;
 import io.floe.actors.node.HostPort;
+import io.floe.actors.node.NodeSettings;
 import io.floe.actors.node.NodeSettingsCheck;
 import io.floe.actors.node.NodeStartException;
 import io.floe.api.spi.GatewayProvider;
@@ -56,7 +57,8 @@ public final class Server implements AutoCloseable {
     SecuredNode api = null;
     boolean isStarted = false;
     try {
-      node = FloeNode.start(listeners.bind());
+      NodeSettings bound = listeners.bind();
+      node = FloeNode.start(bound, listeners.namedKafka());
       api = secure(node, settings);
       ServerSecurity.reportPorts(api, settings, listeners);
       serve(listeners, api);
@@ -79,8 +81,7 @@ public final class Server implements AutoCloseable {
   public static List<String> check(ServerSettings settings) {
     Config config = settings.config();
     HostPort kafka = new HostPort("localhost", 0); // The gateway checks the real one.
-    List<String> mistakes =
-        new ArrayList<>(NodeSettingsCheck.mistakes(settings.node(kafka, List.of())));
+    List<String> mistakes = new ArrayList<>(NodeSettingsCheck.mistakes(settings.node(kafka)));
     ServiceLoader.load(GatewayProvider.class)
         .findFirst()
         .ifPresent(gateway -> mistakes.addAll(gateway.check(config)));

@@ -46,7 +46,7 @@ final class ServerSecurity {
   static List<String> mistakes(ServerSettings settings) {
     Config config = settings.config();
     SecurityCheck check = new SecurityCheck(config).node();
-    NodeSettings node = settings.node(new HostPort("localhost", 0), List.of());
+    NodeSettings node = settings.node(new HostPort("localhost", 0));
     if (!node.hasRun()) {
       check.firstUser(settings.seeds().isEmpty());
     }

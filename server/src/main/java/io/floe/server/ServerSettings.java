@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeSettings;
-import io.floe.model.metadata.KafkaEndpoint;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -70,16 +69,8 @@ public record ServerSettings(
     }
   }
 
-  NodeSettings node(HostPort advertisedKafka, List<KafkaEndpoint> namedListeners) {
+  NodeSettings node(HostPort advertisedKafka) {
     return new NodeSettings(
-        dataDir,
-        nodeId,
-        cluster,
-        seeds,
-        foundCluster,
-        data,
-        advertisedKafka,
-        namedListeners,
-        config);
+        dataDir, nodeId, cluster, seeds, foundCluster, data, advertisedKafka, config);
   }
 }

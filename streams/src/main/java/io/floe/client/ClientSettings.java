@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.jspecify.annotations.Nullable;
 
 /// How to reach a cluster from outside of its nodes. Made from `floe.client.remote` in the
 /// configuration, changed by the `with…` methods. Immutable.
@@ -24,15 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// @param connectTimeout for one attempt to one address
 /// @param silenceTimeout a connection that owes an answer and says nothing for so long is dead
 /// @param answerTimeout how long to look for any node that answers before a new stream fails
-/// @param tls null for plaintext
-/// @param credentials null for none, or to log in with the certificate of `tls`
 public record ClientSettings(
-    String clientName,
-    Duration connectTimeout,
-    Duration silenceTimeout,
-    Duration answerTimeout,
-    @Nullable ClientTls tls,
-    @Nullable Credentials credentials) {
+    String clientName, Duration connectTimeout, Duration silenceTimeout, Duration answerTimeout) {
   /// Where the defaults are.
   public static final String CONFIG_PATH = "floe.client.remote";
 
@@ -42,12 +34,6 @@ public record ClientSettings(
     Settings.requirePositive(problems, "silence-timeout", silenceTimeout);
     Settings.requirePositive(problems, "answer-timeout", answerTimeout);
     Settings.refuse("client settings", problems);
-  }
-
-  /// Without TLS and credentials.
-  public ClientSettings(
-      String clientName, Duration connectTimeout, Duration silenceTimeout, Duration answerTimeout) {
-    this(clientName, connectTimeout, silenceTimeout, answerTimeout, null, null);
   }
 
   /// The settings of `floe.client.remote` in the application's configuration.
@@ -61,9 +47,7 @@ public record ClientSettings(
         config.getString("client-name"),
         config.getDuration("connect-timeout"),
         config.getDuration("silence-timeout"),
-        config.getDuration("answer-timeout"),
-        SecurityConfig.tls(config),
-        SecurityConfig.credentials(config));
+        config.getDuration("answer-timeout"));
   }
 
   /// A cluster by the native listeners of some of its nodes, `HOST:PORT,HOST:PORT`, with the
@@ -74,7 +58,7 @@ public record ClientSettings(
 
   /// The cluster that this actor system is a member of, with a role such as `client` and without
   /// the storage of a node. The system is called `floe` and has the settings of `floe-member.conf`.
-  /// Unless it has TLS settings or credentials as a client, it presents the node certificate of
+  /// Unless it has `floe.client.security`, it presents the node certificate of
   /// `floe.security.cluster`, if any, and is then a superuser.
   ///
   /// Errors: `IllegalStateException` without Pekko Cluster, which `floe-client` brings.
@@ -82,16 +66,21 @@ public record ClientSettings(
     return create(system.settings().config().getConfig(CONFIG_PATH)).memberOf(system);
   }
 
-  /// As [#connect], with these settings.
+  /// As [#connect], with these settings and [ClientSecurity#create()].
+  public ClientLog connectTo(String bootstrap) {
+    return connectTo(bootstrap, ClientSecurity.create());
+  }
+
+  /// As [#connect], with these settings, TLS and credentials.
   ///
   /// Errors: `IllegalArgumentException` for what is not an address, for invalid TLS files, and for
   /// a token without TLS.
-  public ClientLog connectTo(String bootstrap) {
+  public ClientLog connectTo(String bootstrap, ClientSecurity security) {
     List<HostPort> addresses = HostPort.parseList(bootstrap);
-    return connectTo(RemoteSettings.of(this), () -> addresses);
+    return connectTo(RemoteSettings.of(this, security), () -> addresses);
   }
 
-  /// As [#member], with these settings.
+  /// As [#member], with these settings and the system's `floe.client.security`.
   public ClientLog memberOf(ActorSystem<?> system) {
     try {
       Class.forName("org.apache.pekko.cluster.typed.Cluster", false, getClass().getClassLoader());
@@ -101,8 +90,9 @@ public record ClientSettings(
               + " floe-streams, or use ClientSettings.connect",
           e);
     }
-    RemoteSettings remote = RemoteSettings.of(this);
-    if (tls == null && credentials == null) {
+    ClientSecurity security = ClientSecurity.of(system.settings().config());
+    RemoteSettings remote = RemoteSettings.of(this, security);
+    if (security.equals(ClientSecurity.NONE)) {
       remote = remote.asMember(SecurityConfig.cluster(system.settings().config()));
     }
     return connectTo(remote, new MemberListeners(system));
@@ -113,34 +103,18 @@ public record ClientSettings(
   }
 
   public ClientSettings withClientName(String clientName) {
-    return new ClientSettings(
-        clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
+    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout);
   }
 
   public ClientSettings withConnectTimeout(Duration connectTimeout) {
-    return new ClientSettings(
-        clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
+    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout);
   }
 
   public ClientSettings withSilenceTimeout(Duration silenceTimeout) {
-    return new ClientSettings(
-        clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
+    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout);
   }
 
   public ClientSettings withAnswerTimeout(Duration answerTimeout) {
-    return new ClientSettings(
-        clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
-  }
-
-  /// Connects only over TLS.
-  public ClientSettings withTls(ClientTls tls) {
-    return new ClientSettings(
-        clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
-  }
-
-  /// Connects only to listeners that take these credentials.
-  public ClientSettings withCredentials(Credentials credentials) {
-    return new ClientSettings(
-        clientName, connectTimeout, silenceTimeout, answerTimeout, tls, credentials);
+    return new ClientSettings(clientName, connectTimeout, silenceTimeout, answerTimeout);
   }
 }

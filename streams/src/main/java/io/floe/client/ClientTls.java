@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// How a client uses TLS, for [ClientSettings#withTls]. A node's certificate must always name the
+/// How a client uses TLS, for [ClientSecurity#withTls]. A node's certificate must always name the
 /// host that the client connects to.
 public sealed interface ClientTls {
 

@@ -3,7 +3,7 @@ package io.floe.client;
 import io.floe.model.security.ScramMechanism;
 import java.util.function.Supplier;
 
-/// What a client logs in with, for [ClientSettings#withCredentials]. `toString` shows no secret.
+/// What a client logs in with, for [ClientSecurity#withCredentials]. `toString` shows no secret.
 public sealed interface Credentials {
 
   /// A password, proved with SCRAM-SHA-512. It never leaves the process.

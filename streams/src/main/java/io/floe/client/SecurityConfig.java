@@ -15,19 +15,19 @@ import org.jspecify.annotations.Nullable;
 final class SecurityConfig {
   private SecurityConfig() {}
 
-  /// @param remote has the layout of `floe.client.remote`
-  static @Nullable ClientTls tls(Config remote) {
+  /// @param section has the layout of `floe.client.security`
+  static @Nullable ClientTls tls(Config section) {
     ClientTls.PemFiles files =
         new ClientTls.PemFiles(
-            path(remote, "tls.ca-file"),
-            path(remote, "tls.certificate-file"),
-            path(remote, "tls.key-file"));
+            path(section, "tls.ca-file"),
+            path(section, "tls.certificate-file"),
+            path(section, "tls.key-file"));
     boolean hasFiles = !files.equals(ClientTls.trustingJdk());
-    String enabled = text(remote, "tls.enabled");
+    String enabled = text(section, "tls.enabled");
     if (enabled.isEmpty() || enabled.equals("auto")) {
       return hasFiles ? files : null;
     }
-    if (remote.getBoolean("tls.enabled")) {
+    if (section.getBoolean("tls.enabled")) {
       return files;
     }
     if (hasFiles) {
@@ -36,13 +36,13 @@ final class SecurityConfig {
     return null;
   }
 
-  /// @param remote has the layout of `floe.client.remote`
-  static @Nullable Credentials credentials(Config remote) {
-    String user = text(remote, "credentials.user");
-    String password = text(remote, "credentials.password");
-    String mechanism = text(remote, "credentials.mechanism");
-    Path passwordFile = path(remote, "credentials.password-file");
-    Path tokenFile = path(remote, "credentials.token-file");
+  /// @param section has the layout of `floe.client.security`
+  static @Nullable Credentials credentials(Config section) {
+    String user = text(section, "credentials.user");
+    String password = text(section, "credentials.password");
+    String mechanism = text(section, "credentials.mechanism");
+    Path passwordFile = path(section, "credentials.password-file");
+    Path tokenFile = path(section, "credentials.token-file");
     long secrets =
         Stream.of(!password.isEmpty(), passwordFile != null, tokenFile != null)
             .filter(isSet -> isSet)

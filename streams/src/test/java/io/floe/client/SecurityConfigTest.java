@@ -12,16 +12,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SecurityConfigTest {
-  private static final Config DEFAULTS = ConfigFactory.load().getConfig(ClientSettings.CONFIG_PATH);
+  private static final Config DEFAULTS = ConfigFactory.load().getConfig(ClientSecurity.CONFIG_PATH);
 
-  private static ClientSettings of(String text) {
-    return ClientSettings.create(ConfigFactory.parseString(text).withFallback(DEFAULTS));
+  private static ClientSecurity of(String text) {
+    return ClientSecurity.create(ConfigFactory.parseString(text).withFallback(DEFAULTS));
   }
 
   @Test
   void hasNeitherTlsNorCredentialsByDefaultOrInASectionWithoutTheirKeys() {
-    ClientSettings plain =
-        ClientSettings.create(DEFAULTS.withoutPath("tls").withoutPath("credentials"));
+    ClientSecurity plain =
+        ClientSecurity.create(DEFAULTS.withoutPath("tls").withoutPath("credentials"));
     assertThat(plain).isEqualTo(of(""));
     assertThat(plain.tls()).isNull();
     assertThat(plain.credentials()).isNull();
@@ -37,9 +37,8 @@ final class SecurityConfigTest {
   @Test
   void readsAPasswordAndNeverShowsIt(@TempDir Path directory) throws Exception {
     Path file = Files.writeString(directory.resolve("password"), "marker \n");
-    ClientSettings settings =
-        of("credentials { user = a, mechanism = SCRAM-SHA-256, password-file = \"" + file + "\" }")
-            .withClientName("other");
+    ClientSecurity settings =
+        of("credentials { user = a, mechanism = SCRAM-SHA-256, password-file = \"" + file + "\" }");
     assertThat(settings.credentials())
         .isEqualTo(Credentials.password("a", "marker ").withMechanism("SCRAM-SHA-256"));
     assertThat(settings.toString()).doesNotContain("marker");
@@ -60,7 +59,8 @@ final class SecurityConfigTest {
         .forEach(
             (text, cause) ->
                 assertThatIllegalArgumentException()
-                    .isThrownBy(() -> of(text).connectTo("127.0.0.1:1").close())
+                    .isThrownBy(
+                        () -> ClientSettings.create().connectTo("127.0.0.1:1", of(text)).close())
                     .withMessageContaining(cause)
                     .withMessageNotContaining("marker"));
   }

@@ -14,6 +14,7 @@ import io.floe.model.NodeId;
 import io.floe.model.TemporaryDirectories;
 import io.floe.model.batch.NativeCodecs;
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.security.settings.SecuritySettings;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
@@ -106,7 +107,13 @@ public final class FloeNode implements AutoCloseable {
   ///
   /// @throws NodeStartException with what is wrong and what to do
   public static FloeNode start(NodeSettings settings) throws NodeStartException {
-    return start(settings, SegmentStores::open);
+    return start(settings, List.of());
+  }
+
+  /// As [#start(NodeSettings)], with the advertised addresses of further Kafka listeners.
+  public static FloeNode start(NodeSettings settings, List<KafkaEndpoint> namedListeners)
+      throws NodeStartException {
+    return start(settings, List.copyOf(namedListeners), SegmentStores::open);
   }
 
   /// How the store is opened.
@@ -117,6 +124,12 @@ public final class FloeNode implements AutoCloseable {
 
   /// As [#start(NodeSettings)], with a store of the caller's choice: for tests that make it fail.
   static FloeNode start(NodeSettings given, StoreOpener opener) throws NodeStartException {
+    return start(given, List.of(), opener);
+  }
+
+  private static FloeNode start(
+      NodeSettings given, List<KafkaEndpoint> namedListeners, StoreOpener opener)
+      throws NodeStartException {
     JvmFlags.check();
     NodeSettings settings = NodeAddresses.check(given);
     Config floe;
@@ -140,7 +153,7 @@ public final class FloeNode implements AutoCloseable {
       prepareCodecs(settings.dataDir());
       store = opener.open(storeSettings);
       IdentityFile identity = new IdentityFile(settings.dataDir(), found, store.incarnation());
-      started = startActors(settings, identity, floe, lock, store);
+      started = startActors(settings, namedListeners, identity, floe, lock, store);
       return started;
     } catch (StoreException e) {
       throw new NodeStartException(String.valueOf(e.getMessage()), e);
@@ -192,6 +205,7 @@ public final class FloeNode implements AutoCloseable {
 
   private static FloeNode startActors(
       NodeSettings settings,
+      List<KafkaEndpoint> namedListeners,
       IdentityFile identity,
       Config floe,
       DirectoryLock lock,
@@ -219,7 +233,7 @@ public final class FloeNode implements AutoCloseable {
             identity,
             metadataSettings(settings, floe.getConfig("metadata"), identity, store),
             settings.kafka(),
-            settings.namedListeners(),
+            namedListeners,
             settings.advertisedData(),
             rack(floe.getString("node.rack")),
             store,

@@ -125,7 +125,6 @@ final class NodeAddresses {
         settings.foundCluster(),
         settings.data(),
         settings.kafka(),
-        settings.namedListeners(),
         config);
   }
 

@@ -2,7 +2,6 @@ package io.floe.actors.node;
 
 import com.typesafe.config.Config;
 import io.floe.api.spi.AdvertisedAddress;
-import io.floe.model.metadata.KafkaEndpoint;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// @param foundCluster found a new cluster even if not every seed can be asked whether it has one
 /// @param data where the data plane binds (UDP); port 0 = any free one
 /// @param kafka the address that clients are told; its listener belongs to the gateway
-/// @param namedListeners the advertised addresses of the gateway's other listeners
 /// @param config what the user set, or the [NodeConfig] made of it
 public record NodeSettings(
     Path dataDir,
@@ -29,24 +27,9 @@ public record NodeSettings(
     boolean foundCluster,
     HostPort data,
     HostPort kafka,
-    List<KafkaEndpoint> namedListeners,
     Config config) {
   public NodeSettings {
     seeds = List.copyOf(seeds);
-    namedListeners = List.copyOf(namedListeners);
-  }
-
-  /// Without named Kafka listeners.
-  public NodeSettings(
-      Path dataDir,
-      @Nullable Integer nodeId,
-      HostPort cluster,
-      List<HostPort> seeds,
-      boolean foundCluster,
-      HostPort data,
-      HostPort kafka,
-      Config config) {
-    this(dataDir, nodeId, cluster, seeds, foundCluster, data, kafka, List.of(), config);
   }
 
   /// Where other nodes reach Pekko Cluster; port 0 = the one that it binds.

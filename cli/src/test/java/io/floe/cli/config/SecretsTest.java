@@ -42,7 +42,7 @@ final class SecretsTest {
 
     assertThat(secretByName).as("a node has no secret in a setting").isEmpty();
     assertThat(Secrets.isSecretName("floe.security.first-user.password-file")).isFalse();
-    assertThat(Secrets.isSecretName("floe.client.remote.credentials.password")).isTrue();
+    assertThat(Secrets.isSecretName("floe.client.security.credentials.password")).isTrue();
   }
 
   @Test

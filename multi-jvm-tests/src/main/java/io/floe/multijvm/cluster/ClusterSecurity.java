@@ -7,7 +7,7 @@ import io.floe.adminclient.Profile;
 import io.floe.api.Caller;
 import io.floe.api.tls.TlsFiles;
 import io.floe.api.tls.TlsMaterial;
-import io.floe.client.ClientSettings;
+import io.floe.client.ClientSecurity;
 import io.floe.client.ClientTls;
 import io.floe.client.Credentials;
 import io.floe.model.security.Acl;
@@ -124,8 +124,8 @@ public final class ClusterSecurity {
     return kafkaSettings;
   }
 
-  ClientSettings secure(ClientSettings settings) {
-    return settings
+  ClientSecurity nativeSettings() {
+    return ClientSecurity.NONE
         .withTls(ClientTls.trusting(caFile))
         .withCredentials(Credentials.password(USER, password));
   }

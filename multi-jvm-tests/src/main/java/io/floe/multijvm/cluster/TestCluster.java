@@ -7,6 +7,7 @@ import io.floe.adminclient.Profile;
 import io.floe.cli.process.Launcher;
 import io.floe.cli.process.NodeProcess;
 import io.floe.client.ClientLog;
+import io.floe.client.ClientSecurity;
 import io.floe.client.ClientSettings;
 import io.floe.multijvm.net.Network;
 import io.floe.multijvm.net.RunRegistry;
@@ -120,9 +121,10 @@ public final class TestCluster implements AutoCloseable {
 
   /// A new native client of a workload.
   public ClientLog nativeLog() {
-    ClientSettings settings = ClientSettings.create();
-    return (security == null ? settings : security.secure(settings))
-        .connectTo(addresses(this::nativeClients));
+    return ClientSettings.create()
+        .connectTo(
+            addresses(this::nativeClients),
+            security == null ? ClientSecurity.NONE : security.nativeSettings());
   }
 
   private String addresses(IntFunction<String> address) {

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.api.tls.TlsFiles;
 import io.floe.api.wire.Wire;
+import io.floe.client.ClientSecurity;
 import io.floe.client.ClientSettings;
 import io.floe.client.ClientTls;
 import io.floe.client.Credentials;
@@ -28,9 +29,9 @@ public record RemoteSettings(
     @Nullable Credentials credentials) {
 
   /// Errors: `IllegalArgumentException` for invalid TLS files, and for a token without TLS.
-  public static RemoteSettings of(ClientSettings settings) {
-    ClientTls tls = settings.tls();
-    if (tls == null && settings.credentials() instanceof Credentials.Token) {
+  public static RemoteSettings of(ClientSettings settings, ClientSecurity security) {
+    ClientTls tls = security.tls();
+    if (tls == null && security.credentials() instanceof Credentials.Token) {
       throw new IllegalArgumentException("client settings: a token is sent only over TLS");
     }
     return new RemoteSettings(
@@ -39,7 +40,7 @@ public record RemoteSettings(
         settings.silenceTimeout(),
         Wire.FRAME_BYTES_MAX_DEFAULT,
         tls == null ? null : TlsConnector.of(tls),
-        settings.credentials());
+        security.credentials());
   }
 
   /// These settings for a member of the cluster.
@@ -58,8 +59,6 @@ public record RemoteSettings(
   /// The settings of `reference.conf`, for connections between nodes.
   public static RemoteSettings defaults(String client) {
     Config defaults = ConfigFactory.defaultReference().getConfig(ClientSettings.CONFIG_PATH);
-    // System properties override the reference, and their credentials are the application's.
-    Config plain = defaults.withoutPath("tls").withoutPath("credentials");
-    return of(ClientSettings.create(plain).withClientName(client));
+    return of(ClientSettings.create(defaults).withClientName(client), ClientSecurity.NONE);
   }
 }
