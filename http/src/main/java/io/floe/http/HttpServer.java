@@ -3,7 +3,6 @@ package io.floe.http;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.api.spi.ListenException;
-import io.floe.api.tls.TlsFileException;
 import io.floe.api.tls.TlsFiles;
 import io.floe.http.diagnostics.Diagnostics;
 import io.floe.http.listener.Listener;

@@ -3,7 +3,6 @@ package io.floe.security.tls;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
-import io.floe.api.tls.TlsFileException;
 import io.floe.api.tls.TlsFiles;
 import io.floe.api.tls.TlsMaterial;
 import io.floe.security.settings.ListenerSecurity;
