@@ -434,6 +434,13 @@ final class ConsoleMultiJvmTest {
 
   /// The check that follows every test must notice each kind of error.
   @Test
+  void saysThatAclsAreNotEnforcedAndOffersNoLogout() throws Exception {
+    CONSOLE.open("acls");
+    browser.awaitText("main", "ACLs are not enforced", "No ACLs yet");
+    assertThat(browser.text(".account")).isEmpty();
+  }
+
+  @Test
   void aBrowserErrorFailsATest() throws Exception {
     CONSOLE.open("nodes");
     Map<String, String> faults =

@@ -1,5 +1,6 @@
 package io.floe.http.v1.admin;
 
+import io.floe.model.security.Resource;
 import static io.floe.model.security.AclOperation.ALTER;
 import static io.floe.model.security.AclOperation.DESCRIBE;
 
@@ -78,10 +79,16 @@ final class RebalanceRoutes {
     }
     RebalanceRun run = new RebalanceRun(call.self() + "-" + UUID.randomUUID(), call, plan);
     add(run);
+    audit(call, "start-rebalance", "id=" + run.id() + " moves=" + plan.size());
     Thread.ofVirtual()
         .name("floe-rebalance")
         .start(() -> run.run(parallel, Duration.ofSeconds(timeoutSeconds)));
     return Change.accepted(RebalanceRun.url(run.id()), run.status());
+  }
+
+  /// The node API sees only the single moves.
+  private static void audit(Call call, String operation, String detail) {
+    call.audit().change(call.caller(), operation, Resource.CLUSTER, true, detail);
   }
 
   private static int option(JsonBody value, int max, int absent) {
@@ -114,6 +121,7 @@ final class RebalanceRoutes {
           }
           if (!isDryRun) {
             run.cancel();
+            audit(call, "cancel-rebalance", "id=" + run.id());
           }
           return ApiResponse.ok(
               new Change(

@@ -16,6 +16,7 @@ export const signedIn = new Promise((resolve) => {
 
 /** @type {string | undefined} */
 let principal;
+let isSigningOut = false;
 
 export const session = new Poll(new AbortController().signal, (signal) => api('get', '/v1/session', { signal }), REFRESH_MILLIS);
 
@@ -26,7 +27,7 @@ session.onValue((current) => {
   start();
 });
 onUnauthenticated(() => {
-  if (principal !== undefined) location.reload();
+  if (principal !== undefined && !isSigningOut) location.reload();
 });
 
 /** @param {Schema<'Login'>} body */
@@ -35,9 +36,18 @@ export async function logIn(body) {
   session.refresh();
 }
 
+/** Ends the session. The next user starts at the overview. */
 export async function logOut() {
-  await api('delete', '/v1/session', {});
-  location.hash = '';
+  isSigningOut = true;
+  try {
+    await api('delete', '/v1/session', {});
+  } catch (error) {
+    if (!(error instanceof Problem && error.status === 401)) {
+      isSigningOut = false;
+      throw error;
+    }
+  }
+  history.replaceState(null, '', '#/');
   location.reload();
 }
 
@@ -55,13 +65,12 @@ export function may(operation, resource) {
 }
 
 /**
- * The problem with which the node would answer. Asking it would fill its audit log with denials.
+ * A denial without a request, which would fill the node's audit log with denials.
  * @param {Schema<'AclOperation'>} operation
  * @param {'cluster' | 'topic'} type
  */
 export function denial(operation, type) {
-  return new Problem(`${principal} is not authorized to ${operation.replace('_', ' ')} this ${type}`,
-    { status: 403, type: 'forbidden' });
+  return new Problem(`this needs the right ${operation.toUpperCase()} on the ${type}`, { status: 403, type: 'forbidden' });
 }
 
 /**

@@ -63,7 +63,7 @@ export function denied(problem, action) {
   return h('div', { class: 'empty failure', role: 'alert', 'data-key': 'denied' },
     icon('lock'),
     h('strong', {}, 'No access'),
-    h('p', {}, sentence(problem.message), ' An administrator can grant that with an ACL.'),
+    h('p', {}, sentence(problem.message), ' An administrator can grant it with an ACL.'),
     action);
 }
 

@@ -1,5 +1,8 @@
 package io.floe.http.v1.security;
 
+import java.util.stream.Stream;
+import java.util.Objects;
+import io.floe.api.security.Authenticator;
 import static io.floe.http.v1.security.SecuredCluster.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -91,6 +94,30 @@ final class AuthenticationTest {
         .asString()
         .doesNotContain("\"count\":5");
     assertThat(cluster.audited(1, SECRET)).isEmpty();
+  }
+
+  @Test
+  void delaysAFailedLoginAndLimitsThePendingOnes() throws Exception {
+    InetAddress guesser = InetAddress.ofLiteral("127.0.0.8");
+    String guess = "Authorization: Bearer guess\r\n";
+    Authenticator authenticator = cluster.nodes.server(1).api().security().authenticator();
+    List<Authenticator.PendingLogin> taken = new ArrayList<>();
+    try (HttpServer server = listener("floe.security.authentication.failure-delay = 300 ms");
+        Socket socket = connect(attached(server), guesser)) {
+      write(socket, "HEAD /livez", "localhost", "");
+      assertThat(status(socket)).isEqualTo("200");
+      long startNanos = System.nanoTime();
+      write(socket, "HEAD /v1/session", "localhost", guess);
+      assertThat(status(socket)).isEqualTo("401");
+      // A slow machine can only make it longer.
+      assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofMillis(299));
+
+      Stream.generate(() -> authenticator.admit(guesser)).takeWhile(Objects::nonNull).forEach(taken::add);
+      write(socket, "HEAD /v1/session", "localhost", guess);
+      assertThat(status(socket)).isEqualTo("503");
+    } finally {
+      taken.forEach(Authenticator.PendingLogin::close);
+    }
   }
 
   @Test
@@ -241,15 +268,7 @@ final class AuthenticationTest {
         200);
     Eventually.holds(
         () -> {
-          try (Socket socket =
-              cluster
-                  .tls(null)
-                  .getSocketFactory()
-                  .createSocket(
-                      "127.0.0.1",
-                      cluster.nodes.http(1).address().port(),
-                      InetAddress.ofLiteral("127.0.0.9"),
-                      0)) {
+          try (Socket socket = connect(cluster.nodes.http(1), InetAddress.ofLiteral("127.0.0.9"))) {
             write(socket, "GET /v1/session", "localhost", "");
             assertThat(status(socket)).isEqualTo("429");
           } catch (IOException e) {
@@ -349,10 +368,12 @@ final class AuthenticationTest {
   }
 
   private Socket connect(HttpServer server) throws IOException {
-    return cluster
-        .tls(null)
-        .getSocketFactory()
-        .createSocket(server.address().host(), server.address().port());
+    return connect(server, InetAddress.ofLiteral("127.0.0.1"));
+  }
+
+  private Socket connect(HttpServer server, InetAddress from) throws IOException {
+    HostPort to = server.address();
+    return cluster.tls(null).getSocketFactory().createSocket(to.host(), to.port(), from, 0);
   }
 
   private static void write(Socket socket, String request, String host, String headers)

@@ -120,7 +120,7 @@ function limitFields(isAddress, present) {
 /** @param {() => void} done */
 function addQuota(done) {
   const type = select('type', [['user', 'A user'], ['clientId', 'A client id'], ['both', 'A user with a client id'], ['ip', 'An IP address']]);
-  const [user, clientId, ip] = ['user', 'clientId', 'ip'].map((name) => input(name, { placeholder: 'Each without its own quota' }));
+  const [user, clientId, ip] = ['user', 'clientId', 'ip'].map((name) => input(name, { placeholder: 'Each' }));
   const ofClient = limitFields(false, {});
   const ofAddress = limitFields(true, {});
   /** @param {HTMLInputElement} control */
@@ -136,7 +136,7 @@ function addQuota(done) {
         shownFor(type, ['ip'], field('IP address', ip))),
       shownFor(type, ['user', 'clientId', 'both'], ofClient.element),
       shownFor(type, ['ip'], ofAddress.element),
-      h('p', { class: 'hint' }, 'Each node applies the limits by itself, to all protocols together.'),
+      h('p', { class: 'hint' }, 'An empty name is the default for each that has no quota of its own. Each node applies the limits by itself, to all protocols together.'),
     ],
     submitLabel: 'Add',
     submit: async () => {
