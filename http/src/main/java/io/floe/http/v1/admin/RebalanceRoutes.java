@@ -1,6 +1,5 @@
 package io.floe.http.v1.admin;
 
-import io.floe.model.security.Resource;
 import static io.floe.model.security.AclOperation.ALTER;
 import static io.floe.model.security.AclOperation.DESCRIBE;
 
@@ -17,6 +16,7 @@ import io.floe.http.rest.Rule;
 import io.floe.http.v1.admin.RebalanceRun.Move;
 import io.floe.http.v1.admin.RebalanceRun.Status;
 import io.floe.model.NodeId;
+import io.floe.model.security.Resource;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -3,10 +3,13 @@ package io.floe.http.v1.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.PlannedMove;
+import io.floe.api.security.Audit;
+import io.floe.api.security.Security;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.FakeNode;
 import io.floe.model.NodeId;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -26,6 +30,7 @@ class RebalanceRoutesTest {
   private final Semaphore asked = new Semaphore(0);
   private final CompletableFuture<AdminResult> answer = new CompletableFuture<>();
   private final Map<NodeId, FakeNode> nodes = new HashMap<>();
+  private volatile Caller mover;
   private final Admin admin =
       FakeNode.stub(
           Admin.class,
@@ -33,7 +38,8 @@ class RebalanceRoutesTest {
               "planRebalance",
               _ -> CompletableFuture.completedStage(List.of(move(0, 1), move(1, 2), move(2, 99))),
               "moveLeader",
-              _ -> {
+              arguments -> {
+                mover = (Caller) arguments[0];
                 asked.release();
                 return answer.minimalCompletionStage();
               }));
@@ -67,6 +73,29 @@ class RebalanceRoutesTest {
 
     assertThat(awaitEnd(url, "done").findValuesAsText("problem"))
         .containsExactly("timed out", "timed out", "the partition has rolled to another segment");
+  }
+
+  @Test
+  void auditsItsCallerAndMovesOnTheirBehalf() throws InterruptedException {
+    List<String> audited = new CopyOnWriteArrayList<>();
+    Audit audit =
+        FakeNode.stub(
+            Audit.class,
+            Map.of(
+                "change",
+                arguments ->
+                    audited.add(((Caller) arguments[0]).principal() + " " + arguments[1])));
+    Security trusted = Security.TRUSTED;
+    first.security =
+        new Security(trusted.authenticator(), trusted.access(), trusted.quotas(), audit);
+    String url = start("{\"parallel\": 1}");
+    assertThat(asked.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+    second.json(200, "DELETE", url);
+    answer.complete(new AdminResult.Refused(AdminResult.Reason.INVALID_REQUEST, "no room"));
+    awaitEnd(url, "cancelled");
+
+    assertThat(audited).containsExactly("alice start-rebalance", "alice cancel-rebalance");
+    assertThat(mover.principal()).isEqualTo("alice");
   }
 
   private String start(String options) {

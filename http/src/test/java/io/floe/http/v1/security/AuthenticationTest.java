@@ -1,8 +1,5 @@
 package io.floe.http.v1.security;
 
-import java.util.stream.Stream;
-import java.util.Objects;
-import io.floe.api.security.Authenticator;
 import static io.floe.http.v1.security.SecuredCluster.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +11,7 @@ import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
+import io.floe.api.security.Authenticator;
 import io.floe.http.HttpServer;
 import io.floe.http.HttpSettings;
 import io.floe.http.testing.Client;
@@ -32,6 +30,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
@@ -110,9 +110,12 @@ final class AuthenticationTest {
       write(socket, "HEAD /v1/session", "localhost", guess);
       assertThat(status(socket)).isEqualTo("401");
       // A slow machine can only make it longer.
-      assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofMillis(299));
+      assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+          .isGreaterThan(Duration.ofMillis(299));
 
-      Stream.generate(() -> authenticator.admit(guesser)).takeWhile(Objects::nonNull).forEach(taken::add);
+      Stream.generate(() -> authenticator.admit(guesser))
+          .takeWhile(Objects::nonNull)
+          .forEach(taken::add);
       write(socket, "HEAD /v1/session", "localhost", guess);
       assertThat(status(socket)).isEqualTo("503");
     } finally {
