@@ -37,8 +37,6 @@ final class WireCodecTest {
   private static final List<Request> REQUESTS =
       List.of(
           new Request.Hello(1, 1, "me"),
-          new Request.Authenticate("SCRAM-SHA-512", "n,,n=me,r=x"),
-          new Request.CheckTopic("t"),
           new Request.Topics(true),
           new Request.ProducerId(),
           new Request.Produce(PARTITION, ByteBuffer.wrap(new byte[] {1, 2, 3})),
@@ -58,7 +56,9 @@ final class WireCodecTest {
           new Request.Heartbeat(
               GroupHeartbeat.join("g", "m", Set.of("t"), 60_000).as("i").with("range")),
           new Request.Heartbeat(GroupHeartbeat.beat("g", "m", 5, null)),
-          new Request.Heartbeat(GroupHeartbeat.leave("g", "m")));
+          new Request.Heartbeat(GroupHeartbeat.leave("g", "m")),
+          new Request.Authenticate("SCRAM-SHA-512", "n,,n=me,r=x"),
+          new Request.CheckTopic("t"));
 
   private static final List<Reply> REPLIES =
       List.of(
@@ -69,10 +69,6 @@ final class WireCodecTest {
               List.of(new Reply.Node(new NodeId(2), "host", 9094)),
               List.of(new Reply.Topic(TOPIC, "t", 1 << 20, List.of(2, -1))),
               List.of(TOPIC)),
-          new Reply.Mechanisms(List.of("SCRAM-SHA-512", "OAUTHBEARER")),
-          new Reply.Challenge("r=xy"),
-          new Reply.Authenticated("v=z", 60_000),
-          new Reply.Denied(Reply.Denial.ACCESS, "no"),
           new Reply.ProducerId(77),
           new Reply.Appended(5, 1, true),
           new Reply.AppendRefused(Reply.Refusal.NOT_WRITER, "no"),
@@ -89,7 +85,11 @@ final class WireCodecTest {
               new Membership("m", 3, 5_000, new java.util.TreeSet<>(Set.of(IN_GROUP)))),
           new Reply.Member(new Membership("m", 3, 5_000, null)),
           new Reply.GroupRefused(GroupError.FENCED_EPOCH, "out"),
-          new Reply.Failed(true, "why"));
+          new Reply.Failed(true, "why"),
+          new Reply.Mechanisms(List.of("SCRAM-SHA-512", "OAUTHBEARER")),
+          new Reply.Challenge("r=xy"),
+          new Reply.Authenticated("v=z", 60_000),
+          new Reply.Denied(Reply.Denial.ACCESS, "no"));
 
   private static byte[] bytes(Frame frame) {
     byte[] all = new byte[frame.sizeBytes()];
