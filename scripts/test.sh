@@ -66,7 +66,7 @@ command_test() {
   [[ $is_whole == 0 ]] || start_console_check
   set +e
   run_maven_with_compiler verify "$@" 2>&1 9>&- |
-    tee "$WORK_DIR/test.log" | grep --line-buffered -E "$test_lines"
+    tee "$WORK_DIR/test.log" | grep --text --line-buffered -E "$test_lines"
   status=${PIPESTATUS[0]}
   set -e
   await_console_check || status=1
