@@ -20,15 +20,17 @@ final class SupportedApisTest {
       74:0-1 75:0-0 80:0-1 88:0-0 89:0-0
       """;
 
+  private static final String ADDED_SINCE = "51:0-0";
+
   @Test
-  void advertisesExactlyTheReleasedVersions() throws Exception {
+  void advertisesExactlyTheReleasedAndAddedVersions() throws Exception {
     try (GatewayFixture fixture = GatewayFixture.start();
         RawClient client = new RawClient(fixture.port())) {
       ApiVersionsResponseData data = client.call(ApiKeys.API_VERSIONS, 3, Requests.apiVersions());
       assertThat(
               data.apiKeys().stream()
                   .map(api -> api.apiKey() + ":" + api.minVersion() + "-" + api.maxVersion()))
-          .containsExactly(RELEASED.strip().split("\\s+"));
+          .containsExactlyInAnyOrder((RELEASED + ADDED_SINCE).split("\\s+"));
     }
   }
 
