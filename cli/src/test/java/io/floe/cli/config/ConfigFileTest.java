@@ -50,11 +50,10 @@ final class ConfigFileTest {
     assertThat(single.data()).isEqualTo(new HostPort("127.0.0.1", 25521));
     assertThat(single.dataDir()).isEqualTo(Path.of("data").toAbsolutePath());
 
-    write("floe.key", "0123456789abcdef0123456789abcdef", UTF_8);
     String all = Files.readString(SAMPLE).replaceAll("# ([a-z-]+ = )", "$1");
     ServerSettings member = check.server("-c", file(all.replace("127.0.0.1", "10.0.0.1")));
     assertThat(member.seeds()).hasSize(3).startsWith(member.cluster());
-    assertThat(member.config().getString("floe.replication.authentication")).isEqualTo("aes-gcm");
+    assertThat(member.config().getString("floe.http.listen")).isEqualTo("10.0.0.1:9640");
     assertThat(check.warnings).isEmpty();
   }
 
