@@ -388,8 +388,7 @@ final class AdminToolsMultiJvmTest {
     copiesAreAddedByKafkasToolAndRemovedByOurs(bootstrap);
     assertThat(tool(bootstrap, TOOLS + "GetOffsetShell", "--topic", "t").ok().out())
         .contains("t:0:" + each, "t:1:" + each, "t:2:" + each);
-    Result acls = tool(bootstrap, TOOLS + "AclCommand", "--list");
-    assertThat(acls.out() + acls.err()).contains("SecurityDisabledException");
+    assertThat(tool(bootstrap, TOOLS + "AclCommand", "--list").ok().out()).isBlank();
     tool(bootstrap, TOOLS + "FeatureCommand", "describe").ok();
     assertThat(
             tool(
