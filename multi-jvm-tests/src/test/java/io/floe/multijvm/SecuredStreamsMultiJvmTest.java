@@ -42,6 +42,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.SystemGuardian;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Source;
@@ -207,6 +210,13 @@ final class SecuredStreamsMultiJvmTest {
                     .withOnlyPath("floe.security.cluster"));
     ActorSystem<Void> application =
         ActorSystem.create(Behaviors.empty(), "floe", ConfigFactory.load(config));
+    // Remoting delays termination through such a hook. This one never answers.
+    ExtendedActorSystem classic = (ExtendedActorSystem) application.classicSystem();
+    classic
+        .systemGuardian()
+        .tell(
+            SystemGuardian.RegisterTerminationHook$.MODULE$,
+            classic.systemActorOf(Props.empty(), "stalled"));
     try (ClientLog log = ClientSettings.member(application)) {
       write(log, "member");
       assertReadsAndCommits(log, "member", "member");
