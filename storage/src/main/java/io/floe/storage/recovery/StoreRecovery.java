@@ -146,7 +146,9 @@ public final class StoreRecovery {
     saveMarks(verdicts);
     finishCopies();
     for (int from = 0; from < verdicts.size(); from += SYNCS_IN_FLIGHT) {
-      repairAndSync(verdicts.subList(from, Math.min(verdicts.size(), from + SYNCS_IN_FLIGHT)));
+      repairAndSync(
+          verdicts.subList(from, Math.min(verdicts.size(), from + SYNCS_IN_FLIGHT)),
+          wasMachineDown);
     }
     verdicts.forEach(this::publish);
     removeLeftovers();
@@ -343,7 +345,8 @@ public final class StoreRecovery {
     return new StoreMarks.Marks(inDoubt, damaged);
   }
 
-  private void repairAndSync(List<Verdict> verdicts) throws StoreException {
+  private void repairAndSync(List<Verdict> verdicts, boolean wasMachineDown)
+      throws StoreException, IOException {
     List<Disk.Pending> syncs = new ArrayList<>();
     try {
       for (Verdict verdict : verdicts) {
@@ -354,6 +357,9 @@ public final class StoreRecovery {
         StorageFile file = disk.openBlocks(layout.log(id), StorageIo.Mode.WRITE);
         for (ByteWindow.Overlay image : verdict.repairs()) {
           repair(file, image);
+        }
+        if (wasMachineDown && verdict.spec().isSyncedLater() && verdict.damaged().isEmpty()) {
+          eraseFrom(file, verdict.position());
         }
         syncs.add(new Disk.Pending(file, 0, disk.startSync(file)));
         toSync.add(layout.segmentDirectory(id));
@@ -413,6 +419,23 @@ public final class StoreRecovery {
     ByteBuffer bytes = block.asByteBuffer();
     bytes.put(0, image.bytes());
     disk.write(file, image.position(), block);
+  }
+
+  /// Batches that a crash cut off may still lie past the end. If their offsets were reused and a
+  /// second crash took the new batches, the old ones would pass for them.
+  private void eraseFrom(StorageFile file, long end) throws StoreException, IOException {
+    long blockStart = AlignedMemory.roundDown(end, Disk.BLOCK_BYTES);
+    if (blockStart < end) {
+      MemorySegment block = AlignedMemory.allocate(Arena.ofAuto(), Disk.BLOCK_BYTES);
+      // Unlike a repair, this must not write back zeros for records that it failed to read.
+      disk.read(file, blockStart, block);
+      MemorySegment rest = block.asSlice(end - blockStart);
+      if (rest.mismatch(MemorySegment.ofArray(new byte[(int) rest.byteSize()])) >= 0) {
+        rest.fill((byte) 0);
+        disk.write(file, blockStart, block);
+      }
+    }
+    Disk.truncate(file.path(), AlignedMemory.roundUp(end, Disk.BLOCK_BYTES));
   }
 
   private StoredSegment stored(SegmentId id) {

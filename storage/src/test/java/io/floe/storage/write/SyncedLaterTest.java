@@ -28,9 +28,12 @@ import io.floe.testsupport.disk.Transfer;
 import io.floe.testsupport.disk.UnsyncedWrite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -163,6 +166,32 @@ class SyncedLaterTest {
     again.bootId("the same");
     try (SegmentStore store = open(again)) {
       assertThat(store.recovered().getFirst().inDoubt().isEmpty()).isFalse();
+    }
+  }
+
+  @Test
+  void aLossOfPowerLeavesNoLostBatchThatCouldPassForItsSuccessor() throws Exception {
+    Path file = directory.resolve("store/segments/00/1.log");
+    FaultyIo io = faulty();
+    io.bootId("before");
+    int end = TestLog.batch(100, 1, 5).remaining();
+    try (SegmentStore store = open(io)) {
+      TestLog log = TestLog.open(store, spec(1, true));
+      appendOne(log);
+      log.segment().settle().toCompletableFuture().get(20, TimeUnit.SECONDS);
+      io.cutPower();
+    }
+    // Written, but their frame of the journal was lost.
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.write(TestLog.stamped(TestLog.batch(9_000, 2, 5), 101), end);
+    }
+
+    FaultyIo again = faulty();
+    again.bootId("after");
+    try (SegmentStore store = open(again)) {
+      assertThat(store.recovered().getFirst().endOffset()).isEqualTo(101);
+      byte[] bytes = Files.readAllBytes(file);
+      assertThat(Arrays.copyOfRange(bytes, end, bytes.length)).containsOnly(0);
     }
   }
 
