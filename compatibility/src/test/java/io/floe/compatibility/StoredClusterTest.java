@@ -35,6 +35,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -79,6 +80,7 @@ final class StoredClusterTest {
 
   @ParameterizedTest
   @MethodSource("threeNodeReleases")
+  @Tag("full")
   void opensThreeStoppedNodes(Release release) throws Exception {
     openThreeNodes(release.file(RecordRelease.THREE_STOPPED));
   }

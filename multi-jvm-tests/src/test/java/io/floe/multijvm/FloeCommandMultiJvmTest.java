@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The shell commands as a person types them, against a node in another process.
+@Tag("full")
 final class FloeCommandMultiJvmTest {
   @RegisterExtension static final SharedNode NODE = new SharedNode();
   @TempDir static Path sharedDir;
@@ -30,7 +31,6 @@ final class FloeCommandMultiJvmTest {
   }
 
   @Test
-  @Tag("full")
   void createsListsDescribesAndDeletesTopics() throws Exception {
     assertThat(floe("", "topic", "create", "b", "--partitions", "3").ok().out())
         .isEqualTo("created b with 3 partitions, 1 replica each\n");
@@ -82,7 +82,6 @@ final class FloeCommandMultiJvmTest {
   }
 
   @Test
-  @Tag("full")
   void consumesInAGroupAndTellsMovesAndForgetsIt() throws Exception {
     floe("", "topic", "create", "t").ok();
     floe("a\nb\nc\n", "produce", "t").ok();
@@ -113,7 +112,6 @@ final class FloeCommandMultiJvmTest {
   }
 
   @Test
-  @Tag("full")
   void commitsOnlyWhatItCouldPrintAndLeavesTheGroupWhenInterrupted() throws Exception {
     floe("", "topic", "create", "t").ok();
     floe("a\nb\nc\n", "produce", "t").ok();
@@ -133,7 +131,6 @@ final class FloeCommandMultiJvmTest {
   }
 
   @Test
-  @Tag("full")
   void saysHowManyRecordsWereAcknowledgedWhenInterrupted() throws Exception {
     floe("", "topic", "create", "t").ok();
     String node = " t -b " + NODE.bootstrap();
@@ -151,7 +148,6 @@ final class FloeCommandMultiJvmTest {
   }
 
   @Test
-  @Tag("full")
   void streamsABigInputInOrder() throws Exception {
     floe("", "topic", "create", "big").ok();
     List<String> lines = IntStream.range(0, 200_000).mapToObj(i -> "line " + i).toList();

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,7 @@ final class StartAndStopMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void bindsFreePortsWhenAskedForPortZero() throws Exception {
     NodeProcess node =
         nodes.launchWith(
@@ -82,6 +84,7 @@ final class StartAndStopMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void namesTheOptionOfAPortThatIsInUse() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + taken.getLocalPort();
@@ -148,6 +151,7 @@ final class StartAndStopMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void goesOnWithFileChannelsWhenToldTo() throws Exception {
     NodeProcess node = nodes.launch(temporary, Map.of(), "--set", "floe.store.io=file_channel");
 

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.consensus.BrokenInvariant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The tests of the checkers: each planted bug must be caught, and by a checker that is about it.
+@Tag("full")
 class PlantedRaftBugsSimulationTest {
   private static final int SEEDS_MAX = 60;
   private static final int STEPS = 3_000;
