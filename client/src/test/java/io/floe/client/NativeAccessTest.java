@@ -117,7 +117,7 @@ final class NativeAccessTest {
     assertThat(partition.reads).hasValue(1);
     assertThat(node.log.producerIdsGiven).hasValue(1);
     assertThat(node.log.groups.commits).hasSize(1);
-    assertThat(node.server.requestMemoryUsed()).isZero();
+    StreamFixture.eventually(() -> node.server.requestMemoryUsed() == 0);
     node.awaitAudit("User:legacy", "write", TOPIC, "denied");
   }
 
@@ -196,7 +196,7 @@ final class NativeAccessTest {
       peer.complete(true);
       assertThat(List.of(client.receive(), client.receive()))
           .hasOnlyElementsOfType(Reply.Denied.class);
-      assertThat(node.log.openSlices).hasValue(0);
+      StreamFixture.eventually(() -> node.log.openSlices.get() == 0);
     }
   }
 

@@ -244,7 +244,7 @@ final class NativeLoginTest {
       second.hello();
       try (RawClient client = loggedIn("alice")) {
         assertThat(node.server.connections()).isEqualTo(1);
-        assertThat(node.server.requestMemoryUsed()).isZero();
+        StreamFixture.eventually(() -> node.server.requestMemoryUsed() == 0);
         assertThat(scram(second, ScramMechanism.SCRAM_SHA_256, "alice", PASSWORD))
             .isInstanceOf(Reply.Authenticated.class);
         assertThat(second.receive()).asString().contains("connections-max");

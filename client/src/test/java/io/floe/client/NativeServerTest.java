@@ -189,7 +189,7 @@ final class NativeServerTest {
       assertThat(raw.isClosedByNode()).isTrue();
     }
     StreamFixture.eventually(() -> serving.connections() == 0);
-    assertThat(serving.requestMemoryUsed()).isZero();
+    StreamFixture.eventually(() -> serving.requestMemoryUsed() == 0);
   }
 
   /// Serves the log with one method replaced while `isBroken` holds.
@@ -225,7 +225,7 @@ final class NativeServerTest {
       raw.send(1, new Request.Produce(partition(), ByteBuffer.allocate(100)));
       assertThat(raw.isClosedByNode()).isTrue();
     }
-    assertThat(serving.requestMemoryUsed()).isZero();
+    StreamFixture.eventually(() -> serving.requestMemoryUsed() == 0);
   }
 
   @Test

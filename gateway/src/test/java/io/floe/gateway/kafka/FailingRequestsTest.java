@@ -99,7 +99,7 @@ final class FailingRequestsTest {
     client.send(ApiKeys.FETCH, 12, Requests.fetch("t", Uuid.ZERO_UUID, 0).setMaxWaitMs(60_000));
     client.send(ApiKeys.PRODUCE, 9, Requests.produce("t", Uuid.ZERO_UUID, 0, RawClient.batch("a")));
     assertThat(client.receive().errorCounts()).containsOnlyKeys(Errors.UNKNOWN_SERVER_ERROR);
-    assertThat(fixture.log.openWaits()).isZero();
+    ProduceRequestsTest.await(() -> fixture.log.openWaits() == 0);
   }
 
   @Test

@@ -334,7 +334,7 @@ final class FetchRequestsTest {
       producer.call(ApiKeys.PRODUCE, 13, Requests.produce("t", id, 0, -1, batch("a")));
     }
     assertThat(offsets(receiveFetched())).containsExactly(0L);
-    assertThat(fixture.log.openWaits()).isZero();
+    await(() -> fixture.log.openWaits() == 0);
   }
 
   @Test
@@ -357,7 +357,7 @@ final class FetchRequestsTest {
     assertThat(receiveFetched().records().sizeInBytes()).isZero();
     assertThat(Duration.ofNanos(System.nanoTime() - begin))
         .isGreaterThanOrEqualTo(Duration.ofMillis(maxWaitMillis));
-    assertThat(fixture.log.openWaits()).isZero();
+    await(() -> fixture.log.openWaits() == 0);
   }
 
   @Test

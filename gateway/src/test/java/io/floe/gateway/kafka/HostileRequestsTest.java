@@ -278,7 +278,7 @@ final class HostileRequestsTest {
     }
     ProduceRequestsTest.await(() -> fixture.gateway.connections() <= 1);
     ProduceRequestsTest.await(() -> fixture.gateway.requestMemoryUsed() == 0);
-    assertThat(fixture.log.openSlices()).isZero();
+    ProduceRequestsTest.await(() -> fixture.log.openSlices() == 0);
   }
 
   private @Nullable ApiMessage sample(ApiKeys api) {

@@ -128,6 +128,6 @@ final class SilentPeerTest {
     for (RawClient client : waiting) {
       assertThat(client.receive().errorCounts()).containsKey(Errors.UNKNOWN_SERVER_ERROR);
     }
-    assertThat(fixture.log.openSlices()).isZero();
+    ProduceRequestsTest.await(() -> fixture.log.openSlices() == 0);
   }
 }

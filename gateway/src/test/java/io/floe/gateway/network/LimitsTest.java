@@ -126,7 +126,7 @@ final class LimitsTest {
       }
       assertServes(other);
       await(() -> fixture.gateway.connections() == 1);
-      assertThat(fixture.gateway.requestMemoryUsed()).as("leaked, seed " + seed).isZero();
+      await(() -> fixture.gateway.requestMemoryUsed() == 0);
     } catch (AssertionError e) {
       throw new AssertionError("seed " + seed, e);
     }
