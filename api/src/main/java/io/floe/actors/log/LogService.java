@@ -7,6 +7,7 @@ import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
 import io.floe.api.tls.TlsFiles;
+import io.floe.api.transaction.Transactions;
 import org.jspecify.annotations.Nullable;
 
 /// A handle to the API of a node in this process. Applications only pass it on, to `ClientLog.of`
@@ -24,6 +25,10 @@ public interface LogService {
 
   /// Installs what [#groups] returns. The group coordinator calls this when it starts.
   void provideGroups(Groups groups);
+
+  default Transactions transactions() {
+    throw new UnsupportedOperationException("not implemented");
+  }
 
   PeerRpc peers();
 

@@ -1,6 +1,7 @@
 package io.floe.api.group;
 
 import io.floe.api.Caller;
+import io.floe.model.transaction.ProducerIdentity;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,6 +44,14 @@ public interface Groups {
   /// When the outcome is unknown the stage fails with [GroupError#COORDINATOR_UNAVAILABLE], and the
   /// same commit may be sent again.
   CompletionStage<CommitResult> commit(Caller caller, OffsetCommit commit);
+
+  /// Commits offsets inside the producer's transaction, to which this adds the group (KIP-890).
+  /// They take effect when it commits. The member is checked as in [#commit], so a member that has
+  /// lost its partitions cannot commit (KIP-447). Also fails with `TransactionException`.
+  default CompletionStage<CommitResult> commitInTransaction(
+      Caller caller, String transactionalId, ProducerIdentity producer, OffsetCommit commit) {
+    throw new UnsupportedOperationException("not implemented");
+  }
 
   /// What was committed last. Partitions without a committed offset are not in the answer. Never
   /// older than any commit that was acknowledged before the call, by whichever node.

@@ -1,5 +1,8 @@
 package io.floe.api.log;
 
+import io.floe.model.transaction.TransactionError;
+import org.jspecify.annotations.Nullable;
+
 /// How an append ended.
 public sealed interface AppendResult {
 
@@ -26,7 +29,14 @@ public sealed interface AppendResult {
   }
 
   /// The batch was not accepted; nothing of it is in the log.
-  record Refused(Reason reason, String message) implements AppendResult {}
+  ///
+  /// @param transactionError why the batch was not verified, if the reason is [Reason#NOT_VERIFIED]
+  record Refused(Reason reason, String message, @Nullable TransactionError transactionError)
+      implements AppendResult {
+    public Refused(Reason reason, String message) {
+      this(reason, message, null);
+    }
+  }
 
   /// The batch was accepted and its fate is not known: it may be in the log or not. Only its
   /// producer may send it again.
@@ -49,6 +59,9 @@ public sealed interface AppendResult {
     /// The store failed and takes nothing until it was recovered by a restart.
     STORE_FAILED,
     /// The caller may not write the topic.
-    NOT_AUTHORIZED
+    NOT_AUTHORIZED,
+    /// The coordinator did not confirm the batch's transaction, or a marker does not fit the open
+    /// one.
+    NOT_VERIFIED
   }
 }

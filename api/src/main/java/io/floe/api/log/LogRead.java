@@ -1,6 +1,8 @@
 package io.floe.api.log;
 
 import io.floe.model.LogSlice;
+import io.floe.model.transaction.AbortedTransaction;
+import java.util.List;
 
 /// What a read found.
 public sealed interface LogRead {
@@ -16,7 +18,14 @@ public sealed interface LogRead {
   /// receiver closes the slice.
   ///
   /// @param nextOffset offset after the last batch of the slice
-  record Batches(LogSlice slice, long nextOffset) implements LogRead {}
+  /// @param aborts the aborted transactions that overlap the slice; empty unless it was read
+  ///   committed
+  record Batches(LogSlice slice, long nextOffset, List<AbortedTransaction> aborts)
+      implements LogRead {
+    public Batches(LogSlice slice, long nextOffset) {
+      this(slice, nextOffset, List.of());
+    }
+  }
 
   /// Nothing to read yet: the offset is at the high watermark, or between it and the log end. A
   /// high watermark beyond the offset means that no record is in between, and none will ever be: an

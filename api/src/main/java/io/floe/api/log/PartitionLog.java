@@ -1,8 +1,12 @@
 package io.floe.api.log;
 
+import io.floe.api.transaction.TransactionalWrite;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.transaction.ActiveProducer;
+import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.Marker;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +39,18 @@ public interface PartitionLog {
 
   /// First offset that is not known committed; readers see below it. Never goes back.
   long highWatermark();
+
+  /// The first offset of the oldest transaction without a committed marker, or else the high
+  /// watermark; never below the log start. It may trail while a new leader loads its producers,
+  /// which this call starts; [#awaitStableBeyond] tells when it has advanced.
+  default long lastStableOffset() {
+    return highWatermark();
+  }
+
+  /// As [#lastStableOffset], but exact: it waits for that load. Fails with [LogReadException].
+  default CompletableFuture<Long> exactLastStableOffset() {
+    return CompletableFuture.completedFuture(lastStableOffset());
+  }
 
   /// Offset that the next record gets; for diagnosis only, not for readers.
   long logEndOffset();
@@ -81,6 +97,35 @@ public interface PartitionLog {
   /// @param onRecorded called once, on a thread of the log, and must not block
   void refused(BatchInfo first, Runnable onRecorded);
 
+  /// Appends a transactional batch. One that opens a transaction here waits, with its producer's
+  /// later batches, until the coordinator has confirmed it. The other methods refuse such batches.
+  default void appendTransactional(
+      ByteBuffer batch,
+      BatchInfo info,
+      TransactionalWrite write,
+      long connection,
+      Runnable onTaken,
+      Consumer<AppendResult> onResult) {
+    throw new UnsupportedOperationException("not implemented");
+  }
+
+  /// Appends a coordinator's marker; only for `Caller.NODE`. The result is [AppendResult.Acked]
+  /// only when a marker for this transaction is committed. After any other the sender tries again.
+  default void appendMarker(Marker marker, Consumer<AppendResult> onResult) {
+    throw new UnsupportedOperationException("not implemented");
+  }
+
+  /// Asks the coordinator now about the producer's open transaction, and ends it if the coordinator
+  /// has decided it or does not know it. Completes with whether one is still open.
+  default CompletionStage<Boolean> resolveTransaction(long producerId) {
+    throw new UnsupportedOperationException("not implemented");
+  }
+
+  /// The producers that the leader remembers. Fails with [LogReadException].
+  default CompletionStage<List<ActiveProducer>> producers() {
+    throw new UnsupportedOperationException("not implemented");
+  }
+
   /// Counts a batch that the listener has refused as invalid, for the metrics.
   default void countInvalid() {}
 
@@ -92,6 +137,18 @@ public interface PartitionLog {
   ///
   /// @param maxBytes bound on the slice; the first batch is returned whole even if it is larger
   CompletableFuture<LogRead> read(long offset, int maxBytes);
+
+  /// As [#read(long,int)]. With `READ_COMMITTED` the last stable offset takes the place of the high
+  /// watermark, in [LogRead.AtEnd] too, and the result names the aborted transactions that it
+  /// overlaps. The batches themselves are not filtered.
+  default CompletableFuture<LogRead> read(long offset, int maxBytes, Isolation isolation) {
+    return read(offset, maxBytes);
+  }
+
+  /// As [#awaitBeyond], for the last stable offset.
+  default Wait awaitStableBeyond(long offset, Runnable wake) {
+    return awaitBeyond(offset, wake);
+  }
 
   /// Committed bytes from `offset` to the high watermark, for min-bytes waits. The result is capped
   /// at `limitBytes`. If the range spans segments, returns `limitBytes`, so a lagging reader does

@@ -22,7 +22,9 @@ public enum PeerService {
   LOG_RANGES(7, false),
   /// A node's unprotected ports and expiring certificates. The request is empty, and the answer is
   /// a health report in the text of `ReportCodec`.
-  SECURITY_FINDINGS(8, true);
+  SECURITY_FINDINGS(8, true),
+  /// Requests to transaction coordinators, and their markers.
+  TRANSACTIONS(9, false);
 
   private final int code;
   private final boolean isUrgent;

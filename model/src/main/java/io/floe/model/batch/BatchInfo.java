@@ -16,7 +16,26 @@ public record BatchInfo(
     long maxTimestamp,
     long producerId,
     short producerEpoch,
-    int baseSequence) {
+    int baseSequence,
+    BatchKind kind) {
+  /// A batch outside any transaction.
+  public BatchInfo(
+      int sizeBytes,
+      int recordCount,
+      long maxTimestamp,
+      long producerId,
+      short producerEpoch,
+      int baseSequence) {
+    this(
+        sizeBytes,
+        recordCount,
+        maxTimestamp,
+        producerId,
+        producerEpoch,
+        baseSequence,
+        BatchKind.PLAIN);
+  }
+
   public BatchInfo {
     if (sizeBytes < BatchHeader.SIZE_BYTES || recordCount < 1) {
       throw new IllegalArgumentException(
@@ -24,7 +43,7 @@ public record BatchInfo(
     }
   }
 
-  /// Reads the header at `position` of a batch that was validated before.
+  /// Reads the header at `position` of a batch that was validated before, and all of a marker.
   public static BatchInfo of(ByteBuffer buffer, int position) {
     return new BatchInfo(
         BatchHeader.sizeBytes(buffer, position),
@@ -32,7 +51,8 @@ public record BatchInfo(
         BatchHeader.maxTimestamp(buffer, position),
         BatchHeader.producerId(buffer, position),
         BatchHeader.producerEpoch(buffer, position),
-        BatchHeader.baseSequence(buffer, position));
+        BatchHeader.baseSequence(buffer, position),
+        MarkerBatch.kind(buffer, position));
   }
 
   public boolean isIdempotent() {

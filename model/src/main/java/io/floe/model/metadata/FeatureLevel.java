@@ -24,10 +24,13 @@ public enum FeatureLevel {
   SECURITY(
       3,
       "The metadata log and its snapshots use format version 8.",
-      "The cluster stores users, ACLs and quotas.");
+      "The cluster stores users, ACLs and quotas."),
+
+  TRANSACTIONS(
+      4, "Producers can use transactions, whose state is kept in the topic __transaction_state.");
 
   /// The highest level that this release supports.
-  public static final FeatureLevel HIGHEST = SECURITY;
+  public static final FeatureLevel HIGHEST = TRANSACTIONS;
 
   private final int number;
 

@@ -9,6 +9,9 @@ public final class TopicNames {
   /// The topic that keeps the state of consumer groups, committed offsets among it.
   public static final String GROUP_OFFSETS = "__consumer_offsets";
 
+  /// The topic that keeps the state of transactional ids.
+  public static final String TRANSACTION_STATE = "__transaction_state";
+
   private TopicNames() {}
 
   /// Whether the cluster itself writes the topic. Clients may only read it, and its partitions keep

@@ -85,7 +85,7 @@ final class AppendHandler {
               case OVERLOADED -> Reply.Refusal.OVERLOADED;
               case NO_SPACE -> Reply.Refusal.NO_SPACE;
               case STORE_FAILED -> Reply.Refusal.STORE_FAILED;
-              case NOT_AUTHORIZED -> null;
+              case NOT_AUTHORIZED, NOT_VERIFIED -> null;
             };
         yield reason == null
             ? access.denied(produce, refused.message())

@@ -105,7 +105,8 @@ final class FetchResponseBuilder implements AutoCloseable {
   void add(FetchPart part, PartitionLog log, LogRead read) {
     PartitionData answer =
         switch (read) {
-          case LogRead.Batches(LogSlice slice, var _) -> success(part, log, take(part, log, slice));
+          case LogRead.Batches(LogSlice slice, var _, var _) ->
+              success(part, log, take(part, log, slice));
           case LogRead.AtEnd(long end) ->
               success(part, log, emptyBatches(part.offset(), end, log.epoch()));
           case LogRead.OutOfRange _ -> failure(part, Errors.OFFSET_OUT_OF_RANGE);

@@ -61,6 +61,7 @@ public final class KafkaErrors {
       // Producers retry until their delivery timeout, so the append succeeds if space comes back.
       case NO_SPACE, STORE_FAILED -> Errors.KAFKA_STORAGE_ERROR;
       case NOT_AUTHORIZED -> Errors.TOPIC_AUTHORIZATION_FAILED;
+      case NOT_VERIFIED -> Errors.INVALID_TXN_STATE;
     };
   }
 

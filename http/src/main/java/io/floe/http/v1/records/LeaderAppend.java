@@ -153,6 +153,7 @@ final class LeaderAppend {
                 case OVERLOADED,
                     STORE_FAILED,
                     OUT_OF_ORDER_SEQUENCE,
+                    NOT_VERIFIED,
                     PRODUCER_FENCED,
                     NOT_AUTHORIZED ->
                     Outcome.REFUSED;

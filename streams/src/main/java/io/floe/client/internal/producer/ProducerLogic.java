@@ -522,7 +522,7 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
           batch.isFirst && queue.unacked.peek() == batch ? Reason.OUT_OF_ORDER_SEQUENCE : null;
       case PRODUCER_FENCED -> Reason.PRODUCER_FENCED;
       // A remote denial is an AppendOutcome.Denied, and a node trusts its own streams.
-      case NOT_AUTHORIZED -> Reason.INVALID_BATCH;
+      case NOT_AUTHORIZED, NOT_VERIFIED -> Reason.INVALID_BATCH;
     };
   }
 
