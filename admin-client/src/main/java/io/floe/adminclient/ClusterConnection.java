@@ -92,6 +92,10 @@ public final class ClusterConnection implements AutoCloseable {
     return new GroupAdmin(common, admin);
   }
 
+  public TransactionAdmin transactions() {
+    return new TransactionAdmin(admin);
+  }
+
   public UserAdmin users() {
     return new UserAdmin(admin);
   }

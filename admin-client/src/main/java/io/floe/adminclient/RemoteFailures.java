@@ -28,6 +28,7 @@ import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
@@ -102,6 +103,7 @@ final class RemoteFailures {
                   : "topic " + String.join(", ", new TreeSet<>(e.unauthorizedTopics()));
           case GroupAuthorizationException e ->
               e.groupId() == null ? "the group" : "group " + e.groupId();
+          case TransactionalIdAuthorizationException _ -> "the transactional id";
           default -> "the cluster";
         };
     return "permission denied: the user lacks a right on " + resource + GRANT;

@@ -27,6 +27,7 @@ import io.floe.cli.security.UserCommand;
 import io.floe.cli.segment.SegmentCommand;
 import io.floe.cli.start.StartCommand;
 import io.floe.cli.topic.TopicCommand;
+import io.floe.cli.transaction.TransactionCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.InvalidPathException;
@@ -61,6 +62,7 @@ import picocli.CommandLine.Spec;
       DebugCommand.class,
       SegmentCommand.class,
       GroupCommand.class,
+      TransactionCommand.class,
       SecurityCommand.class,
       UserCommand.class,
       AclCommand.class,

@@ -7,6 +7,7 @@ import io.floe.adminclient.GroupReset;
 import io.floe.adminclient.GroupSummary;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.ConsumeFrom;
+import io.floe.cli.options.Durations;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
@@ -14,7 +15,6 @@ import io.floe.cli.output.Terminal;
 import io.floe.cli.output.TextTable;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -183,14 +183,8 @@ public final class GroupCommand implements Runnable {
       return number < 0 ? "-" : Long.toString(number);
     }
 
-    /// Seconds, with tenths while they tell something.
     static String behind(long millis) {
-      if (millis < 0) {
-        return "?";
-      }
-      return millis < 10_000
-          ? String.format(Locale.ROOT, "%.1f s", millis / 1_000.0)
-          : millis / 1_000 + " s";
+      return millis < 0 ? "?" : Durations.seconds(millis);
     }
 
     public static void writeJson(StandardOutput out, GroupDescription found) {

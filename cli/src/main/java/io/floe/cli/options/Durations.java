@@ -84,6 +84,13 @@ public final class Durations {
     return OptionalLong.empty();
   }
 
+  /// The duration for a table: seconds, with tenths below ten.
+  public static String seconds(long millis) {
+    return millis < 10_000
+        ? String.format(Locale.ROOT, "%.1f s", millis / 1_000.0)
+        : millis / 1_000 + " s";
+  }
+
   /// The exact duration in words, such as `1 hour 30 minutes`. The largest unit is the day.
   public static String describe(long millis) {
     List<String> parts = new ArrayList<>();
