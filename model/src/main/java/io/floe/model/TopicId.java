@@ -7,6 +7,11 @@ import java.util.UUID;
 ///
 /// Order: by unsigned bytes, as Kafka sorts its ids; deterministic on every machine.
 public record TopicId(UUID value) implements Comparable<TopicId> {
+
+  /// The id of the internal topic `__transaction_state`. Below feature level 4, a user's topic may
+  /// have that name, so the id tells them apart. It is not a valid random UUID.
+  public static final TopicId TRANSACTION_STATE = new TopicId(new UUID(0, 0x74786E));
+
   @Override
   public int compareTo(TopicId other) {
     int high =

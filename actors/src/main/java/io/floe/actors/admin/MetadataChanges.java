@@ -22,6 +22,7 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.TopicConfigNames;
+import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.util.List;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// The state machine cannot apply them: every node must decide a committed command in the same way.
 final class MetadataChanges {
   private static final String INTERNAL_TOPIC =
-      "the topic is internal: all groups, with their offsets, depend on it as it is";
+      "the topic is internal: groups or transactions depend on it as it is";
 
   private final NodeView node;
   private final MetadataQuorum quorum;
@@ -48,8 +49,15 @@ final class MetadataChanges {
   }
 
   CompletionStage<AdminResult> createTopic(Caller caller, TopicSpec topic, boolean validateOnly) {
-    if (TopicNames.isInternal(topic.name()) && !caller.equals(Caller.NODE)) {
+    if (TopicNames.isInternal(topic.id(), topic.name()) && !caller.equals(Caller.NODE)) {
       return refused(Reason.INVALID_NAME, "the cluster creates this topic itself on first need");
+    }
+    if (topic.id().equals(TopicId.TRANSACTION_STATE)) {
+      FeatureLevel level = node.metadata().get().featureLevel();
+      String tooEarly = level.problem(FeatureLevel.TRANSACTIONS, "topic " + topic.name());
+      if (tooEarly != null) {
+        return refused(Reason.INVALID_REQUEST, tooEarly);
+      }
     }
     var create =
         new MetadataCommand.CreateTopic(
@@ -66,7 +74,7 @@ final class MetadataChanges {
 
   CompletionStage<AdminResult> deleteTopic(TopicId id, boolean validateOnly) {
     TopicRecord topic = node.metadata().get().topic(id);
-    return topic != null && TopicNames.isInternal(topic.name())
+    return topic != null && topic.isInternal()
         ? refused(Reason.INVALID_REQUEST, INTERNAL_TOPIC)
         : run(new MetadataCommand.DeleteTopic(id), validateOnly);
   }
@@ -77,7 +85,7 @@ final class MetadataChanges {
     if (topic == null) {
       return refused(Reason.UNKNOWN_TOPIC, "there is no such topic");
     }
-    if (TopicNames.isInternal(topic.name())) {
+    if (topic.isInternal()) {
       return refused(Reason.INVALID_REQUEST, INTERNAL_TOPIC);
     }
     int now = topic.partitions().size();
@@ -92,6 +100,13 @@ final class MetadataChanges {
   }
 
   CompletionStage<AdminResult> alterTopic(TopicChange change, boolean validateOnly) {
+    String minInsync = TopicConfigs.MIN_INSYNC_REPLICAS.name();
+    if (change.topic().equals(TopicId.TRANSACTION_STATE)
+        && change.configs().stream().anyMatch(update -> !update.name().equals(minInsync))) {
+      return refused(
+          Reason.INVALID_CONFIG,
+          "the topic is internal: only its replication factor and " + minInsync + " can change");
+    }
     var alter =
         new MetadataCommand.AlterTopicConfigs(
             change.topic(),

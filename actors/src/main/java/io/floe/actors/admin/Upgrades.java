@@ -6,11 +6,13 @@ import static java.util.concurrent.CompletableFuture.failedStage;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.UpgradeStatus;
+import io.floe.consensus.metadata.core.FeatureLevelDecision;
 import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
 import io.floe.consensus.metadata.quorum.LevelChanges;
 import io.floe.consensus.metadata.quorum.LevelRange;
 import io.floe.consensus.metadata.quorum.NodeSupport;
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.MetadataState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -34,10 +36,12 @@ final class Upgrades {
   }
 
   CompletionStage<UpgradeStatus> status() {
-    return quorum.surveyLevels().thenApply(nodes -> status(level(), nodes));
+    return quorum.surveyLevels().thenApply(nodes -> status(node.metadata().get(), nodes));
   }
 
-  private static UpgradeStatus status(FeatureLevel level, List<NodeSupport> nodes) {
+  private static UpgradeStatus status(MetadataState state, List<NodeSupport> nodes) {
+    FeatureLevel level = state.featureLevel();
+    String ofCluster = FeatureLevelDecision.topicObstacle(state, TARGET);
     List<String> changes =
         Arrays.stream(FeatureLevel.values())
             .filter(later -> !level.isAtLeast(later))
@@ -47,16 +51,19 @@ final class Upgrades {
         level.number(),
         TARGET.number(),
         changes,
-        nodes.stream().map(support -> nodeStatus(level, support)).toList());
+        nodes.stream().map(support -> nodeStatus(level, support, ofCluster)).toList());
   }
 
-  private static UpgradeStatus.Node nodeStatus(FeatureLevel level, NodeSupport support) {
+  /// @param ofCluster an obstacle that every node reports unless it has one of its own
+  private static UpgradeStatus.Node nodeStatus(
+      FeatureLevel level, NodeSupport support, String ofCluster) {
+    String own = level.isAtLeast(TARGET) ? "" : support.obstacle(TARGET.number());
     LevelRange levels = support.levels();
     return new UpgradeStatus.Node(
         support.node(),
         levels == null ? 0 : levels.lowest(),
         levels == null ? 0 : levels.highest(),
-        level.isAtLeast(TARGET) ? "" : support.obstacle(TARGET.number()));
+        own.isEmpty() ? ofCluster : own);
   }
 
   CompletionStage<AdminResult> raise(int number, boolean validateOnly) {
@@ -74,6 +81,10 @@ final class Upgrades {
     AdminResult done = new AdminResult.Done("the cluster is at feature level " + number);
     if (target == level) {
       return completedStage(done);
+    }
+    String taken = FeatureLevelDecision.topicObstacle(node.metadata().get(), target);
+    if (!taken.isEmpty()) {
+      return refused(taken);
     }
     if (validateOnly) {
       return quorum

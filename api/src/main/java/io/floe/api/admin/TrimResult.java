@@ -1,7 +1,6 @@
 package io.floe.api.admin;
 
 import io.floe.api.Caller;
-import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +20,7 @@ public sealed interface TrimResult {
   record NotAllowed(String message) implements TrimResult {
     /// Why this caller may not delete records of the topic, or null if it may.
     public static @Nullable NotAllowed check(Caller caller, TopicRecord topic) {
-      if (TopicNames.isInternal(topic.name())) {
+      if (topic.isInternal()) {
         // The cleanup policy does not bind the node, which knows what its own topics still need.
         return caller.equals(Caller.NODE)
             ? null

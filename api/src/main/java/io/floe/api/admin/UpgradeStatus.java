@@ -34,8 +34,12 @@ public record UpgradeStatus(int level, int targetLevel, List<String> changes, Li
     return !isFinalized() && obstacles().isEmpty();
   }
 
-  /// The obstacles of all nodes. Each names its node.
+  /// The obstacles of all nodes, each once. Each names its node or topic.
   public List<String> obstacles() {
-    return nodes.stream().map(Node::obstacle).filter(obstacle -> !obstacle.isEmpty()).toList();
+    return nodes.stream()
+        .map(Node::obstacle)
+        .filter(obstacle -> !obstacle.isEmpty())
+        .distinct()
+        .toList();
   }
 }

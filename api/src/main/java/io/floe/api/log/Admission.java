@@ -9,7 +9,6 @@ import io.floe.model.batch.Compression;
 import io.floe.model.batch.Recompression;
 import io.floe.model.batch.RecordRules;
 import io.floe.model.batch.RecordValidation;
-import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -158,7 +157,7 @@ public final class Admission {
   ///
   /// @param batch one whole batch between position and limit, of which nothing is known yet
   public Result check(TopicRecord topic, ByteBuffer batch) {
-    if (TopicNames.isInternal(topic.name())) {
+    if (topic.isInternal()) {
       return new InternalTopic("only the cluster itself writes internal topics");
     }
     if (!batch.hasRemaining()) {

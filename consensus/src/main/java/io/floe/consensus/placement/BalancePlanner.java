@@ -11,7 +11,6 @@ import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
-import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -75,7 +74,7 @@ final class BalancePlanner {
               new Led(
                   new PartitionId(topic.id(), partition.index()),
                   last,
-                  TopicNames.isInternal(topic.name()) || !partition.assignment().isAutomatic(),
+                  topic.isInternal() || !partition.assignment().isAutomatic(),
                   partition.assignment()));
         }
       }

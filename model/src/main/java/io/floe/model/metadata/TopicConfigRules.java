@@ -73,7 +73,7 @@ public abstract sealed class TopicConfigRules
 
   /// Says why valid settings do not suit the topic or each other, or null when they do.
   public @Nullable String combinationProblem(TopicRecord topic) {
-    return topic.isSyncedLater() && TopicNames.isInternal(topic.name())
+    return topic.isSyncedLater() && topic.isInternal()
         ? TopicConfigs.FLOE_DURABILITY.name()
             + "="
             + TopicConfigs.WRITTEN

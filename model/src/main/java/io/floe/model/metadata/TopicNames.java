@@ -1,5 +1,6 @@
 package io.floe.model.metadata;
 
+import io.floe.model.TopicId;
 import org.jspecify.annotations.Nullable;
 
 /// Kafka's rules for topic names: 1 to 249 of `A-Z a-z 0-9 . _ -`, neither "." nor "..".
@@ -9,7 +10,7 @@ public final class TopicNames {
   /// The topic that keeps the state of consumer groups, committed offsets among it.
   public static final String GROUP_OFFSETS = "__consumer_offsets";
 
-  /// The topic that keeps the state of transactional ids.
+  /// The topic that keeps the state of transactional ids. See [TopicId#TRANSACTION_STATE].
   public static final String TRANSACTION_STATE = "__transaction_state";
 
   private TopicNames() {}
@@ -17,8 +18,13 @@ public final class TopicNames {
   /// Whether the cluster itself writes the topic. Clients may only read it, and its partitions keep
   /// their writers as long as these live: a change of writer makes the next one load all of the
   /// state.
-  public static boolean isInternal(String name) {
-    return name.equals(GROUP_OFFSETS);
+  public static boolean isInternal(TopicId id, String name) {
+    return name.equals(GROUP_OFFSETS) || id.equals(TopicId.TRANSACTION_STATE);
+  }
+
+  /// Whether a topic of this name would keep the cluster from creating [#TRANSACTION_STATE].
+  public static boolean blocksTransactionState(String name) {
+    return collisionForm(name).equals(TRANSACTION_STATE);
   }
 
   /// Says what is wrong with the name, or null when it may be used.

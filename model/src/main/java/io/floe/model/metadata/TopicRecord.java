@@ -25,6 +25,11 @@ public record TopicRecord(
     return index >= 0 && index < partitions.size() ? partitions.get(index) : null;
   }
 
+  /// See [TopicNames#isInternal].
+  public boolean isInternal() {
+    return TopicNames.isInternal(id, name);
+  }
+
   public TopicRecord withPartitions(PVector<PartitionRecord> other) {
     return new TopicRecord(id, name, replicationFactor, configs, other, version);
   }

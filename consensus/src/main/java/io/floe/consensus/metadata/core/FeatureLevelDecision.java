@@ -1,17 +1,39 @@
 package io.floe.consensus.metadata.core;
 
 import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.TopicNames;
 import java.util.List;
 
 /// Judges [RaiseFeatureLevel].
-final class FeatureLevelDecision {
+public final class FeatureLevelDecision {
   private FeatureLevelDecision() {}
+
+  /// Why a user's topic keeps the cluster from a level, or empty.
+  public static String topicObstacle(MetadataState state, FeatureLevel level) {
+    String taken = state.collidingName(TopicNames.TRANSACTION_STATE);
+    if (taken == null
+        || !level.isAtLeast(FeatureLevel.TRANSACTIONS)
+        || state.featureLevel().isAtLeast(FeatureLevel.TRANSACTIONS)) {
+      return "";
+    }
+    return "topic "
+        + taken
+        + " has a name that feature level 4 reserves: copy its records to another topic, then run"
+        + " 'floe topic delete "
+        + taken
+        + "'";
+  }
 
   static Decision decide(MetadataState state, RaiseFeatureLevel command) {
     if (state.featureLevel().isAtLeast(command.level())) {
       return new Decision.Accepted(List.of());
+    }
+    String obstacle = topicObstacle(state, command.level());
+    if (!obstacle.isEmpty()) {
+      return new Decision.Refused(new Refusal(Refusal.Reason.CONFLICT, obstacle));
     }
     for (NodeRecord node : state.nodes()) {
       if (!command.supporters().contains(RaiseFeatureLevel.Supporter.of(node))) {

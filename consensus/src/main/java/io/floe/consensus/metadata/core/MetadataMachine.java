@@ -36,6 +36,8 @@ import io.floe.consensus.metadata.core.MetadataCommand.TrimPartitions;
 import io.floe.consensus.metadata.core.MetadataCommand.UnregisterNode;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeLoad;
@@ -265,6 +267,17 @@ public final class MetadataMachine {
     }
     if (state.topic(command.name()) != null) {
       return refused(TOPIC_EXISTS, "topic " + command.name() + " exists already");
+    }
+    if (state.featureLevel().isAtLeast(FeatureLevel.TRANSACTIONS)
+        && TopicNames.blocksTransactionState(command.name())
+        && !command.id().equals(TopicId.TRANSACTION_STATE)) {
+      return refused(
+          INVALID_NAME,
+          "topic name "
+              + command.name()
+              + " is reserved: the cluster creates "
+              + TopicNames.TRANSACTION_STATE
+              + " itself on first need");
     }
     if (state.topic(command.id()) != null) {
       return refused(CONFLICT, "topic id " + command.id() + " is taken");

@@ -1,6 +1,7 @@
 package io.floe.consensus.metadata.quorum;
 
 import io.floe.consensus.metadata.core.CommandCodec;
+import io.floe.consensus.metadata.core.FeatureLevelDecision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
 import io.floe.consensus.metadata.quorum.QuorumMessage.SupportTold;
@@ -13,11 +14,13 @@ import io.floe.consensus.raft.sessions.SessionCommand;
 import io.floe.model.NodeId;
 import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.TopicNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// surveying ──all support it──▶ opening a session ──▶ waiting ──▶ appended ──▶ applied
 /// ```
 ///
-/// It waits until no registration in its log is still to be applied. It then compares the answers
-/// with the registrations and the members once more, and appends in the same step.
+/// It waits until its log has no registration, and no creation of a topic with a reserved name,
+/// that is still to be applied. It then compares the answers with the registrations and the members
+/// once more, checks the topics, and appends in the same step.
 ///
 /// Thread-safety: none. Source: `docs/adr/0018-feature-levels.md`.
 final class LevelRaiser {
@@ -113,15 +117,26 @@ final class LevelRaiser {
     if (!obstacles.isEmpty()) {
       return refuse(attempt, obstacles);
     }
+    String taken =
+        FeatureLevelDecision.topicObstacle(host.metadata(), FeatureLevel.of(attempt.level));
+    if (!taken.isEmpty()) {
+      return refuse(attempt, taken);
+    }
     if (attempt.session == NO_SESSION) {
       openSession(attempt);
       return false;
     }
-    if (!rules.mayAppendRaise(isPending(core, MetadataCommand.RegisterNode.class))) {
+    if (!rules.mayAppendRaise(isPending(core, LevelRaiser::mayObstruct))) {
       return false;
     }
     append(attempt, answers);
     return true;
+  }
+
+  private static boolean mayObstruct(@Nullable MetadataCommand command) {
+    return command instanceof MetadataCommand.RegisterNode
+        || (command instanceof MetadataCommand.CreateTopic create
+            && TopicNames.blocksTransactionState(create.name()));
   }
 
   private static boolean refuse(Attempt attempt, String reason) {
@@ -166,9 +181,13 @@ final class LevelRaiser {
 
   /// Whether the log has a command of this type that is not applied yet.
   static boolean isPending(RaftCore core, Class<? extends MetadataCommand> type) {
+    return isPending(core, type::isInstance);
+  }
+
+  private static boolean isPending(RaftCore core, Predicate<@Nullable MetadataCommand> isSought) {
     for (long index = core.appliedIndex() + 1; index <= core.lastIndex(); index++) {
       Entry entry = core.entry(index);
-      if (entry.kind() == Entry.Kind.COMMAND && type.isInstance(commandOf(entry))) {
+      if (entry.kind() == Entry.Kind.COMMAND && isSought.test(commandOf(entry))) {
         return true;
       }
     }

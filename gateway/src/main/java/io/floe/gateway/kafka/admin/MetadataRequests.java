@@ -217,7 +217,7 @@ public final class MetadataRequests {
         new MetadataResponseTopic()
             .setName(topic.name())
             .setTopicId(Topology.uuid(topic.id()))
-            .setIsInternal(TopicNames.isInternal(topic.name()));
+            .setIsInternal(topic.isInternal());
     for (PartitionRecord partition : topic.partitions()) {
       NodeRecord leader = Topology.leader(log, state, partition);
       Errors error = leader == null ? Errors.LEADER_NOT_AVAILABLE : Errors.NONE;

@@ -111,7 +111,7 @@ public final class TopicPartitionsRequests {
     described
         .setTopicId(Topology.uuid(topic.id()))
         .setTopicAuthorizedOperations(AuthorizedOperations.onTopic(call.rights(), name))
-        .setIsInternal(TopicNames.isInternal(topic.name()));
+        .setIsInternal(topic.isInternal());
     int end = (int) Math.min(topic.partitions().size(), (long) firstPartition + room);
     for (int index = firstPartition; index < end; index++) {
       described.partitions().add(describe(call, state, topic, topic.partitions().get(index)));

@@ -90,7 +90,7 @@ public final class TopicRequests {
   /// Creates a topic because a client used its name. Clients that do it at the same time share one
   /// creation. Completes when the topic can be used, cannot be made, or after a few seconds.
   CompletableFuture<ApiError> createByUse(Caller caller, String name) {
-    if (TopicNames.isInternal(name)) {
+    if (name.equals(TopicNames.GROUP_OFFSETS)) {
       return groups.ensureTopic().thenApply(_ -> ApiError.NONE);
     }
     CompletableFuture<ApiError> mine = new CompletableFuture<>();

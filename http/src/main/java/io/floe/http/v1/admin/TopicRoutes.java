@@ -18,7 +18,6 @@ import io.floe.http.rest.Rule;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
-import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.QuotaKind;
 import io.floe.model.security.Resource;
@@ -60,7 +59,7 @@ final class TopicRoutes {
       return new Topic(
           topic.name(),
           topic.id().toString(),
-          TopicNames.isInternal(topic.name()),
+          topic.isInternal(),
           topic.partitions().size(),
           topic.replicationFactor(),
           topic.copies(state.takerCount()),

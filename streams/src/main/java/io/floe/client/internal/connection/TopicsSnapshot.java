@@ -33,8 +33,13 @@ public interface TopicsSnapshot {
     return pattern == null
         ? new TreeSet<>(subscription.topics())
         : names().stream()
-            .filter(name -> !TopicNames.isInternal(name) && pattern.matcher(name).matches())
+            .filter(name -> pattern.matcher(name).matches() && !isInternal(name))
             .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private boolean isInternal(String name) {
+    TopicInfo topic = topic(name);
+    return topic != null && TopicNames.isInternal(topic.id(), name);
   }
 
   default boolean has(PartitionId id) {
