@@ -11,6 +11,7 @@ import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Access;
 import io.floe.api.security.Security;
+import io.floe.api.transaction.Transactions;
 import io.floe.security.access.NodeAccess;
 import io.floe.security.audit.AuditLog;
 import io.floe.security.audit.NodeAudit;
@@ -20,6 +21,7 @@ import io.floe.security.guard.Guard;
 import io.floe.security.guard.GuardedAdmin;
 import io.floe.security.guard.GuardedGroups;
 import io.floe.security.guard.GuardedLog;
+import io.floe.security.guard.GuardedTransactions;
 import io.floe.security.health.SecurityHealth;
 import io.floe.security.quota.NodeQuotas;
 import io.floe.security.settings.AuditSettings;
@@ -128,6 +130,13 @@ public final class SecuredNode implements LogService, AutoCloseable {
   @Override
   public void provideGroups(Groups groups) {
     node.provideGroups(groups);
+  }
+
+  @Override
+  public Transactions transactions() {
+    return guard == null
+        ? node.transactions()
+        : new GuardedTransactions(node.transactions(), guard);
   }
 
   @Override

@@ -39,6 +39,13 @@ public interface Access {
         || authorizeAny(caller, AclOperation.WRITE, ResourceType.TOPIC);
   }
 
+  /// As [#authorize], for asking a partition to end a transaction: CLUSTER_ACTION or ALTER on the
+  /// cluster.
+  default boolean authorizeMarkers(Caller caller) {
+    return grants(caller, AclOperation.CLUSTER_ACTION, Resource.CLUSTER)
+        || authorize(caller, AclOperation.ALTER, Resource.CLUSTER);
+  }
+
   /// As [#authorize], if the operation is allowed on at least one resource of a type.
   boolean authorizeAny(Caller caller, AclOperation operation, ResourceType type);
 

@@ -12,4 +12,8 @@ public record Resource(ResourceType type, String name) {
   public static Resource group(String name) {
     return new Resource(ResourceType.GROUP, name);
   }
+
+  public static Resource transactionalId(String name) {
+    return new Resource(ResourceType.TRANSACTIONAL_ID, name);
+  }
 }

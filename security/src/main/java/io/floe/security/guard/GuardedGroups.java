@@ -2,6 +2,7 @@ package io.floe.security.guard;
 
 import static io.floe.model.security.AclOperation.DESCRIBE;
 import static io.floe.model.security.AclOperation.READ;
+import static io.floe.model.security.AclOperation.WRITE;
 
 import io.floe.api.Caller;
 import io.floe.api.group.CommitResult;
@@ -14,6 +15,7 @@ import io.floe.api.group.Membership;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
 import io.floe.model.security.Resource;
+import io.floe.model.transaction.ProducerIdentity;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -43,6 +45,16 @@ public final class GuardedGroups implements Groups {
         .need(caller, READ, Resource.group(commit.groupId()))
         .and(() -> guard.needOnTopics(caller, READ, topics(commit.offsets().keySet())))
         .then(() -> groups.commit(caller, commit));
+  }
+
+  @Override
+  public CompletionStage<CommitResult> commitInTransaction(
+      Caller caller, String transactionalId, ProducerIdentity producer, OffsetCommit commit) {
+    return guard
+        .need(caller, WRITE, Resource.transactionalId(transactionalId))
+        .and(() -> guard.need(caller, READ, Resource.group(commit.groupId())))
+        .and(() -> guard.needOnTopics(caller, READ, topics(commit.offsets().keySet())))
+        .then(() -> groups.commitInTransaction(caller, transactionalId, producer, commit));
   }
 
   @Override

@@ -7,12 +7,16 @@ import io.floe.api.log.LogReadException;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.security.Access;
 import io.floe.api.security.AccessDeniedException;
+import io.floe.api.transaction.TransactionalWrite;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ResourceType;
+import io.floe.model.transaction.ActiveProducer;
+import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.Marker;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +35,7 @@ record GuardedPartition(PartitionLog log, Access access, Caller caller, Resource
     if (may(AclOperation.WRITE)) {
       log.append(batch, info, onResult);
     } else {
-      onResult.accept(deniedAppend());
+      onResult.accept(deniedAppend(ResourceType.TOPIC));
     }
   }
 
@@ -46,8 +50,46 @@ record GuardedPartition(PartitionLog log, Access access, Caller caller, Resource
       log.append(batch, info, connection, onTaken, onResult);
     } else {
       onTaken.run();
-      onResult.accept(deniedAppend());
+      onResult.accept(deniedAppend(ResourceType.TOPIC));
     }
+  }
+
+  @Override
+  public void appendTransactional(
+      ByteBuffer batch,
+      BatchInfo info,
+      TransactionalWrite write,
+      long connection,
+      Runnable onTaken,
+      Consumer<AppendResult> onResult) {
+    Resource id = Resource.transactionalId(write.transactionalId());
+    boolean mayUseId = access.authorize(caller, AclOperation.WRITE, id);
+    if (mayUseId && may(AclOperation.WRITE)) {
+      log.appendTransactional(batch, info, write, connection, onTaken, onResult);
+    } else {
+      onTaken.run();
+      onResult.accept(deniedAppend(mayUseId ? ResourceType.TOPIC : id.type()));
+    }
+  }
+
+  /// No ACL grants this. The node itself gets partitions without a guard.
+  @Override
+  public void appendMarker(Marker marker, Consumer<AppendResult> onResult) {
+    onResult.accept(
+        new AppendResult.Refused(
+            AppendResult.Reason.NOT_AUTHORIZED, "only a transaction coordinator writes markers"));
+  }
+
+  @Override
+  public CompletionStage<Boolean> resolveTransaction(long producerId) {
+    return Guard.check(
+            access.authorizeMarkers(caller), caller, AclOperation.ALTER, ResourceType.CLUSTER)
+        .then(() -> log.resolveTransaction(producerId));
+  }
+
+  @Override
+  public CompletionStage<List<ActiveProducer>> producers() {
+    return may(AclOperation.READ) ? log.producers() : deniedRead(AclOperation.READ);
   }
 
   @Override
@@ -61,33 +103,43 @@ record GuardedPartition(PartitionLog log, Access access, Caller caller, Resource
 
   @Override
   public CompletableFuture<LogRead> read(long offset, int maxBytes) {
-    return may(AclOperation.READ)
-        ? log.read(offset, maxBytes)
-        : CompletableFuture.completedFuture(new LogRead.Failed(message(AclOperation.READ)));
+    return may(AclOperation.READ) ? log.read(offset, maxBytes) : failedRead();
+  }
+
+  @Override
+  public CompletableFuture<LogRead> read(long offset, int maxBytes, Isolation isolation) {
+    return may(AclOperation.READ) ? log.read(offset, maxBytes, isolation) : failedRead();
   }
 
   @Override
   public CompletableFuture<Optional<RecordPosition>> firstAtOrAfter(long timestamp) {
-    return may(AclOperation.DESCRIBE) ? log.firstAtOrAfter(timestamp) : deniedSearch();
+    return may(AclOperation.DESCRIBE)
+        ? log.firstAtOrAfter(timestamp)
+        : deniedRead(AclOperation.DESCRIBE);
   }
 
   @Override
   public CompletableFuture<Optional<RecordPosition>> maxTimestamp() {
-    return may(AclOperation.DESCRIBE) ? log.maxTimestamp() : deniedSearch();
+    return may(AclOperation.DESCRIBE) ? log.maxTimestamp() : deniedRead(AclOperation.DESCRIBE);
   }
 
   private boolean may(AclOperation operation) {
     return access.authorize(caller, operation, topic);
   }
 
-  private AppendResult deniedAppend() {
+  private AppendResult deniedAppend(ResourceType type) {
     return new AppendResult.Refused(
-        AppendResult.Reason.NOT_AUTHORIZED, message(AclOperation.WRITE));
+        AppendResult.Reason.NOT_AUTHORIZED,
+        String.valueOf(AccessDeniedException.of(caller, AclOperation.WRITE, type).getMessage()));
   }
 
-  private CompletableFuture<Optional<RecordPosition>> deniedSearch() {
+  private CompletableFuture<LogRead> failedRead() {
+    return CompletableFuture.completedFuture(new LogRead.Failed(message(AclOperation.READ)));
+  }
+
+  private <T> CompletableFuture<T> deniedRead(AclOperation operation) {
     return CompletableFuture.failedFuture(
-        new LogReadException(message(AclOperation.DESCRIBE), denial(AclOperation.DESCRIBE)));
+        new LogReadException(message(operation), denial(operation)));
   }
 
   private String message(AclOperation operation) {
@@ -121,6 +173,16 @@ record GuardedPartition(PartitionLog log, Access access, Caller caller, Resource
   }
 
   @Override
+  public long lastStableOffset() {
+    return log.lastStableOffset();
+  }
+
+  @Override
+  public CompletableFuture<Long> exactLastStableOffset() {
+    return log.exactLastStableOffset();
+  }
+
+  @Override
   public long logEndOffset() {
     return log.logEndOffset();
   }
@@ -143,6 +205,11 @@ record GuardedPartition(PartitionLog log, Access access, Caller caller, Resource
   @Override
   public Wait awaitBeyond(long offset, Runnable wake) {
     return log.awaitBeyond(offset, wake);
+  }
+
+  @Override
+  public Wait awaitStableBeyond(long offset, Runnable wake) {
+    return log.awaitStableBeyond(offset, wake);
   }
 
   @Override

@@ -34,6 +34,7 @@ import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.security.AccessDeniedException;
+import io.floe.api.transaction.Transactions;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
@@ -41,6 +42,9 @@ import io.floe.model.security.Acl;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ScramCredential;
 import io.floe.model.security.ScramMechanism;
+import io.floe.model.transaction.ProducerIdentity;
+import io.floe.model.transaction.TransactionDescription;
+import io.floe.model.transaction.TransactionState;
 import io.floe.security.audit.AuditLog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -48,6 +52,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -268,5 +273,28 @@ class GuardFiltersTest {
             "create-acls|kafka-cluster|succeeded|count=1",
             "create-acl|orders|succeeded|permission=ALLOW operation=READ pattern=LITERAL host=* principal=User:bob",
             "delete-group|billing|failed|GROUP_HAS_MEMBERS");
+  }
+
+  @Test
+  void transactionsShowOnlyTheIdsAndTopicsThatTheCallerMayDescribe() {
+    start("enforce");
+    PartitionId secret = new PartitionId(SECRET.id(), 0);
+    TransactionDescription transfer = transaction("transfer", PARTITION, secret);
+    List<TransactionDescription> all = List.of(transaction("payroll", PARTITION), transfer);
+    node.results.put("Transactions.list", all);
+    node.results.put("Transactions.describe", Optional.of(transfer));
+    node.allowOnly(DESCRIBE, TOPIC, Resource.transactionalId("transfer"));
+    Transactions transactions = node.secured.transactions();
+
+    TransactionDescription visible = transaction("transfer", PARTITION);
+    assertThat(transactions.list(ALICE)).isCompletedWithValue(List.of(visible));
+    assertThat(transactions.describe(ALICE, "transfer")).isCompletedWithValue(Optional.of(visible));
+    assertThat(transactions.list(ROOT)).isCompletedWithValue(all);
+  }
+
+  private static TransactionDescription transaction(String id, PartitionId... partitions) {
+    ProducerIdentity producer = new ProducerIdentity(7, (short) 0);
+    return new TransactionDescription(
+        id, producer, TransactionState.ONGOING, 1, 1, List.of(partitions));
   }
 }

@@ -3,6 +3,7 @@ package io.floe.security.guard;
 import static io.floe.model.security.AclOperation.ALL;
 import static io.floe.model.security.AclOperation.ALTER;
 import static io.floe.model.security.AclOperation.ALTER_CONFIGS;
+import static io.floe.model.security.AclOperation.CLUSTER_ACTION;
 import static io.floe.model.security.AclOperation.CREATE;
 import static io.floe.model.security.AclOperation.DELETE;
 import static io.floe.model.security.AclOperation.DESCRIBE;
@@ -41,6 +42,8 @@ import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.metrics.Metric;
 import io.floe.api.security.AccessDeniedException;
+import io.floe.api.transaction.TransactionalWrite;
+import io.floe.api.transaction.Transactions;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
 import io.floe.model.security.Acl;
@@ -49,6 +52,9 @@ import io.floe.model.security.AclOperation;
 import io.floe.model.security.Permission;
 import io.floe.model.security.QuotaEntity;
 import io.floe.model.security.Resource;
+import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.Marker;
+import io.floe.model.transaction.ProducerIdentity;
 import io.floe.security.ReportedValues;
 import io.floe.security.SecuredNode;
 import io.floe.security.audit.AuditLog;
@@ -76,13 +82,17 @@ import org.junit.jupiter.api.io.TempDir;
 class GuardRulesTest {
   private static final Resource TOPIC = Resource.topic("orders");
   private static final Resource GROUP = Resource.group("billing");
+  private static final Resource TRANSFER = Resource.transactionalId("transfer");
+  private static final ProducerIdentity PRODUCER = new ProducerIdentity(7, (short) 0);
   private static final TopicId ID = ORDERS.id();
   private static final SegmentId SEGMENT = RecordingNode.segment(ORDERS);
   private static final GroupPartition OFFSET = new GroupPartition("orders", 0);
+  private static final OffsetCommit COMMIT =
+      OffsetCommit.plain("billing", Map.of(OFFSET, new CommittedOffset(1, 1, "")));
   private static final List<ConfigUpdate> CONFIGS = List.of(new ConfigUpdate("retention.ms", "1"));
   private static final ByteBuffer BATCH = ByteBuffer.allocate(0);
   private static final List<Acl> EVERYTHING =
-      Stream.of(Resource.topic("*"), Resource.group("*"), CLUSTER)
+      Stream.of(Resource.topic("*"), Resource.group("*"), Resource.transactionalId("*"), CLUSTER)
           .map(each -> right(ALL, each))
           .toList();
 
@@ -93,10 +103,15 @@ class GuardRulesTest {
           Log.class,
           PartitionLog.class,
           Groups.class,
-          GroupAdmin.class);
+          GroupAdmin.class,
+          Transactions.class);
 
   /// These leave out what the caller may not see; [GuardFiltersTest] has their tests.
-  private static final Set<String> FILTERED = Set.of("Admin.replicas", "GroupAdmin.list");
+  private static final Set<String> FILTERED =
+      Set.of("Admin.replicas", "GroupAdmin.list", "Transactions.list");
+
+  /// No ACL grants these.
+  private static final Set<String> NODE_ONLY = Set.of("PartitionLog.appendMarker");
 
   /// These need no right. They return another guarded interface, or what a listener routes by, or
   /// the positions of a partition that the caller was allowed to obtain.
@@ -106,7 +121,9 @@ class GuardRulesTest {
           "Log", "nodeId metadata onMetadataChange awaitMetadata isLive leader nativeAddress",
           "PartitionLog",
               "id epoch logStartOffset highWatermark logEndOffset confirmLeadership holders"
-                  + " readableBytes awaitBeyond endOf keptEnd countInvalid countDelivered",
+                  + " readableBytes awaitBeyond endOf keptEnd countInvalid countDelivered"
+                  + " lastStableOffset exactLastStableOffset awaitStableBeyond",
+          "Transactions", "local verifier provideOffsets",
           "Groups", "admin",
           "GroupAdmin", "coordinators coordinator");
 
@@ -120,6 +137,10 @@ class GuardRulesTest {
 
     SecurityAdmin security() {
       return node.admin().security();
+    }
+
+    Transactions transactions() {
+      return node.transactions().local();
     }
 
     GroupAdmin groups() {
@@ -295,19 +316,52 @@ class GuardRulesTest {
               .needs(WRITE, TOPIC),
           new Rule("PartitionLog.refused", GuardRulesTest::refused).needs(WRITE, TOPIC),
           new Rule("PartitionLog.read", a -> a.partition.read(0, 1)).needs(READ, TOPIC),
+          new Rule("PartitionLog.read", a -> a.partition.read(0, 1, Isolation.READ_COMMITTED))
+              .needs(READ, TOPIC),
+          new Rule("PartitionLog.appendTransactional", GuardRulesTest::appendTransactional)
+              .needs(WRITE, TRANSFER)
+              .needs(WRITE, TOPIC),
+          new Rule("PartitionLog.producers", a -> a.partition.producers()).needs(READ, TOPIC),
+          new Rule("PartitionLog.resolveTransaction", a -> a.partition.resolveTransaction(7))
+              .needs(ALTER, CLUSTER)
+              .or(CLUSTER_ACTION, CLUSTER),
+          new Rule(
+                  "Transactions.findCoordinator",
+                  a -> a.transactions().findCoordinator(a.me, "transfer"))
+              .needs(DESCRIBE, TRANSFER),
+          new Rule(
+                  "Transactions.initProducer",
+                  a -> a.transactions().initProducer(a.me, "transfer", 1, null))
+              .needs(WRITE, TRANSFER),
+          new Rule(
+                  "Transactions.addPartitions",
+                  a ->
+                      a.transactions()
+                          .addPartitions(a.me, "transfer", PRODUCER, 1, Set.of(PARTITION)))
+              .needs(WRITE, TRANSFER)
+              .needs(WRITE, TOPIC),
+          new Rule(
+                  "Transactions.addGroup",
+                  a -> a.transactions().addGroup(a.me, "transfer", PRODUCER, 1, "billing"))
+              .needs(WRITE, TRANSFER)
+              .needs(READ, GROUP),
+          new Rule(
+                  "Transactions.end",
+                  a -> a.transactions().end(a.me, "transfer", PRODUCER, 1, true, true))
+              .needs(WRITE, TRANSFER),
+          new Rule("Transactions.describe", a -> a.transactions().describe(a.me, "transfer"))
+              .needs(DESCRIBE, TRANSFER),
+          new Rule(
+                  "Groups.commitInTransaction",
+                  a -> a.node.groups().commitInTransaction(a.me, "transfer", PRODUCER, COMMIT))
+              .needs(WRITE, TRANSFER)
+              .needs(READ, GROUP)
+              .needs(READ, TOPIC),
           new Rule("PartitionLog.firstAtOrAfter", a -> a.partition.firstAtOrAfter(0))
               .needs(DESCRIBE, TOPIC),
           new Rule("PartitionLog.maxTimestamp", a -> a.partition.maxTimestamp())
               .needs(DESCRIBE, TOPIC),
-          new Rule(
-                  "Groups.commit",
-                  a ->
-                      a.node
-                          .groups()
-                          .commit(
-                              a.me,
-                              OffsetCommit.plain(
-                                  "billing", Map.of(OFFSET, new CommittedOffset(1, 1, "")))))
+          new Rule("Groups.commit", a -> a.node.groups().commit(a.me, COMMIT))
               .needs(READ, GROUP)
               .needs(READ, TOPIC),
           new Rule(
@@ -375,6 +429,12 @@ class GuardRulesTest {
     return result.get();
   }
 
+  private static Object appendTransactional(Api api) {
+    TransactionalWrite write = new TransactionalWrite("transfer", true);
+    return appended(
+        result -> api.partition.appendTransactional(BATCH, null, write, 1, () -> {}, result));
+  }
+
   /// The recording node never calls back, so only a denial gives null.
   private static Object refused(Api api) {
     AtomicReference<Object> result = new AtomicReference<>("passed on");
@@ -425,7 +485,7 @@ class GuardRulesTest {
         .as("%s: %s", rule.method, result)
         .isNotEqualTo(isDenied);
     if (isDenied) {
-      assertThat(String.valueOf(result)).doesNotContain("orders", "billing");
+      assertThat(String.valueOf(result)).doesNotContain("orders", "billing", "transfer");
     } else {
       assertThat(result).as(rule.method).isNotInstanceOf(Throwable.class);
     }
@@ -443,6 +503,7 @@ class GuardRulesTest {
   void everyMethodHasARule() {
     Set<String> ruled = new HashSet<>(FILTERED);
     RULES.forEach(rule -> ruled.add(rule.method));
+    ruled.addAll(NODE_ONLY);
     OPEN.forEach(
         (type, names) ->
             Stream.of(names.split(" ", -1)).forEach(name -> ruled.add(type + "." + name)));
@@ -451,13 +512,15 @@ class GuardRulesTest {
     assertThat(all).hasSameElementsAs(ruled);
     // An overload needs a rule of its own.
     assertThat(all.stream().filter(name -> Collections.frequency(all, name) > 1))
-        .containsExactly("PartitionLog.append", "PartitionLog.append");
+        .containsExactlyInAnyOrder(
+            "PartitionLog.append", "PartitionLog.append", "PartitionLog.read", "PartitionLog.read");
     assertThat(methods(LogService.class).stream().map(name -> name.replace("LogService.", "")))
         .containsExactlyInAnyOrder(
             "log",
             "admin",
             "groups",
             "provideGroups",
+            "transactions",
             "peers",
             "metrics",
             "security",
@@ -473,7 +536,8 @@ class GuardRulesTest {
                     GuardedLog.class,
                     GuardedPartition.class,
                     GuardedGroups.class,
-                    GuardedGroupAdmin.class)
+                    GuardedGroupAdmin.class,
+                    GuardedTransactions.class)
                 .flatMap(guard -> Stream.of(guard.getMethods()))
                 .filter(Method::isDefault))
         .isEmpty();
@@ -526,6 +590,20 @@ class GuardRulesTest {
   }
 
   @Test
+  void onlyTheNodeAppendsMarkers() {
+    Marker marker = new Marker(PRODUCER, 0, true, 0);
+    Rule rule =
+        new Rule(
+            "PartitionLog.appendMarker",
+            a -> appended(result -> a.partition.appendMarker(marker, result)));
+    try (RecordingNode node = new RecordingNode(dataDir, "authorization.mode = enforce")) {
+      assertThat(isAllowed(node, rule, ALICE, EVERYTHING)).isFalse();
+      assertThat(isAllowed(node, rule, ROOT, EVERYTHING)).isFalse();
+      assertThat(isAllowed(node, rule, Caller.NODE, List.of())).isTrue();
+    }
+  }
+
+  @Test
   void modeLogDeniesNothingAndCountsEveryRule() {
     try (RecordingNode node = new RecordingNode(dataDir, "authorization.mode = log")) {
       node.secured.addListener(
@@ -569,6 +647,7 @@ class GuardRulesTest {
       assertThat(node.secured.log()).isSameAs(node.log());
       assertThat(node.secured.admin()).isSameAs(node.admin());
       assertThat(node.secured.groups()).isNotInstanceOf(GuardedGroups.class);
+      assertThat(node.secured.transactions()).isNotInstanceOf(GuardedTransactions.class);
       node.secured.security().audit().login(ALICE, "none");
     }
     assertThat(dataDir).isEmptyDirectory();

@@ -21,6 +21,7 @@ import io.floe.api.log.PartitionReplica;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
+import io.floe.api.transaction.Transactions;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
@@ -104,6 +105,8 @@ final class RecordingNode implements LogService, AutoCloseable {
     results.put(
         "SecurityAdmin.deleteAcls", new SecurityAdmin.AclDeletion(AdminResult.DONE, List.of()));
     results.put("Groups.admin", recording(GroupAdmin.class));
+    results.put("Transactions.local", recording(Transactions.class));
+    results.put("Transactions.describe", Optional.empty());
     results.put("Groups.committed", Map.of());
     results.put("Groups.heartbeat", new Membership("m", 1, 1, null));
     GroupSummary group = new GroupSummary("billing", "consumer", "Empty", 0, new TreeMap<>());
@@ -210,6 +213,11 @@ final class RecordingNode implements LogService, AutoCloseable {
   @Override
   public void provideGroups(Groups groups) {
     throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Transactions transactions() {
+    return recording(Transactions.class);
   }
 
   @Override
