@@ -32,7 +32,7 @@ class FormatVersionsTest {
             bytes ->
                 new ReplicatedMetadata()
                     .restore(new Snapshot(1, 1, Membership.NONE, Payload.of(bytes)))),
-        format("producer state", 2, ProducerState::decode));
+        format("producer state", 3, ProducerState::decode));
   }
 
   @ParameterizedTest(name = "{0}")

@@ -19,7 +19,8 @@ public interface SegmentReads {
   LogSlice read(SegmentId segment, long offset, long endOffset, int maxBytes) throws StoreException;
 
   /// Shows the headers of the batches from the one that holds `offset` up to `endOffset`, a batch
-  /// boundary, in order, without reading what lies between them.
+  /// boundary, in order, without reading what lies between them. A transaction marker is shown
+  /// whole, after its checksum was verified.
   ///
   /// @return where the batch behind the last one begins: below `endOffset` when fewer bytes are
   ///   readable, or when damage begins there, as a call from there says

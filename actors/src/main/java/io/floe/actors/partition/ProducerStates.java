@@ -112,6 +112,7 @@ final class ProducerStates {
               if (partition.afterGaps(table.endOffset()) == base) {
                 table.passOver(base);
               }
+              table.beginSegment();
               return table;
             });
   }
@@ -232,6 +233,7 @@ final class ProducerStates {
     }
     ProducerState table = ProducerState.decode(stored.bytes());
     table.passOver(base);
+    table.beginSegment();
     return table;
   }
 
@@ -257,6 +259,9 @@ final class ProducerStates {
       SegmentRecord segment = chain.get(i);
       // Behind a gap that an operator forced.
       table.passOver(Math.max(table.endOffset(), segment.baseOffset()));
+      if (table.endOffset() == segment.baseOffset()) {
+        table.beginSegment();
+      }
       isWhole &= replay(table, segment.id(), endOf(segment));
     }
     return new Made(table, isWhole);
@@ -274,6 +279,7 @@ final class ProducerStates {
               tableAtBase == null
                   ? store.producerStateAtBase(segment).toCompletableFuture().join()
                   : tableAtBase);
+      table.beginSegment();
       replay(table, segment, endOffset);
       return table;
     } catch (CompletionException | IllegalArgumentException e) {

@@ -195,7 +195,10 @@ final class RepairTask implements RepairEffects {
         decoded != null
             && (decoded.endOffset() == segment.baseOffset()
                 || decoded.endOffset() == sealed.endOffset());
-    if (isUsable) {
+    if (decoded != null && isUsable) {
+      if (decoded.endOffset() == segment.baseOffset()) {
+        decoded.beginSegment();
+      }
       table = decoded;
       copy =
           parts

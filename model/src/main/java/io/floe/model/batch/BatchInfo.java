@@ -17,7 +17,20 @@ public record BatchInfo(
     long producerId,
     short producerEpoch,
     int baseSequence,
-    BatchKind kind) {
+    BatchKind kind,
+    int coordinatorEpoch) {
+  /// A batch without a coordinator epoch, which only markers have.
+  public BatchInfo(
+      int sizeBytes,
+      int recordCount,
+      long maxTimestamp,
+      long producerId,
+      short producerEpoch,
+      int baseSequence,
+      BatchKind kind) {
+    this(sizeBytes, recordCount, maxTimestamp, producerId, producerEpoch, baseSequence, kind, -1);
+  }
+
   /// A batch outside any transaction.
   public BatchInfo(
       int sizeBytes,
@@ -45,6 +58,7 @@ public record BatchInfo(
 
   /// Reads the header at `position` of a batch that was validated before, and all of a marker.
   public static BatchInfo of(ByteBuffer buffer, int position) {
+    BatchKind kind = MarkerBatch.kind(buffer, position);
     return new BatchInfo(
         BatchHeader.sizeBytes(buffer, position),
         BatchHeader.lastOffsetDelta(buffer, position) + 1,
@@ -52,7 +66,8 @@ public record BatchInfo(
         BatchHeader.producerId(buffer, position),
         BatchHeader.producerEpoch(buffer, position),
         BatchHeader.baseSequence(buffer, position),
-        MarkerBatch.kind(buffer, position));
+        kind,
+        kind.isMarker() ? MarkerBatch.coordinatorEpoch(buffer, position) : -1);
   }
 
   public boolean isIdempotent() {

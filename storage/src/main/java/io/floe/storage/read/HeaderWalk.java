@@ -2,6 +2,7 @@ package io.floe.storage.read;
 
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.ChainDigest;
+import io.floe.model.batch.MarkerBatch;
 import io.floe.storage.StoreException;
 import io.floe.storage.format.SparseIndex;
 import java.io.IOException;
@@ -49,6 +50,26 @@ final class HeaderWalk {
     return header;
   }
 
+  /// As [#header], but all of a marker, whose record tells a commit from an abort.
+  ///
+  /// Errors: DAMAGED when a marker does not match its checksum.
+  ByteBuffer headerOrMarker() throws IOException, StoreException {
+    if (!BatchHeader.isControl(header, 0)) {
+      return header;
+    }
+    ByteBuffer marker = ByteBuffer.allocate(MarkerBatch.SIZE_BYTES);
+    if (sizeBytes == MarkerBatch.SIZE_BYTES) {
+      read(marker);
+      if (BatchHeader.computeCrc(marker, 0, sizeBytes) == BatchHeader.crc(header, 0)) {
+        return marker;
+      }
+    }
+    throw new StoreException(
+            StoreException.Category.DAMAGED,
+            segment.path + " at position " + position + " has a damaged transaction marker")
+        .readableFrom(nextOffset);
+  }
+
   /// Position of the current batch.
   long position() {
     return position;
@@ -86,7 +107,7 @@ final class HeaderWalk {
     if (position >= limit) {
       return false;
     }
-    readHeader();
+    read(header);
     sizeBytes = BatchHeader.sizeBytes(header, 0);
     nextOffset = BatchHeader.nextOffset(header, 0);
     batchMaxTimestamp = BatchHeader.maxTimestamp(header, 0);
@@ -117,16 +138,18 @@ final class HeaderWalk {
     offset = nextOffset;
   }
 
-  private void readHeader() throws IOException, StoreException {
-    long end = position + BatchHeader.SIZE_BYTES;
+  /// Fills a buffer from the position.
+  private void read(ByteBuffer target) throws IOException, StoreException {
+    int length = target.capacity();
+    long end = position + length;
     ByteBuffer loaded = window;
     if (loaded != null && position >= windowStart && end <= windowStart + windowLength) {
-      header.put(0, loaded, (int) (position - windowStart), BatchHeader.SIZE_BYTES);
+      target.put(0, loaded, (int) (position - windowStart), length);
       return;
     }
     List<TailChunk> pinned = segment.cache.pin(position, end);
     if (pinned != null) {
-      copy(pinned, position, header);
+      copy(pinned, position, target);
       return;
     }
     if (loaded == null) {
@@ -143,12 +166,12 @@ final class HeaderWalk {
       read = segment.channel().read(loaded, windowStart + loaded.position());
     }
     windowLength = (int) Math.min(loaded.position(), written - windowStart);
-    if (windowLength < BatchHeader.SIZE_BYTES) {
+    if (windowLength < length) {
       throw new StoreException(
           StoreException.Category.DAMAGED,
           segment.path + " ends at position " + (windowStart + windowLength));
     }
-    header.put(0, loaded, 0, BatchHeader.SIZE_BYTES);
+    target.put(0, loaded, 0, length);
   }
 
   /// Copies from pinned chunks into the whole of a buffer and releases them.

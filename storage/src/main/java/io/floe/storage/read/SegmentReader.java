@@ -282,7 +282,7 @@ public final class SegmentReader implements SegmentReads {
           }
           try {
             HeaderWalk walk = walkFrom(segment, view, index, offset);
-            visitor.batch(walk.header());
+            visitor.batch(walk.headerOrMarker());
             walk.step();
             visitTo(walk, end, visitor);
             return walk.offset();
@@ -296,7 +296,7 @@ public final class SegmentReader implements SegmentReads {
       throws IOException, StoreException {
     try {
       while (walk.offset() < end && walk.peek() && walk.nextOffset() <= end) {
-        visitor.batch(walk.header());
+        visitor.batch(walk.headerOrMarker());
         walk.step();
       }
     } catch (StoreException e) {

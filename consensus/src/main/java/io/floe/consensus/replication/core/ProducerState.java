@@ -1,10 +1,16 @@
 package io.floe.consensus.replication.core;
 
 import io.floe.consensus.BrokenInvariant;
+import io.floe.consensus.isolation.IsolationRules;
+import io.floe.consensus.isolation.OutcomeList;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.bytes.FormatVersion;
+import io.floe.model.transaction.ActiveProducer;
+import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +29,11 @@ import org.jspecify.annotations.Nullable;
 ///   there are more than [#PRODUCERS_KEPT] of them.
 ///
 /// The second bound is there since producers make the timestamps: a single record from the far
-/// future must not make a partition forget everyone.
+/// future must not make a partition forget everyone. A producer with an open transaction is never
+/// forgotten and counts toward neither bound; the writer limits their number.
+///
+/// The table also holds the [OutcomeList] of the segment that it has reached. Whoever replays into
+/// another segment calls [#beginSegment] first.
 ///
 /// Stored form:
 ///
@@ -31,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 ///   0         1            9                   17         21
 ///   +---------+------------+-------------------+----------+------------------------
 ///   | version | end offset | newest timestamp  | count    | producers, longest
-///   |    1    |            |                   |          | silent first …
+///   |    2    |            |                   |          | silent first …
 ///   +---------+------------+-------------------+----------+------------------------
 ///
 ///   producer:
@@ -46,6 +56,9 @@ import org.jspecify.annotations.Nullable;
 ///   | base sequence | last sequence | base offset |
 ///   +---------------+---------------+-------------+
 /// ```
+///
+/// Version 3 is written only for a table with transactional state. It has the outcome list between
+/// the count and the producers, and a 4-byte coordinator epoch before each `n`, which may be 0.
 ///
 /// All numbers are big-endian.
 ///
@@ -75,7 +88,8 @@ public final class ProducerState {
   /// Half of the circle on which sequences run: of two, the later one lies less than that ahead.
   private static final int SEQUENCES_MAX = 1 << 30;
 
-  private static final FormatVersion VERSION = new FormatVersion("producer state", 2);
+  private static final FormatVersion VERSION = new FormatVersion("producer state", 3);
+  private static final int VERSION_WITHOUT_TRANSACTIONS = 2;
   private static final int HEAD_BYTES = 21;
   private static final int PRODUCER_BYTES = 23;
   private static final int BATCH_BYTES = 16;
@@ -90,6 +104,7 @@ public final class ProducerState {
   private @Nullable Producer recent;
   private long endOffset;
   private long newestTimestamp;
+  private OutcomeList outcomes = new OutcomeList(0);
 
   /// The table of an empty partition.
   public ProducerState() {
@@ -110,11 +125,50 @@ public final class ProducerState {
     return byId.size();
   }
 
+  /// The open transactions, and the outcomes since [#beginSegment]. Not to be changed.
+  public OutcomeList outcomes() {
+    return outcomes;
+  }
+
+  /// The producer's epoch, or -1 if it is not known.
+  public short epochOf(long producerId) {
+    Producer producer = byId.get(producerId);
+    return producer == null ? -1 : producer.epoch;
+  }
+
+  /// Every producer, the longest silent first.
+  public List<ActiveProducer> activeProducers() {
+    List<ActiveProducer> all = new ArrayList<>(byId.size());
+    for (Producer p = silent; p != null; p = p.newer) {
+      all.add(
+          new ActiveProducer(
+              new ProducerIdentity(p.id, p.epoch),
+              p.batches == 0 ? -1 : p.lastSequences[p.newest],
+              p.lastTimestamp,
+              p.coordinatorEpoch,
+              outcomes.firstOffsetOf(p.id)));
+    }
+    return all;
+  }
+
+  /// Makes this the table at the base of a segment: the outcomes of the previous one are dropped.
+  public void beginSegment() {
+    outcomes = outcomes.next(endOffset);
+  }
+
+  /// As [#beginSegment()], with other rules from now on.
+  public void beginSegment(IsolationRules rules) {
+    outcomes = outcomes.next(endOffset, rules);
+  }
+
   /// Judges a batch that a producer sent: [#NEW], [#OUT_OF_ORDER], [#FENCED], [#FORGOTTEN], or the
-  /// base offset of the batch that it repeats.
+  /// base offset of the batch that it repeats. A marker is [#NEW] or [#FENCED].
   long check(BatchInfo batch) {
     if (!batch.isIdempotent()) {
       return NEW;
+    }
+    if (batch.kind().isMarker()) {
+      return batch.producerEpoch() < epochOf(batch.producerId()) ? FENCED : NEW;
     }
     if (batch.baseSequence() < 0 || batch.producerEpoch() < 0) {
       return OUT_OF_ORDER;
@@ -127,7 +181,7 @@ public final class ProducerState {
     if (batch.producerEpoch() < producer.epoch) {
       return FENCED;
     }
-    if (batch.producerEpoch() > producer.epoch) {
+    if (batch.producerEpoch() > producer.epoch || producer.batches == 0) {
       return batch.baseSequence() == 0 ? NEW : OUT_OF_ORDER;
     }
     long original = producer.originalOf(batch);
@@ -179,13 +233,19 @@ public final class ProducerState {
     } else {
       unlink(producer);
     }
-    producer.add(batch, baseOffset);
+    if (batch.kind().isMarker()) {
+      producer.addMarker(batch);
+    } else {
+      producer.add(batch, baseOffset);
+    }
+    outcomes.replay(batch, baseOffset);
     linkLast(producer);
     newestTimestamp = Math.max(newestTimestamp, producer.lastTimestamp);
     expire();
   }
 
-  /// Goes on at a later offset, past batches that nobody can read any more.
+  /// Goes on at a later offset, past batches that nobody can read any more. Transactions that are
+  /// open across them count as aborted.
   ///
   /// Errors: [BrokenInvariant] when that is before [#endOffset()].
   public void passOver(long toOffset) {
@@ -194,22 +254,33 @@ public final class ProducerState {
           "I18 ProducerStateExact",
           "passing over to " + toOffset + " in producer state at " + endOffset);
     }
+    if (toOffset > endOffset) {
+      outcomes.batchesLost(endOffset);
+    }
     endOffset = toOffset;
   }
 
   /// The stored form.
   public byte[] encode() {
     int bytes = HEAD_BYTES;
+    boolean isTransactional = !outcomes.isEmpty();
     for (Producer p = silent; p != null; p = p.newer) {
       bytes += PRODUCER_BYTES + p.batches * BATCH_BYTES;
+      isTransactional |= p.batches == 0 || p.coordinatorEpoch != -1;
+    }
+    if (isTransactional) {
+      bytes += outcomes.sizeBytes() + byId.size() * Integer.BYTES;
     }
     ByteBuffer out = ByteBuffer.allocate(bytes);
-    out.put((byte) VERSION.number())
+    out.put((byte) (isTransactional ? VERSION.number() : VERSION_WITHOUT_TRANSACTIONS))
         .putLong(endOffset)
         .putLong(newestTimestamp)
         .putInt(byId.size());
+    if (isTransactional) {
+      outcomes.encode(out);
+    }
     for (Producer p = silent; p != null; p = p.newer) {
-      p.encode(out);
+      p.encode(out, isTransactional);
     }
     return out.array();
   }
@@ -218,28 +289,31 @@ public final class ProducerState {
   ///
   /// Errors: `IllegalArgumentException` when the bytes are anything else.
   public static ProducerState decode(byte[] bytes) {
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    String unsupported = unsupportedVersion(bytes);
-    if (unsupported != null) {
-      throw new IllegalArgumentException(unsupported);
-    }
-    check(bytes.length >= HEAD_BYTES, "has only " + bytes.length + " bytes");
-    in.position(1);
+    ByteBuffer in = afterVersion(bytes);
+    boolean isTransactional = bytes[0] == VERSION.number();
+    int producerBytes = PRODUCER_BYTES + (isTransactional ? Integer.BYTES : 0);
     ProducerState state = new ProducerState();
     state.endOffset = in.getLong();
     state.newestTimestamp = in.getLong();
     int count = in.getInt();
     check(
-        count >= 0 && count <= in.remaining() / (PRODUCER_BYTES + BATCH_BYTES),
+        count >= 0 && count <= in.remaining() / producerBytes,
         "says " + count + " producers in " + in.remaining() + " bytes");
     check(state.endOffset >= 0 && state.newestTimestamp >= 0, "has a negative position");
+    state.outcomes =
+        isTransactional
+            ? OutcomeList.decode(in, state.endOffset, state.endOffset)
+            : new OutcomeList(state.endOffset);
     for (int i = 0; i < count; i++) {
-      check(in.remaining() >= PRODUCER_BYTES, "ends early");
+      check(in.remaining() >= producerBytes, "ends early");
       Producer producer = new Producer(in.getLong(), in.getShort());
       producer.lastTimestamp = in.getLong();
       int sequences = in.getInt();
+      producer.coordinatorEpoch = isTransactional ? in.getInt() : -1;
       int batches = in.get();
-      check(batches >= 1 && batches <= BATCHES_KEPT, "says " + batches + " batches");
+      check(
+          batches >= (isTransactional ? 0 : 1) && batches <= BATCHES_KEPT,
+          "says " + batches + " batches");
       check(in.remaining() >= batches * BATCH_BYTES, "ends early");
       for (int b = 0; b < batches; b++) {
         producer.add(in.getInt(), in.getInt(), in.getLong());
@@ -252,12 +326,38 @@ public final class ProducerState {
       state.linkLast(producer);
     }
     check(!in.hasRemaining(), "has " + in.remaining() + " bytes too many");
+    check(
+        state.byId.keySet().containsAll(state.outcomes.open().keySet()),
+        "has an open transaction without its producer");
     return state;
+  }
+
+  /// Reads only the outcome list of the table at the end of a segment.
+  ///
+  /// Errors: `IllegalArgumentException` when the bytes are no table at `endOffset`.
+  public static OutcomeList decodeOutcomes(byte[] bytes, long baseOffset, long endOffset) {
+    ByteBuffer in = afterVersion(bytes);
+    long found = in.getLong();
+    check(found == endOffset, "is at offset " + found + ", not at " + endOffset);
+    return bytes[0] == VERSION.number()
+        ? OutcomeList.decode(in.position(HEAD_BYTES), baseOffset, endOffset)
+        : new OutcomeList(baseOffset);
+  }
+
+  private static ByteBuffer afterVersion(byte[] bytes) {
+    String unsupported = unsupportedVersion(bytes);
+    if (unsupported != null) {
+      throw new IllegalArgumentException(unsupported);
+    }
+    check(bytes.length >= HEAD_BYTES, "has only " + bytes.length + " bytes");
+    return ByteBuffer.wrap(bytes).position(1);
   }
 
   /// The error for a stored form of another format version, or null.
   public static @Nullable String unsupportedVersion(byte[] bytes) {
-    return bytes.length == 0 || bytes[0] == VERSION.number()
+    return bytes.length == 0
+            || bytes[0] == VERSION.number()
+            || bytes[0] == VERSION_WITHOUT_TRANSACTIONS
         ? null
         : VERSION.unsupported(Byte.toUnsignedInt(bytes[0]));
   }
@@ -269,13 +369,21 @@ public final class ProducerState {
   }
 
   private void expire() {
-    while (silent != null
-        && (byId.size() > producersMax
-            || (byId.size() > producersKept
-                && newestTimestamp - silent.lastTimestamp > EXPIRY_MILLIS))) {
-      byId.remove(silent.id);
-      unlink(silent);
+    while (silent != null && isExpired(silent)) {
+      Producer producer = silent;
+      unlink(producer);
+      if (outcomes.firstOffsetOf(producer.id) >= 0) {
+        linkLast(producer);
+      } else {
+        byId.remove(producer.id);
+      }
     }
+  }
+
+  private boolean isExpired(Producer producer) {
+    int count = byId.size() - outcomes.openCount();
+    return count > producersMax
+        || (count > producersKept && newestTimestamp - producer.lastTimestamp > EXPIRY_MILLIS);
   }
 
   private void linkLast(Producer producer) {
@@ -310,6 +418,9 @@ public final class ProducerState {
     private short epoch;
     private long lastTimestamp;
 
+    /// Of its last marker, or -1.
+    private int coordinatorEpoch = -1;
+
     /// How many sequences of the epoch are in the log, without a gap up to the last one; stops at
     /// [#SEQUENCES_MAX].
     private int sequences;
@@ -329,12 +440,25 @@ public final class ProducerState {
 
     void add(BatchInfo batch, long baseOffset) {
       if (batch.producerEpoch() != epoch) {
-        epoch = batch.producerEpoch();
-        sequences = 0;
-        batches = 0;
+        beginEpoch(batch.producerEpoch());
       }
       lastTimestamp = Math.max(0, batch.maxTimestamp());
       add(batch.baseSequence(), batch.lastSequence(), baseOffset);
+    }
+
+    /// A marker takes no sequence.
+    void addMarker(BatchInfo marker) {
+      if (marker.producerEpoch() > epoch) {
+        beginEpoch(marker.producerEpoch());
+      }
+      lastTimestamp = Math.max(0, marker.maxTimestamp());
+      coordinatorEpoch = marker.coordinatorEpoch();
+    }
+
+    private void beginEpoch(short next) {
+      epoch = next;
+      sequences = 0;
+      batches = 0;
     }
 
     void add(int baseSequence, int lastSequence, long baseOffset) {
@@ -379,8 +503,12 @@ public final class ProducerState {
       return slot(batches - 1);
     }
 
-    void encode(ByteBuffer out) {
-      out.putLong(id).putShort(epoch).putLong(lastTimestamp).putInt(sequences).put((byte) batches);
+    void encode(ByteBuffer out, boolean isTransactional) {
+      out.putLong(id).putShort(epoch).putLong(lastTimestamp).putInt(sequences);
+      if (isTransactional) {
+        out.putInt(coordinatorEpoch);
+      }
+      out.put((byte) batches);
       for (int back = batches - 1; back >= 0; back--) {
         int slot = slot(back);
         out.putInt(baseSequences[slot]).putInt(lastSequences[slot]).putLong(baseOffsets[slot]);
