@@ -61,8 +61,12 @@ final class Newcomers {
         : AppendRefusal.UNKNOWN_PRODUCER;
   }
 
-  /// A newcomer's batch was refused for want of room, or by an edge: no later one may pass it.
-  void refused(BatchInfo batch) {
+  /// A batch was refused although it may be in sequence. If its producer is a newcomer, no later
+  /// batch may pass it.
+  void refusedIfNew(BatchInfo batch, ProducerState producers) {
+    if (!batch.isIdempotent() || batch.baseSequence() < 0 || producers.knows(batch.producerId())) {
+      return;
+    }
     Start start = earliest.get(batch.producerId());
     if (start == null || start.givesWayTo(batch)) {
       remember(batch, OptionalLong.empty());

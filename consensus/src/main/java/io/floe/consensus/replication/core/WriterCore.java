@@ -1,5 +1,6 @@
 package io.floe.consensus.replication.core;
 
+import io.floe.model.batch.BatchKind;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
@@ -34,6 +35,7 @@ public final class WriterCore {
   private final SegmentRecord segment;
   private final ProducerState producers;
   private final Newcomers newcomers;
+  private final TransactionGate gate;
   private final WriterSettings settings;
   private final WriterTrace trace;
   private final PendingAppends inflight;
@@ -71,13 +73,25 @@ public final class WriterCore {
   /// @param producers the table at the segment's base; belongs to the writer from now on
   public WriterCore(
       SegmentRecord segment, ProducerState producers, WriterSettings settings, WriterTrace trace) {
-    this(segment, producers, new Newcomers(), settings, trace);
+    this(segment, producers, settings, trace, TransactionGateRules.SAFE);
+  }
+
+  public WriterCore(
+      SegmentRecord segment,
+      ProducerState producers,
+      WriterSettings settings,
+      WriterTrace trace,
+      TransactionGateRules rules) {
+    Newcomers newcomers = new Newcomers();
+    TransactionGate gate = new TransactionGate(segment.id(), producers, newcomers, settings, rules);
+    this(segment, producers, newcomers, gate, settings, trace);
   }
 
   private WriterCore(
       SegmentRecord segment,
       ProducerState producers,
       Newcomers newcomers,
+      TransactionGate gate,
       WriterSettings settings,
       WriterTrace trace) {
     if (producers.endOffset() != segment.baseOffset()) {
@@ -90,9 +104,11 @@ public final class WriterCore {
               + " with producer state at "
               + producers.endOffset());
     }
+    producers.beginSegment();
     this.segment = segment;
     this.producers = producers;
     this.newcomers = newcomers;
+    this.gate = gate;
     this.settings = settings;
     this.trace = trace;
     inflight = new PendingAppends(settings.inflightBatchesMax(), settings.inflightBytesMax());
@@ -112,7 +128,7 @@ public final class WriterCore {
         nextSegment.baseOffset() == endOffset && nextSegment.writer().equals(segment.writer()),
         "I8 ChainContiguous",
         "successor does not go on");
-    return new WriterCore(nextSegment, producers, newcomers, settings, trace);
+    return new WriterCore(nextSegment, producers, newcomers, gate, settings, trace);
   }
 
   public SegmentRecord segment() {
@@ -153,7 +169,16 @@ public final class WriterCore {
 
   /// Requests that were not answered yet, queued ones included.
   public int openRequests() {
-    return inflight.count() + queue.size();
+    return inflight.count() + queue.size() + gate.heldCount();
+  }
+
+  /// Transactions for which no marker has been assigned an offset.
+  public int openTransactions() {
+    return gate.openCount();
+  }
+
+  public boolean hasOpenTransaction(long producerId) {
+    return gate.isOpen(producerId);
   }
 
   /// The stored form of the producer table at [#endOffset()].
@@ -166,8 +191,12 @@ public final class WriterCore {
     check(!isStepping, "one step at a time", "an effect called the writer");
     isStepping = true;
     switch (event) {
-      case WriterEvent.Append e -> append(e.token(), e.batch(), e.connection(), true, effects);
-      case WriterEvent.AppendWithoutSpace e -> append(e.token(), e.batch(), 0, false, effects);
+      case WriterEvent.Append e -> append(e, e.token(), e.batch(), e.connection(), effects);
+      case WriterEvent.AppendTransactional e ->
+          append(e, e.token(), e.batch(), e.connection(), effects);
+      case WriterEvent.AppendMarker e -> append(e, e.token(), e.batch(), 0, effects);
+      case WriterEvent.AppendWithoutSpace e -> append(e, e.token(), e.batch(), 0, effects);
+      case WriterEvent.OfTransactions e -> ofTransactions(e, effects);
       case WriterEvent.DurableEnd e -> durableEnd(e, effects);
       case WriterEvent.ReplicaRejoined e -> replicaRejoined(e, effects);
       case WriterEvent.FencedBy e -> fencedBy(e, effects);
@@ -192,9 +221,15 @@ public final class WriterCore {
   }
 
   private void append(
-      long token, BatchInfo batch, long connection, boolean hasSpace, WriterEffects effects) {
+      WriterEvent event, long token, BatchInfo batch, long connection, WriterEffects effects) {
     switch (state) {
-      case OPEN -> appendOpen(token, batch, connection, hasSpace, effects);
+      case OPEN -> {
+        if (event instanceof WriterEvent.AppendMarker marker) {
+          appendMarker(marker, effects);
+        } else {
+          appendOpen(event, token, batch, connection, effects);
+        }
+      }
       case DRAINING, PROPOSED -> enqueue(token, batch, effects);
       case SEALED -> effects.handOver(token);
       case RESIGNED, FAILED, STOPPED -> effects.refused(token, refusalAtEnd);
@@ -202,7 +237,18 @@ public final class WriterCore {
   }
 
   private void appendOpen(
-      long token, BatchInfo batch, long connection, boolean hasSpace, WriterEffects effects) {
+      WriterEvent event, long token, BatchInfo batch, long connection, WriterEffects effects) {
+    boolean hasSpace = !(event instanceof WriterEvent.AppendWithoutSpace);
+    boolean isBehindHeld = gate.holdsBatchesOf(batch.producerId());
+    if (!hasSpace && (isBehindHeld || batch.kind().isMarker())) {
+      turnAway(token, batch, AppendRefusal.NO_SPACE, effects);
+      return;
+    }
+    if (isBehindHeld) {
+      String id = event instanceof WriterEvent.AppendTransactional e ? e.transactionalId() : null;
+      gate.hold(new HeldRequests.Request(token, batch, id), effects);
+      return;
+    }
     long verdict = producers.check(batch);
     if (verdict >= 0) {
       duplicate(token, verdict, verdict + batch.recordCount(), effects);
@@ -217,7 +263,7 @@ public final class WriterCore {
       turnAway(token, batch, AppendRefusal.NO_SPACE, effects);
     } else if (!inflight.hasRoom(batch.sizeBytes())) {
       turnAway(token, batch, AppendRefusal.OVERLOADED, effects);
-    } else {
+    } else if (judge(event, token, batch, effects) == TransactionGate.Verdict.ASSIGN) {
       AppendRefusal tooEarly = isNewcomer(batch) ? newcomers.admit(batch, connection) : null;
       if (tooEarly == null) {
         assign(token, batch, effects);
@@ -227,12 +273,46 @@ public final class WriterCore {
     }
   }
 
+  private TransactionGate.Verdict judge(
+      WriterEvent event, long token, BatchInfo batch, WriterEffects effects) {
+    return event instanceof WriterEvent.AppendTransactional transactional
+        ? gate.judge(transactional, effects)
+        : gate.judgePlain(token, batch, effects);
+  }
+
+  private void appendMarker(WriterEvent.AppendMarker marker, WriterEffects effects) {
+    if (!hasRoomForMarker(inflight.count(), settings.inflightBatchesMax())) {
+      effects.refused(marker.token(), AppendRefusal.OVERLOADED);
+      return;
+    }
+    switch (gate.judge(marker, effects)) {
+      case ASSIGN -> assign(marker.token(), marker.batch(), effects);
+      case SKIP -> duplicate(marker.token(), WriterEffects.FORGOTTEN_OFFSET, endOffset, effects);
+      case HANDLED -> {}
+    }
+  }
+
+  /// Markers have room beyond the limits for batches, so that transactions end under overload.
+  private static boolean hasRoomForMarker(int count, int batchesMax) {
+    return count - batchesMax < TransactionGate.OPEN_MAX;
+  }
+
+  /// A sealed writer still records answers, because its successor takes the gate over.
+  private void ofTransactions(WriterEvent.OfTransactions event, WriterEffects effects) {
+    if (!state.isFinal() || state == WriterState.SEALED) {
+      gate.step(event, effects);
+    }
+  }
+
   private boolean isNewcomer(BatchInfo batch) {
     return batch.isIdempotent() && !producers.knows(batch.producerId());
   }
 
   private void assign(long token, BatchInfo batch, WriterEffects effects) {
     long baseOffset = endOffset;
+    if (batch.kind() == BatchKind.TRANSACTIONAL) {
+      gate.assigned(batch, baseOffset);
+    }
     producers.replay(batch, baseOffset);
     endOffset = producers.endOffset();
     if (inflight.isEmpty()) {
@@ -240,6 +320,9 @@ public final class WriterCore {
     }
     inflight.add(token, baseOffset, endOffset, batch.sizeBytes());
     effects.write(token, baseOffset, segment.epoch());
+    if (batch.kind().isMarker() && producers.outcomes().isFull()) {
+      rollRequested("the outcome list is full", effects);
+    }
   }
 
   /// @param originalEnd no record of the original lies behind it
@@ -255,8 +338,11 @@ public final class WriterCore {
 
   private void enqueue(long token, BatchInfo batch, WriterEffects effects) {
     boolean hasRoom =
-        queue.size() < settings.queuedBatchesMax()
-            && (queue.isEmpty() || queuedBytes + batch.sizeBytes() <= settings.queuedBytesMax());
+        batch.kind().isMarker()
+            ? hasRoomForMarker(queue.size(), settings.queuedBatchesMax())
+            : queue.size() < settings.queuedBatchesMax()
+                && (queue.isEmpty()
+                    || queuedBytes + batch.sizeBytes() <= settings.queuedBytesMax());
     if (!hasRoom) {
       turnAway(token, batch, AppendRefusal.OVERLOADED, effects);
       return;
@@ -266,10 +352,16 @@ public final class WriterCore {
   }
 
   private void turnAway(long token, BatchInfo batch, AppendRefusal reason, WriterEffects effects) {
-    if (isNewcomer(batch) && batch.baseSequence() >= 0) {
-      newcomers.refused(batch);
-    }
+    newcomers.refusedIfNew(batch, producers);
     effects.refused(token, reason);
+  }
+
+  /// What the gate holds came before everything that will be queued, and is judged again later.
+  private void queueHeld() {
+    for (HeldRequests.Request held : gate.removeHeld()) {
+      queue.add(new Queued(held.token(), held.batch()));
+      queuedBytes += held.batch().sizeBytes();
+    }
   }
 
   private void durableEnd(WriterEvent.DurableEnd event, WriterEffects effects) {
@@ -416,6 +508,7 @@ public final class WriterCore {
     // A proposal of unknown outcome stops the segment: none is made while nobody would answer.
     if (state == WriterState.OPEN && isMetadataAnswering) {
       become(WriterState.DRAINING, WriterTrace.Action.BEGIN_ROLL, reason);
+      queueHeld();
       proposeWhenDrained(effects);
     }
   }
@@ -511,6 +604,7 @@ public final class WriterCore {
       inflight.removeFirst();
       effects.unknown(token);
     }
+    queueHeld();
     while (!queue.isEmpty()) {
       effects.refused(queue.remove().token(), refusal);
     }

@@ -1,5 +1,7 @@
 package io.floe.consensus.replication.core;
 
+import io.floe.consensus.BrokenInvariant;
+
 /// What a writer wants done. The calls of one step are the effects in their order: the shell
 /// carries each out, or queues them, in that order. None may call the writer again.
 public interface WriterEffects {
@@ -62,6 +64,12 @@ public interface WriterEffects {
   /// The writer is done and the segment is not sealed: someone must seal it at what a recovery
   /// finds.
   void halt(HaltReason reason);
+
+  /// The receiver of the effects that transactions cause. A shell that takes no transactional batch
+  /// and inherits none needs none.
+  default TransactionEffects transactions() {
+    throw new BrokenInvariant("I24 OpenIsKnown", "the writer's shell does not run transactions");
+  }
 
   /// Why a writer is done.
   enum HaltReason {

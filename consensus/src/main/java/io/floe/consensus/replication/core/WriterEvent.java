@@ -1,5 +1,7 @@
 package io.floe.consensus.replication.core;
 
+import io.floe.model.transaction.Resolution;
+import io.floe.model.transaction.TransactionError;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
 
@@ -17,7 +19,38 @@ public sealed interface WriterEvent {
     }
   }
 
-  /// A batch to append, while the disk is full. (While the store only *prepares* room, the shell
+  /// As [Append], for a batch of a transaction.
+  ///
+  /// @param addsPartition whether the producer uses KIP-890's protocol
+  record AppendTransactional(
+      long token, BatchInfo batch, long connection, String transactionalId, boolean addsPartition)
+      implements WriterEvent {}
+
+  /// A marker to append, for which the store has room.
+  ///
+  /// @param number of the transaction that it ends
+  record AppendMarker(long token, BatchInfo batch, int number) implements WriterEvent {}
+
+  /// An event that only concerns open or pending transactions.
+  sealed interface OfTransactions extends WriterEvent {}
+
+  /// The coordinator has confirmed a transaction.
+  record Verified(CoordinatorQuery query, int number) implements OfTransactions {}
+
+  /// The coordinator has told what became of an open transaction.
+  record Resolved(CoordinatorQuery query, Resolution resolution) implements OfTransactions {}
+
+  /// The coordinator has refused a request, or has not answered.
+  record QueryFailed(CoordinatorQuery query, TransactionError error, String reason)
+      implements OfTransactions {}
+
+  /// An operator wants the coordinator asked about a producer's open transaction.
+  record ResolveRequested(long producerId) implements OfTransactions {}
+
+  /// Sent when the writer starts, and about once a second while a transaction is open.
+  record TransactionTick(long nowNanos) implements OfTransactions {}
+
+  /// A batch or marker to append, while the disk is full. (While the store only *prepares* room, the shell
   /// keeps the batch and all that come after it back.)
   record AppendWithoutSpace(long token, BatchInfo batch) implements WriterEvent {}
 

@@ -27,6 +27,12 @@ public final class AppendQueue<R> {
     /// the producer's next batch could pass as its first.
     boolean isOverload(R request);
 
+    /// Whether the request is a marker that ends an open transaction. An overfull segment still
+    /// takes those: they are small and few, and readers wait for them.
+    default boolean endsTransaction(R request) {
+      return false;
+    }
+
     Space reserve(R request);
 
     /// Gives the writer an append for which space is reserved.
@@ -67,6 +73,11 @@ public final class AppendQueue<R> {
     waiting.add(request);
   }
 
+  /// Handles `TransactionEffects.release`. The request came before all that wait here.
+  public void release(R request) {
+    waiting.addFirst(request);
+  }
+
   public void spaceAvailable() {
     isPreparing = false;
   }
@@ -87,7 +98,7 @@ public final class AppendQueue<R> {
   private boolean admit(R request, long nowNanos) {
     isPreparing = false;
     rolls.rollIfOverfull(nowNanos);
-    boolean isRefused = effects.isOverload(request) || rolls.isOverfull();
+    boolean isRefused = effects.isOverload(request) || (rolls.isOverfull() && !effects.endsTransaction(request));
     if (isRefused || !rolls.isOpen()) {
       effects.appendUnreserved(request, isRefused);
       return true;
