@@ -1,5 +1,9 @@
 package io.floe.api.log;
 
+import io.floe.api.transaction.TransactionalWrite;
+import io.floe.model.batch.BatchKind;
+import io.floe.model.metadata.FeatureLevel;
+import org.jspecify.annotations.Nullable;
 import io.floe.model.Exhaustive;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
@@ -75,23 +79,37 @@ public final class Admission {
     /// does. The log refuses it as overload if grown batches take too much memory.
     public void appendTo(
         PartitionLog log, long connection, Runnable onTaken, Consumer<AppendResult> onResult) {
-      if (growthBytes == 0) {
-        log.append(batch, info, connection, onTaken, onResult);
-        return;
-      }
+      appendTo(log, null, connection, onTaken, onResult);
+    }
+
+    /// As above, with [PartitionLog#appendTransactional] if the batch is transactional.
+    ///
+    /// @param write the request's transaction, or null if it names none
+    public void appendTo(
+        PartitionLog log,
+        @Nullable TransactionalWrite write,
+        long connection,
+        Runnable onTaken,
+        Consumer<AppendResult> onResult) {
+      ByteBuffer sent = batch;
+      Runnable taken = onTaken;
       // The callback must not refer to this record, which would keep the batch in memory.
       long reserved = growthBytes;
-      if (GROWTH_BYTES.addAndGet(reserved) > GROWTH_BYTES_MAX) {
+      if (reserved > 0 && GROWTH_BYTES.addAndGet(reserved) > GROWTH_BYTES_MAX) {
         GROWTH_BYTES.addAndGet(-reserved);
-        log.append(ByteBuffer.allocate(0), info, connection, onTaken, onResult);
-        return;
+        sent = ByteBuffer.allocate(0);
+      } else if (reserved > 0) {
+        taken =
+            () -> {
+              GROWTH_BYTES.addAndGet(-reserved);
+              onTaken.run();
+            };
       }
-      Runnable release =
-          () -> {
-            GROWTH_BYTES.addAndGet(-reserved);
-            onTaken.run();
-          };
-      log.append(batch, info, connection, release, onResult);
+      if (write != null && info.kind() == BatchKind.TRANSACTIONAL) {
+        log.appendTransactional(sent, info, write, connection, taken, onResult);
+      } else {
+        log.append(sent, info, connection, taken, onResult);
+      }
     }
   }
 
@@ -121,6 +139,7 @@ public final class Admission {
     }
   }
 
+  /// The batch is transactional, and the request, the topic or the cluster does not allow that.
   public record Transactional(String message) implements Refused {}
 
   /// Whether [#check] may decompress these bytes, which can take long and wait for other threads.
@@ -140,13 +159,19 @@ public final class Admission {
   /// As [#check], for a caller that may send the same buffer again. [#check] would leave it marked
   /// as `LogAppendTime`, which no client may send.
   public Result checkRetained(TopicRecord topic, ByteBuffer batch) {
+    return checkRetained(topic, batch, null);
+  }
+
+  /// @param level as in [#check(TopicRecord,ByteBuffer,FeatureLevel)]
+  public Result checkRetained(TopicRecord topic, ByteBuffer batch, @Nullable FeatureLevel level) {
     boolean isMarkedInPlace =
         TopicRules.isLogAppendTime(topic) && !needsRecompression(topic, batch);
     return check(
         topic,
         isMarkedInPlace
             ? ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip()
-            : batch);
+            : batch,
+        level);
   }
 
   /// Says whether a batch may be appended to the topic, and may change its header and CRC in place:
@@ -157,6 +182,13 @@ public final class Admission {
   ///
   /// @param batch one whole batch between position and limit, of which nothing is known yet
   public Result check(TopicRecord topic, ByteBuffer batch) {
+    return check(topic, batch, null);
+  }
+
+  /// As [#check(TopicRecord,ByteBuffer)], which refuses transactional batches.
+  ///
+  /// @param level the cluster's feature level if the request has a transactional id, else null
+  public Result check(TopicRecord topic, ByteBuffer batch, @Nullable FeatureLevel level) {
     if (topic.isInternal()) {
       return new InternalTopic("only the cluster itself writes internal topics");
     }
@@ -169,20 +201,47 @@ public final class Admission {
     if (checked instanceof BatchValidation.Refused refused) {
       return new Invalid(refused.reason(), refused.message());
     } else if (checked instanceof BatchValidation.Valid valid) {
-      return check(topic, batch, valid.info(), limit);
+      return check(topic, batch, valid.info(), limit, level);
     }
     throw Exhaustive.unhandled(BatchValidation.Result.class, checked);
   }
 
-  private Result check(TopicRecord topic, ByteBuffer batch, BatchInfo info, int limit) {
+  private static @Nullable Refused refuseTransactional(
+      TopicRecord topic, @Nullable FeatureLevel level) {
+    if (level == null) {
+      return new Transactional("a transactional batch needs a request with a transactional id");
+    }
+    if (level.number() < FeatureLevel.TRANSACTIONS.number()) {
+      return new Transactional(
+          "transactions need feature level %d, and the cluster is at level %d"
+              .formatted(FeatureLevel.TRANSACTIONS.number(), level.number()));
+    }
+    // Not INVALID_TXN_STATE, which is fatal to a producer: it can abort and write other topics.
+    return topic.isSyncedLater()
+        ? invalid(
+            "topic "
+                + topic.name()
+                + " takes no transactions, because floe.durability=written can lose the marker that"
+                + " ends one; set floe.durability=synced")
+        : null;
+  }
+
+  private Result check(
+      TopicRecord topic,
+      ByteBuffer batch,
+      BatchInfo info,
+      int limit,
+      @Nullable FeatureLevel level) {
     if (info.sizeBytes() != batch.remaining()) {
       return invalid(
           "there must be exactly one batch, behind it are "
               + (batch.remaining() - info.sizeBytes())
               + " bytes more");
     }
-    if (BatchHeader.isTransactional(batch, batch.position())) {
-      return new Transactional("transactions are not supported");
+    Refused refused =
+        BatchHeader.isTransactional(batch, batch.position()) ? refuseTransactional(topic, level) : null;
+    if (refused != null) {
+      return refused;
     }
     Compression stored = TopicRules.compression(topic);
     try {
