@@ -1,18 +1,17 @@
 package io.floe.api.log;
 
 import io.floe.api.transaction.TransactionalWrite;
-import io.floe.model.batch.BatchKind;
-import io.floe.model.metadata.FeatureLevel;
-import org.jspecify.annotations.Nullable;
 import io.floe.model.Exhaustive;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.batch.BatchKind;
 import io.floe.model.batch.BatchValidation;
 import io.floe.model.batch.CodecUnavailableException;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.Recompression;
 import io.floe.model.batch.RecordRules;
 import io.floe.model.batch.RecordValidation;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.TopicRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -20,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -239,7 +239,9 @@ public final class Admission {
               + " bytes more");
     }
     Refused refused =
-        BatchHeader.isTransactional(batch, batch.position()) ? refuseTransactional(topic, level) : null;
+        BatchHeader.isTransactional(batch, batch.position())
+            ? refuseTransactional(topic, level)
+            : null;
     if (refused != null) {
       return refused;
     }

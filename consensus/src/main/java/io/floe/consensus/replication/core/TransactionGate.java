@@ -91,7 +91,11 @@ final class TransactionGate {
 
   /// @param number [#NO_NUMBER] until the coordinator has answered
   private record Verification(
-      CoordinatorQuery query, short epoch, String transactionalId, boolean addsPartition, int number) {
+      CoordinatorQuery query,
+      short epoch,
+      String transactionalId,
+      boolean addsPartition,
+      int number) {
     boolean covers(BatchInfo batch, @Nullable String id) {
       return batch.producerEpoch() == epoch && transactionalId.equals(id);
     }
@@ -240,7 +244,9 @@ final class TransactionGate {
     short epoch = append.batch().producerEpoch();
     CoordinatorQuery query = new CoordinatorQuery(origin, nextSerial++, producerId);
     verifications.putLast(
-        producerId, new Verification(query, epoch, append.transactionalId(), append.addsPartition(), NO_NUMBER));
+        producerId,
+        new Verification(
+            query, epoch, append.transactionalId(), append.addsPartition(), NO_NUMBER));
     if (verifications.size() > ProducerState.PRODUCERS_MAX) {
       voidVerification(verifications.firstEntry().getKey(), effects);
     }
@@ -252,7 +258,8 @@ final class TransactionGate {
     if (asked != null && asked.query().equals(query)) {
       verifications.put(
           query.producerId(),
-          new Verification(query, asked.epoch(), asked.transactionalId(), asked.addsPartition(), number));
+          new Verification(
+              query, asked.epoch(), asked.transactionalId(), asked.addsPartition(), number));
       release(batches.remove(query.producerId()), effects);
     }
   }
@@ -267,7 +274,11 @@ final class TransactionGate {
     for (Request request : held) {
       String reason = "its transaction ended while the batch was being verified";
       refuse(
-          request.token(), request.batch(), TransactionError.CONCURRENT_TRANSACTIONS, reason, effects);
+          request.token(),
+          request.batch(),
+          TransactionError.CONCURRENT_TRANSACTIONS,
+          reason,
+          effects);
     }
   }
 
@@ -349,7 +360,8 @@ final class TransactionGate {
       case Resolution.Ongoing(int number) when isKnownAs(current, number) ->
           current.number = number;
       case Resolution.Decided(Marker marker)
-          when isKnownAs(current, marker.number()) && marker.producer().epoch() >= current.epoch -> {
+          when isKnownAs(current, marker.number())
+              && marker.producer().epoch() >= current.epoch -> {
         current.number = marker.number();
         if (!markers.contains(producerId)) {
           effects.transactions().appendMarker(marker, current.firstOffset, false);

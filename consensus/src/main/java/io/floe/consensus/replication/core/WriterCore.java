@@ -1,11 +1,12 @@
 package io.floe.consensus.replication.core;
 
-import io.floe.model.batch.BatchKind;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.batch.BatchKind;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.transaction.ActiveProducer;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -177,6 +178,16 @@ public final class WriterCore {
     return gate.openCount();
   }
 
+  /// Whether so many transactions have ended in this segment that it is to be rolled.
+  public boolean isOutcomeListFull() {
+    return producers.outcomes().isFull();
+  }
+
+  /// The producers as of [#endOffset()].
+  public List<ActiveProducer> activeProducers() {
+    return producers.activeProducers();
+  }
+
   public boolean hasOpenTransaction(long producerId) {
     return gate.isOpen(producerId);
   }
@@ -320,9 +331,6 @@ public final class WriterCore {
     }
     inflight.add(token, baseOffset, endOffset, batch.sizeBytes());
     effects.write(token, baseOffset, segment.epoch());
-    if (batch.kind().isMarker() && producers.outcomes().isFull()) {
-      rollRequested("the outcome list is full", effects);
-    }
   }
 
   /// @param originalEnd no record of the original lies behind it

@@ -1,9 +1,9 @@
 package io.floe.consensus.replication.core;
 
-import io.floe.model.transaction.Resolution;
-import io.floe.model.transaction.TransactionError;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.transaction.Resolution;
+import io.floe.model.transaction.TransactionError;
 
 /// What happens to a writer.
 public sealed interface WriterEvent {
@@ -50,8 +50,8 @@ public sealed interface WriterEvent {
   /// Sent when the writer starts, and about once a second while a transaction is open.
   record TransactionTick(long nowNanos) implements OfTransactions {}
 
-  /// A batch or marker to append, while the disk is full. (While the store only *prepares* room, the shell
-  /// keeps the batch and all that come after it back.)
+  /// A batch or marker to append, while the disk is full. (While the store only *prepares* room,
+  /// the shell keeps the batch and all that come after it back.)
   record AppendWithoutSpace(long token, BatchInfo batch) implements WriterEvent {}
 
   /// A replica has everything of the segment below `endOffset` synced.

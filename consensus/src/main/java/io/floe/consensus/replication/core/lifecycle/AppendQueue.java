@@ -98,7 +98,8 @@ public final class AppendQueue<R> {
   private boolean admit(R request, long nowNanos) {
     isPreparing = false;
     rolls.rollIfOverfull(nowNanos);
-    boolean isRefused = effects.isOverload(request) || (rolls.isOverfull() && !effects.endsTransaction(request));
+    boolean isRefused =
+        effects.isOverload(request) || (rolls.isOverfull() && !effects.endsTransaction(request));
     if (isRefused || !rolls.isOpen()) {
       effects.appendUnreserved(request, isRefused);
       return true;

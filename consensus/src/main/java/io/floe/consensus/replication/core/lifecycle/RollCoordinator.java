@@ -198,6 +198,9 @@ public final class RollCoordinator {
     }
     long records = writer.endOffset() - segment.baseOffset();
     RollPolicy.Reason reason = policy.due(host.sizeBytes(), records, host.isSyncedLater());
+    if (reason == null && writer.isOutcomeListFull()) {
+      reason = RollPolicy.Reason.OUTCOMES;
+    }
     if (reason == null || !mayRoll(nowNanos)) {
       return;
     }

@@ -18,6 +18,8 @@ public final class RollPolicy {
   public enum Reason {
     SIZE,
     RECORDS,
+    /// The segment's list of transaction outcomes is full.
+    OUTCOMES,
     AGE,
     /// A restarted follower may have lost unsynced records. It stays in doubt until the segment is
     /// sealed, and a seal after a failure would have to wait for every replica.
