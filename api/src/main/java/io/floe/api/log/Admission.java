@@ -162,7 +162,7 @@ public final class Admission {
     return checkRetained(topic, batch, null);
   }
 
-  /// @param level as in [#check(TopicRecord,ByteBuffer,FeatureLevel)]
+  /// As [#check(TopicRecord,ByteBuffer,FeatureLevel)], for a buffer that may be sent again.
   public Result checkRetained(TopicRecord topic, ByteBuffer batch, @Nullable FeatureLevel level) {
     boolean isMarkedInPlace =
         TopicRules.isLogAppendTime(topic) && !needsRecompression(topic, batch);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,7 @@ final class TransactionGate {
   private final ProducerState producers;
   private final Newcomers newcomers;
   private final TransactionGateRules rules;
-  private final Map<Long, Open> open = new LinkedHashMap<>();
+  private final SequencedMap<Long, Open> open = new LinkedHashMap<>();
   private final SequencedMap<Long, Verification> verifications = new LinkedHashMap<>();
   private final HeldRequests batches;
   private final HeldRequests markers;
@@ -73,10 +74,11 @@ final class TransactionGate {
     int number;
     @Nullable CoordinatorQuery query;
 
-    /// The first tick after it opened or was last resolved.
-    boolean hasTicked;
+    /// The first tick at which it was open; valid once `hasTicked`.
+    long openedNanos;
 
-    long sinceNanos;
+    long nextResolveNanos;
+    boolean hasTicked;
 
     Open(short epoch, long firstOffset, int number) {
       this.epoch = epoch;
@@ -127,6 +129,16 @@ final class TransactionGate {
 
   boolean isOpen(long producerId) {
     return !open.isEmpty() && open.containsKey(producerId);
+  }
+
+  @Nullable OpenTransaction oldest(long nowNanos) {
+    Map.Entry<Long, Open> first = open.firstEntry();
+    if (first == null) {
+      return null;
+    }
+    Open oldest = first.getValue();
+    long ageNanos = oldest.hasTicked ? nowNanos - oldest.openedNanos : 0;
+    return new OpenTransaction(first.getKey(), oldest.firstOffset, ageNanos);
   }
 
   int heldCount() {
@@ -234,7 +246,7 @@ final class TransactionGate {
   /// Records that a batch which [#judge] allowed has got its offset.
   void assigned(BatchInfo batch, long baseOffset) {
     if (!isOpen(batch.producerId())) {
-      Verification used = verifications.remove(batch.producerId());
+      Verification used = Objects.requireNonNull(verifications.remove(batch.producerId()));
       open.put(batch.producerId(), new Open(batch.producerEpoch(), baseOffset, used.number()));
     }
   }
@@ -323,9 +335,11 @@ final class TransactionGate {
         (producerId, current) -> {
           if (!current.hasTicked) {
             current.hasTicked = true;
-            current.sinceNanos = nowNanos;
+            current.openedNanos = nowNanos;
+            current.nextResolveNanos = nowNanos + RESOLVE_INTERVAL_NANOS;
           }
-          if (current.number < 0 || nowNanos - current.sinceNanos >= RESOLVE_INTERVAL_NANOS) {
+          if (current.number < 0 || nowNanos - current.nextResolveNanos >= 0) {
+            current.nextResolveNanos = nowNanos + RESOLVE_INTERVAL_NANOS;
             resolveOnce(producerId, current, effects);
           }
         });
@@ -355,7 +369,6 @@ final class TransactionGate {
       return;
     }
     current.query = null;
-    current.hasTicked = false;
     switch (resolution) {
       case Resolution.Ongoing(int number) when isKnownAs(current, number) ->
           current.number = number;

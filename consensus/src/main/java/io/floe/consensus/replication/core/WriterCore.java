@@ -178,6 +178,11 @@ public final class WriterCore {
     return gate.openCount();
   }
 
+  /// The open transaction with the lowest first offset, or null.
+  public @Nullable OpenTransaction oldestTransaction(long nowNanos) {
+    return gate.oldest(nowNanos);
+  }
+
   /// Whether so many transactions have ended in this segment that it is to be rolled.
   public boolean isOutcomeListFull() {
     return producers.outcomes().isFull();
