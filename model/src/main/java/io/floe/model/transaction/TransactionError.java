@@ -22,6 +22,8 @@ public enum TransactionError {
   INVALID_TXN_STATE(false),
   INVALID_TRANSACTION_TIMEOUT(false),
   INVALID_REQUEST(false),
+  /// The coordinator has too many transactional ids, or the transaction too many partitions.
+  POLICY_VIOLATION(false),
   /// The cluster's feature level has no transactions.
   UNSUPPORTED_VERSION(false);
 
