@@ -96,6 +96,7 @@
     <zstd.version>1.5.7-28</zstd.version>
     <lz4.version>1.13.0</lz4.version>
     <snappy.version>1.1.10.12</snappy.version>
+    <re2j.version>1.8</re2j.version>
     <yammer.version>2.2.0</yammer.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <reactivestreams.version>1.0.4</reactivestreams.version>
@@ -172,6 +173,7 @@
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
+      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId><version>${yammer.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>

@@ -6,6 +6,7 @@ import io.floe.api.log.Log;
 import io.floe.api.metrics.RequestMetrics;
 import io.floe.api.security.Access;
 import io.floe.api.security.AccessDeniedException;
+import io.floe.api.transaction.Transactions;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.access.Rights;
 import io.floe.gateway.kafka.admin.AclRequests;
@@ -33,6 +34,9 @@ import io.floe.gateway.kafka.produce.ProducerIdRequests;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.RequestContexts;
+import io.floe.gateway.kafka.transaction.PartitionProducerRequests;
+import io.floe.gateway.kafka.transaction.TransactionAdminRequests;
+import io.floe.gateway.kafka.transaction.TransactionRequests;
 import io.floe.gateway.network.Answer;
 import io.floe.gateway.network.Exchange;
 import io.floe.gateway.network.RequestHandler;
@@ -53,10 +57,13 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AddOffsetsToTxnRequest;
+import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 import org.apache.kafka.common.requests.AddRaftVoterRequest;
 import org.apache.kafka.common.requests.AlterClientQuotasRequest;
 import org.apache.kafka.common.requests.AlterConfigsRequest;
@@ -78,10 +85,13 @@ import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
+import org.apache.kafka.common.requests.DescribeProducersRequest;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsRequest;
+import org.apache.kafka.common.requests.DescribeTransactionsRequest;
 import org.apache.kafka.common.requests.DescribeUserScramCredentialsRequest;
 import org.apache.kafka.common.requests.ElectLeadersRequest;
+import org.apache.kafka.common.requests.EndTxnRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.HeartbeatRequest;
@@ -93,6 +103,7 @@ import org.apache.kafka.common.requests.ListConfigResourcesRequest;
 import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
+import org.apache.kafka.common.requests.ListTransactionsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.OffsetDeleteRequest;
@@ -105,6 +116,7 @@ import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.SyncGroupRequest;
 import org.apache.kafka.common.requests.UnregisterBrokerRequest;
+import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 
 /// Parses requests and gives each to the class that knows its kind.
 ///
@@ -115,6 +127,7 @@ import org.apache.kafka.common.requests.UnregisterBrokerRequest;
 public final class KafkaRequests implements RequestHandler, AutoCloseable {
   private final Map<String, RequestMetrics> metricsByListener = new HashMap<>();
   private final int otherRequestBytesMax;
+  private final Log log;
   private final Access access;
   private final ThreadPoolExecutor readers;
   private final ExecutorService validators =
@@ -145,6 +158,9 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
   private final GroupRequests groups;
   private final GroupOffsetRequests groupOffsets;
   private final GroupAdminRequests groupAdmin;
+  private final TransactionRequests transactions;
+  private final TransactionAdminRequests transactionAdmin;
+  private final PartitionProducerRequests partitionProducers;
 
   /// Handles requests to a node.
   ///
@@ -162,7 +178,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
       metricsByListener.put(listener, metrics);
       node.metrics().register(metrics);
     }
-    Log log = node.log();
+    log = node.log();
     Admin admin = node.admin();
     access = node.security().access();
     this.coordinator = coordinator;
@@ -185,7 +201,11 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     offsets = new OffsetRequests(log, readers);
     topics = new TopicRequests(log, admin, settings, coordinator, node.security().quotas());
     metadata = new MetadataRequests(log, admin, settings, topics);
-    coordinators = new CoordinatorRequests(coordinator);
+    Supplier<Transactions> local = () -> node.transactions().local();
+    transactions = new TransactionRequests(log, local);
+    transactionAdmin = new TransactionAdminRequests(log, local, readers);
+    partitionProducers = new PartitionProducerRequests(log, local);
+    coordinators = new CoordinatorRequests(log, coordinator, local);
     groups = new GroupRequests(coordinator, topics);
     groupOffsets = new GroupOffsetRequests(log, coordinator, node.security().audit());
     groupAdmin = new GroupAdminRequests(coordinator, node.security().audit());
@@ -296,10 +316,19 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
       case ProduceRequest r -> produce.produce(call.as(r));
       case FetchRequest r -> fetch.fetch(call.as(r));
       case MetadataRequest r -> metadata.metadata(call.as(r));
-      case ApiVersionsRequest r -> SupportedApis.handle(call.as(r));
+      case ApiVersionsRequest r -> SupportedApis.handle(call.as(r), log.metadata().featureLevel());
       case ListOffsetsRequest r -> offsets.listOffsets(call.as(r));
       case OffsetsForLeaderEpochRequest r -> offsets.offsetsForLeaderEpoch(call.as(r));
-      case InitProducerIdRequest r -> producerIds.init(call.as(r));
+      case InitProducerIdRequest r when r.data().transactionalId() == null ->
+          producerIds.init(call.as(r));
+      case InitProducerIdRequest r -> transactions.initProducer(call.as(r));
+      case AddPartitionsToTxnRequest r -> transactions.addPartitions(call.as(r));
+      case AddOffsetsToTxnRequest r -> transactions.addOffsets(call.as(r));
+      case EndTxnRequest r -> transactions.end(call.as(r));
+      case ListTransactionsRequest r -> transactionAdmin.list(call.as(r));
+      case DescribeTransactionsRequest r -> transactionAdmin.describe(call.as(r));
+      case DescribeProducersRequest r -> partitionProducers.describe(call.as(r));
+      case WriteTxnMarkersRequest r -> partitionProducers.writeMarkers(call.as(r));
       case CreateTopicsRequest r -> topics.create(call.as(r));
       case DeleteTopicsRequest r -> topics.delete(call.as(r));
       case CreatePartitionsRequest r -> topics.createPartitions(call.as(r));

@@ -1,6 +1,7 @@
 package io.floe.gateway.kafka;
 
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.model.metadata.FeatureLevel;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -9,6 +10,8 @@ import java.util.Objects;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
+import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
+import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureKey;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
@@ -19,10 +22,16 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 /// The versions are pinned here instead of taken from Kafka's library. A new version can change
 /// what a request means, so an upgrade of the library must not advertise one that no handler knows.
 ///
-/// FindCoordinator is answered for groups only; who asks for the coordinator of a transaction hears
-/// an error that says so.
+/// The list does not depend on the feature level, because a client keeps it for as long as its
+/// connection lasts. It lacks two-phase commit (InitProducerId 6), and the versions of
+/// AddPartitionsToTxn that only Kafka's brokers send.
 final class SupportedApis {
   private record Range(int oldest, int newest) {}
+
+  /// At level 2 of this feature, clients that know KIP-890's protocol use it.
+  private static final String TRANSACTION_FEATURE = "transaction.version";
+
+  private static final short TRANSACTION_VERSION = 2;
 
   private static final Map<ApiKeys, Range> SERVED =
       new EnumMap<>(
@@ -46,6 +55,10 @@ final class SupportedApis {
               served(ApiKeys.DELETE_RECORDS, 0, 2),
               served(ApiKeys.INIT_PRODUCER_ID, 0, 5),
               served(ApiKeys.OFFSET_FOR_LEADER_EPOCH, 2, 4),
+              served(ApiKeys.ADD_PARTITIONS_TO_TXN, 0, 3),
+              served(ApiKeys.ADD_OFFSETS_TO_TXN, 0, 4),
+              served(ApiKeys.END_TXN, 0, 5),
+              served(ApiKeys.WRITE_TXN_MARKERS, 1, 2),
               served(ApiKeys.DESCRIBE_ACLS, 1, 3),
               served(ApiKeys.CREATE_ACLS, 1, 3),
               served(ApiKeys.DELETE_ACLS, 1, 3),
@@ -65,7 +78,10 @@ final class SupportedApis {
               served(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, 0, 0),
               served(ApiKeys.DESCRIBE_QUORUM, 0, 2),
               served(ApiKeys.DESCRIBE_CLUSTER, 0, 2),
+              served(ApiKeys.DESCRIBE_PRODUCERS, 0, 0),
               served(ApiKeys.UNREGISTER_BROKER, 0, 0),
+              served(ApiKeys.DESCRIBE_TRANSACTIONS, 0, 0),
+              served(ApiKeys.LIST_TRANSACTIONS, 0, 2),
               served(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 0, 1),
               served(ApiKeys.CONSUMER_GROUP_DESCRIBE, 0, 1),
               served(ApiKeys.LIST_CONFIG_RESOURCES, 0, 1),
@@ -96,7 +112,7 @@ final class SupportedApis {
     return SERVED.containsKey(api) && version >= oldest(api) && version <= newest(api);
   }
 
-  static void handle(Call<ApiVersionsRequest> call) {
+  static void handle(Call<ApiVersionsRequest> call, FeatureLevel level) {
     if (call.request().hasUnsupportedRequestVersion()) {
       call.refuse(Errors.UNSUPPORTED_VERSION.exception());
     } else if (!call.request().isValid()) {
@@ -110,8 +126,30 @@ final class SupportedApis {
         versions.add(
             new ApiVersion().setApiKey(ApiKeys.SASL_AUTHENTICATE.id).setMaxVersion((short) 2));
       }
-      call.answer(new ApiVersionsResponse(new ApiVersionsResponseData().setApiKeys(versions)));
+      call.answer(new ApiVersionsResponse(features(level).setApiKeys(versions)));
     }
+  }
+
+  /// A client keeps the features with the highest epoch that any node has told it. The feature
+  /// level serves as the epoch, since it only rises.
+  private static ApiVersionsResponseData features(FeatureLevel level) {
+    ApiVersionsResponseData data = new ApiVersionsResponseData();
+    if (level.isAtLeast(FeatureLevel.TRANSACTIONS)) {
+      data.setFinalizedFeaturesEpoch(level.number());
+      data.supportedFeatures()
+          .add(
+              new SupportedFeatureKey()
+                  .setName(TRANSACTION_FEATURE)
+                  .setMinVersion(TRANSACTION_VERSION)
+                  .setMaxVersion(TRANSACTION_VERSION));
+      data.finalizedFeatures()
+          .add(
+              new FinalizedFeatureKey()
+                  .setName(TRANSACTION_FEATURE)
+                  .setMinVersionLevel(TRANSACTION_VERSION)
+                  .setMaxVersionLevel(TRANSACTION_VERSION));
+    }
+    return data;
   }
 
   private static ApiVersionCollection versions() {

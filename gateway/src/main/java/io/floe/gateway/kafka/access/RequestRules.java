@@ -20,9 +20,10 @@ import io.floe.gateway.kafka.access.Rule.ItemCheck;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ResourceType;
-import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AddOffsetsToTxnRequest;
+import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 import org.apache.kafka.common.requests.AddRaftVoterRequest;
 import org.apache.kafka.common.requests.AlterClientQuotasRequest;
 import org.apache.kafka.common.requests.AlterConfigsRequest;
@@ -44,13 +45,15 @@ import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
+import org.apache.kafka.common.requests.DescribeProducersRequest;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsRequest;
+import org.apache.kafka.common.requests.DescribeTransactionsRequest;
 import org.apache.kafka.common.requests.DescribeUserScramCredentialsRequest;
 import org.apache.kafka.common.requests.ElectLeadersRequest;
+import org.apache.kafka.common.requests.EndTxnRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FindCoordinatorRequest;
-import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.requests.HeartbeatRequest;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.apache.kafka.common.requests.InitProducerIdRequest;
@@ -60,6 +63,7 @@ import org.apache.kafka.common.requests.ListConfigResourcesRequest;
 import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
+import org.apache.kafka.common.requests.ListTransactionsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.OffsetDeleteRequest;
@@ -70,6 +74,7 @@ import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.SyncGroupRequest;
 import org.apache.kafka.common.requests.UnregisterBrokerRequest;
+import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 
 /// The rule of every request: the operations that Kafka requires for it.
 final class RequestRules {
@@ -90,6 +95,18 @@ final class RequestRules {
   private static final ItemCheck LISTED_GROUP =
       (access, caller, group) -> access.allows(caller, DESCRIBE, Resource.group(group));
 
+  private static final ItemCheck LISTED_TRANSACTION =
+      (access, caller, id) -> access.allows(caller, DESCRIBE, Resource.transactionalId(id));
+
+  private static final ItemCheck DESCRIBED_TRANSACTION =
+      ItemCheck.of(DESCRIBE, ResourceType.TRANSACTIONAL_ID);
+
+  private static final Check MARKERS =
+      (access, caller) ->
+          access.authorizeMarkers(caller)
+              ? null
+              : AccessDeniedException.of(caller, ALTER, ResourceType.CLUSTER);
+
   private RequestRules() {}
 
   static Rule of(AbstractRequest request) {
@@ -108,6 +125,17 @@ final class RequestRules {
                   ? PRODUCER_ID
                   : onTransaction(r.data().transactionalId()));
 
+      // Transactions
+      case AddPartitionsToTxnRequest r ->
+          needs(onTransaction(r.data().v3AndBelowTransactionalId())).eachTopic(topic(WRITE));
+      case AddOffsetsToTxnRequest r ->
+          needs(onTransaction(r.data().transactionalId()).and(onGroup(READ, r.data().groupId())));
+      case EndTxnRequest r -> needs(onTransaction(r.data().transactionalId()));
+      case WriteTxnMarkersRequest _ -> needs(MARKERS).eachTopic(topic(DESCRIBE));
+      case ListTransactionsRequest _ -> OPEN.eachTransaction(LISTED_TRANSACTION);
+      case DescribeTransactionsRequest _ -> OPEN.eachTransaction(DESCRIBED_TRANSACTION);
+      case DescribeProducersRequest _ -> OPEN.eachTopic(topic(READ));
+
       // Topics
       case MetadataRequest _, DescribeTopicPartitionsRequest _ -> OPEN.eachTopic(topic(DESCRIBE));
       case CreateTopicsRequest _ -> OPEN.eachTopic(Access::authorizeCreate);
@@ -115,7 +143,8 @@ final class RequestRules {
       case CreatePartitionsRequest _ -> OPEN.eachTopic(topic(ALTER));
 
       // Members of groups
-      case FindCoordinatorRequest r -> needs(onTransactions(r)).eachGroup(group(DESCRIBE));
+      case FindCoordinatorRequest _ ->
+          OPEN.eachGroup(group(DESCRIBE)).eachTransaction(DESCRIBED_TRANSACTION);
       case JoinGroupRequest r -> needs(onGroup(READ, r.data().groupId()));
       case SyncGroupRequest r -> needs(onGroup(READ, r.data().groupId()));
       case HeartbeatRequest r -> needs(onGroup(READ, r.data().groupId()));
@@ -180,18 +209,6 @@ final class RequestRules {
   }
 
   private static Check onTransaction(String id) {
-    return Check.of(WRITE, new Resource(ResourceType.TRANSACTIONAL_ID, id));
-  }
-
-  private static Check onTransactions(FindCoordinatorRequest request) {
-    return request.data().keyType() == CoordinatorType.TRANSACTION.id()
-        ? onAll(DESCRIBE, ResourceType.TRANSACTIONAL_ID, keys(request))
-        : Check.OPEN;
-  }
-
-  private static List<String> keys(FindCoordinatorRequest request) {
-    return request.version() >= FindCoordinatorRequest.MIN_BATCHED_VERSION
-        ? request.data().coordinatorKeys()
-        : List.of(request.data().key());
+    return Check.of(WRITE, Resource.transactionalId(id));
   }
 }

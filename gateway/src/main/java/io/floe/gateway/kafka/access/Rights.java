@@ -85,6 +85,11 @@ public final class Rights {
     return rule == null || rule.groups().permits(access, caller, id);
   }
 
+  /// Whether the request may act on a transactional id that it names, or list it.
+  public boolean mayUseTransaction(String id) {
+    return rule == null || rule.transactions().permits(access, caller, id);
+  }
+
   /// Whether the request may create a topic implicitly.
   public boolean mayCreateTopic(String name) {
     return rule == null || access.authorizeCreate(caller, name);

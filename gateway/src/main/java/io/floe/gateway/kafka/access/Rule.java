@@ -11,7 +11,8 @@ import io.floe.model.security.ResourceType;
 /// @param request a denial refuses the whole request before its handler runs
 /// @param topics asked by the handler for each topic; a denial is that topic's error
 /// @param groups the same for each group
-record Rule(Check request, ItemCheck topics, ItemCheck groups) {
+/// @param transactions the same for each transactional id
+record Rule(Check request, ItemCheck topics, ItemCheck groups, ItemCheck transactions) {
   static final Rule OPEN = needs(Check.OPEN);
   static final Rule MISSING = needs(Check.NO_RULE);
 
@@ -40,14 +41,18 @@ record Rule(Check request, ItemCheck topics, ItemCheck groups) {
   }
 
   static Rule needs(Check request) {
-    return new Rule(request, ItemCheck.NO_RULE, ItemCheck.NO_RULE);
+    return new Rule(request, ItemCheck.NO_RULE, ItemCheck.NO_RULE, ItemCheck.NO_RULE);
   }
 
   Rule eachTopic(ItemCheck check) {
-    return new Rule(request, check, groups);
+    return new Rule(request, check, groups, transactions);
   }
 
   Rule eachGroup(ItemCheck check) {
-    return new Rule(request, topics, check);
+    return new Rule(request, topics, check, transactions);
+  }
+
+  Rule eachTransaction(ItemCheck check) {
+    return new Rule(request, topics, groups, check);
   }
 }

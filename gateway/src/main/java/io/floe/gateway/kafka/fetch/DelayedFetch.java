@@ -5,6 +5,7 @@ import io.floe.api.log.PartitionLog;
 import io.floe.gateway.kafka.fetch.FetchTargets.Target;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.session.FetchPart;
+import io.floe.model.transaction.Isolation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +19,8 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.jspecify.annotations.Nullable;
 
 /// A fetch that waits, without a thread, until `min_bytes` are readable, a partition has an error,
-/// or `max_wait_ms` has passed.
+/// or `max_wait_ms` has passed. With `read_committed`, only bytes below the last stable offset
+/// count.
 ///
 /// Thread-safety: any thread.
 final class DelayedFetch {
@@ -28,6 +30,7 @@ final class DelayedFetch {
 
   private final Call<FetchRequest> call;
   private final List<FetchPart> parts;
+  private final Isolation isolation;
   private final int bytesMax;
   private final int bytesMin;
   private final FetchTargets targets;
@@ -57,6 +60,7 @@ final class DelayedFetch {
       Runnable onReady) {
     this.call = call;
     this.parts = parts;
+    this.isolation = ReadLimits.isolation(call.request().data().isolationLevel());
     this.bytesMax = bytesMax;
     this.bytesMin = Math.min(call.request().data().minBytes(), bytesMax);
     this.targets = targets;
@@ -165,7 +169,7 @@ final class DelayedFetch {
         // A follower may be about to catch up with the offset that the client saw elsewhere.
         case Target.Follower follower -> {
           log = follower.log();
-          if (follower.isStuck() && offset >= log.highWatermark()) {
+          if (follower.isStuck() && offset >= ReadLimits.end(log, isolation)) {
             return Long.MAX_VALUE;
           }
         }
@@ -173,24 +177,25 @@ final class DelayedFetch {
           return Long.MAX_VALUE;
         }
       }
-      long highWatermark = log.highWatermark();
+      long end = ReadLimits.end(log, isolation);
       if (offset < log.logStartOffset()) {
         return Long.MAX_VALUE;
       }
       long seen = offset;
-      if (offset < highWatermark) {
-        long bytes = log.readableBytes(offset, Math.min(part.bytesMax(), bytesMax));
+      if (offset < end) {
+        long bytes =
+            ReadLimits.readableBytes(log, isolation, offset, Math.min(part.bytesMax(), bytesMax));
         if (bytes > 0 || isWorthReading(log, offset)) {
           // The first batch is always sent, so there is at least one byte, whatever the limits.
           readable += Math.max(1, bytes);
-          seen = highWatermark;
+          seen = end;
         }
       }
       if (readable >= bytesMin) {
         return readable;
       }
       long beyond = seen;
-      waitFors.add(() -> waits.add(log.awaitBeyond(beyond, this::wake)));
+      waitFors.add(() -> waits.add(ReadLimits.awaitBeyond(log, isolation, beyond, this::wake)));
     }
     if (parts.isEmpty()) {
       return Long.MAX_VALUE;
@@ -204,17 +209,17 @@ final class DelayedFetch {
     return readable;
   }
 
-  /// Whether a read below the high watermark returns something although the index shows no bytes,
-  /// as within one index interval or in the gap of a forced seal. Records that are durable only on
-  /// other nodes do not count: the client would spin on empty responses.
-  private static boolean isWorthReading(PartitionLog log, long offset) {
+  /// Whether a read below the end returns something although the index shows no bytes, as within
+  /// one index interval or in the gap of a forced seal. Records that are durable only on other
+  /// nodes do not count: the client would spin on empty responses.
+  private boolean isWorthReading(PartitionLog log, long offset) {
     AtomicBoolean isReadable = new AtomicBoolean();
-    log.awaitBeyond(offset, () -> isReadable.set(true)).close();
+    ReadLimits.awaitBeyond(log, isolation, offset, () -> isReadable.set(true)).close();
     if (isReadable.get()) {
       return true;
     }
     // Nothing is readable, so this does not touch the disk.
-    CompletableFuture<LogRead> read = log.read(offset, 0);
+    CompletableFuture<LogRead> read = log.read(offset, 0, isolation);
     var _ = read.thenAccept(LogRead::discard);
     return !read.isDone() || !(read.join() instanceof LogRead.AtEnd(long end)) || end > offset;
   }

@@ -9,6 +9,7 @@ import io.floe.gateway.kafka.session.SessionFetch;
 import io.floe.gateway.network.ResponseMemory;
 import io.floe.model.NodeId;
 import io.floe.model.security.QuotaKind;
+import io.floe.model.transaction.Isolation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -29,6 +30,7 @@ final class FetchReader {
 
   private final Call<FetchRequest> call;
   private final List<FetchPart> parts;
+  private final Isolation isolation;
   private final int bytesMax;
   private final FetchTargets targets;
   private final ResponseMemory memory;
@@ -48,6 +50,7 @@ final class FetchReader {
       Executor executor) {
     this.call = call;
     this.parts = session.parts();
+    this.isolation = ReadLimits.isolation(call.request().data().isolationLevel());
     this.bytesMax = bytesMax;
     this.targets = targets;
     this.memory = memory;
@@ -73,8 +76,10 @@ final class FetchReader {
         long limit = Math.min(part.bytesMax(), bytesMax - wanted);
         wanted +=
             switch (targets.of(call, part)) {
-              case Target.Writer writer -> writer.log().readableBytes(part.offset(), limit);
-              case Target.Follower follower -> follower.log().readableBytes(part.offset(), limit);
+              case Target.Writer writer ->
+                  ReadLimits.readableBytes(writer.log(), isolation, part.offset(), limit);
+              case Target.Follower follower ->
+                  ReadLimits.readableBytes(follower.log(), isolation, part.offset(), limit);
               case Target.Redirect _, Target.Refused _ -> 0;
             };
       }
@@ -105,8 +110,8 @@ final class FetchReader {
         return tryRead(part, log);
       }
       case Target.Follower(PartitionLog log, boolean isStuck, Target.Refused whenStuck) -> {
-        long end = log.highWatermark();
-        if (part.offset() < end || (part.offset() == end && !isStuck)) {
+        if (part.offset() < ReadLimits.end(log, isolation)
+            || (part.offset() <= log.highWatermark() && !isStuck)) {
           return tryRead(part, log);
         }
         response.addError(part, whenStuck);
@@ -123,7 +128,7 @@ final class FetchReader {
       response.add(part, log, new LogRead.AtEnd(part.offset()));
       return true;
     }
-    CompletableFuture<LogRead> read = log.read(part.offset(), Math.max(0, limit));
+    CompletableFuture<LogRead> read = log.read(part.offset(), Math.max(0, limit), isolation);
     if (read.isDone()) {
       add(part, log, read.join());
       return true;

@@ -95,6 +95,8 @@ public final class FetchRequests {
   }
 
   public void fetch(Call<FetchRequest> call) {
+    // Refuses an unknown level before the request changes its session.
+    var _ = ReadLimits.isolation(call.request().data().isolationLevel());
     SessionFetch session =
         sessions.begin(
             call.caller().principal(),

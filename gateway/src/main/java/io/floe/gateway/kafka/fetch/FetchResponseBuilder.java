@@ -11,9 +11,11 @@ import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.transaction.AbortedTransaction;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
@@ -105,8 +107,13 @@ final class FetchResponseBuilder implements AutoCloseable {
   void add(FetchPart part, PartitionLog log, LogRead read) {
     PartitionData answer =
         switch (read) {
-          case LogRead.Batches(LogSlice slice, var _, var _) ->
-              success(part, log, take(part, log, slice));
+          case LogRead.Batches(LogSlice slice, var _, List<AbortedTransaction> aborts) -> {
+            BaseRecords records = take(part, log, slice);
+            PartitionData batches = success(part, log, records);
+            yield aborts.isEmpty() || records.sizeInBytes() == 0
+                ? batches
+                : batches.setAbortedTransactions(aborted(aborts));
+          }
           case LogRead.AtEnd(long end) ->
               success(part, log, emptyBatches(part.offset(), end, log.epoch()));
           case LogRead.OutOfRange _ -> failure(part, Errors.OFFSET_OUT_OF_RANGE);
@@ -214,16 +221,30 @@ final class FetchResponseBuilder implements AutoCloseable {
     return MemoryRecords.readableRecords(batches.flip());
   }
 
-  /// Loads the high watermark after the read, so that it is never below the records' end.
+  /// In the order of their first offsets, which some clients rely on.
+  private static List<FetchResponseData.AbortedTransaction> aborted(
+      List<AbortedTransaction> aborts) {
+    return aborts.stream()
+        .sorted(Comparator.comparingLong(AbortedTransaction::firstOffset))
+        .map(
+            abort ->
+                new FetchResponseData.AbortedTransaction()
+                    .setProducerId(abort.producerId())
+                    .setFirstOffset(abort.firstOffset()))
+        .toList();
+  }
+
+  /// Loads the positions after the read, so that they are never below the records' end, and the
+  /// last stable offset first, so that it is never above the high watermark.
   private static PartitionData success(FetchPart part, PartitionLog log, BaseRecords records) {
+    long lastStableOffset = log.lastStableOffset();
     long highWatermark = log.highWatermark();
     return new PartitionData()
         .setPartitionIndex(part.index())
         .setRecords(records)
         .setHighWatermark(highWatermark)
-        .setLastStableOffset(highWatermark)
+        .setLastStableOffset(lastStableOffset)
         .setLogStartOffset(log.logStartOffset())
-        // None, for any isolation level: nothing can be aborted without transactions.
         .setAbortedTransactions(List.of());
   }
 

@@ -15,6 +15,7 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.transaction.Isolation;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -84,7 +85,7 @@ final class FetchTargets {
           yield new Target.Refused(error, null);
         }
         NodeId nearer =
-            version < FOLLOWER_SINCE || rack.isEmpty()
+            version < FOLLOWER_SINCE || rack.isEmpty() || isUnstable(call, served, part)
                 ? null
                 : nearer(served, partition, part, rack, call.listener());
         yield nearer == null ? new Target.Writer(served) : new Target.Redirect(served, nearer);
@@ -97,6 +98,15 @@ final class FetchTargets {
         yield replica == null ? new Target.Refused(not.error(), not) : replica;
       }
     };
+  }
+
+  /// A follower has the records of an open transaction too, but must not serve them. It would send
+  /// the client back as soon as it seems stuck.
+  private static boolean isUnstable(Call<FetchRequest> call, PartitionLog served, FetchPart part) {
+    if (ReadLimits.isolation(call.request().data().isolationLevel()) != Isolation.READ_COMMITTED) {
+      return false;
+    }
+    return part.offset() < served.highWatermark() && part.offset() >= served.lastStableOffset();
   }
 
   private @Nullable NodeId nearer(

@@ -12,6 +12,7 @@ import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.Partitions;
 import io.floe.gateway.kafka.protocol.Partitions.Lookup;
 import io.floe.gateway.kafka.protocol.Topology;
+import io.floe.model.transaction.Isolation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +118,7 @@ public final class OffsetRequests {
       String topic,
       ListOffsetsPartition wanted) {
     short version = call.version();
+    Isolation isolation = ReadLimits.isolation(call.request().data().isolationLevel());
     Lookup lookup = partitions.find(call, topic, wanted.partitionIndex());
     if (!lookup.isDenied()
         && wanted.timestamp() < 0
@@ -134,22 +136,23 @@ public final class OffsetRequests {
               .thenCompose(
                   isLeader ->
                       isLeader
-                          ? fill(answer, version, served, wanted)
+                          ? fill(answer, version, isolation, served, wanted)
                           : completedFuture(Errors.NOT_LEADER_OR_FOLLOWER));
-      case Lookup.Served served -> fill(answer, version, served, wanted);
+      case Lookup.Served served -> fill(answer, version, isolation, served, wanted);
     };
   }
 
   private static CompletionStage<Errors> fill(
       ListOffsetsPartitionResponse answer,
       short version,
+      Isolation isolation,
       Lookup.Served served,
       ListOffsetsPartition wanted) {
     Errors error = Partitions.checkEpoch(wanted.currentLeaderEpoch(), served.log().epoch());
     if (error != Errors.NONE) {
       return completedFuture(error);
     }
-    return find(served, wanted.timestamp())
+    return find(served, wanted.timestamp(), isolation)
         .handle(
             (found, failure) -> {
               ApiError denial = KafkaErrors.denial(failure);
@@ -161,7 +164,7 @@ public final class OffsetRequests {
                 LOG.atWarn()
                     .addKeyValue("partition", served.log().id())
                     .addKeyValue("cause", cause)
-                    .log("an offset could not be looked up by time");
+                    .log("an offset could not be looked up");
                 return Errors.KAFKA_STORAGE_ERROR;
               }
               if (found.isPresent()) {
@@ -175,11 +178,12 @@ public final class OffsetRequests {
   }
 
   private static CompletableFuture<Optional<RecordPosition>> find(
-      Lookup.Served served, long timestamp) {
+      Lookup.Served served, long timestamp, Isolation isolation) {
     PartitionLog log = served.log();
     if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
-      // Read committed ends here as well: without transactions everything committed is stable.
-      return position(log.highWatermark(), log.epoch());
+      return isolation == Isolation.READ_COMMITTED
+          ? log.exactLastStableOffset().thenCompose(stable -> position(stable, log.epoch()))
+          : position(log.highWatermark(), log.epoch());
     }
     if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
         || timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
@@ -187,10 +191,24 @@ public final class OffsetRequests {
       return position(start, Topology.epochAt(served.partition(), start));
     }
     if (timestamp == ListOffsetsRequest.MAX_TIMESTAMP) {
-      return log.maxTimestamp();
+      return visible(log, isolation, log.maxTimestamp());
     }
     // The other special timestamps refer to tiered storage, which does not exist.
-    return timestamp < 0 ? completedFuture(Optional.empty()) : log.firstAtOrAfter(timestamp);
+    return timestamp < 0
+        ? completedFuture(Optional.empty())
+        : visible(log, isolation, log.firstAtOrAfter(timestamp));
+  }
+
+  /// As in Kafka, a committed search finds nothing if its result is not stable yet.
+  private static CompletableFuture<Optional<RecordPosition>> visible(
+      PartitionLog log, Isolation isolation, CompletableFuture<Optional<RecordPosition>> search) {
+    if (isolation == Isolation.READ_UNCOMMITTED) {
+      return search;
+    }
+    return search.thenCompose(
+        found ->
+            log.exactLastStableOffset()
+                .thenApply(stable -> found.filter(record -> record.offset() < stable)));
   }
 
   private static CompletableFuture<Optional<RecordPosition>> position(long offset, int epoch) {

@@ -3,10 +3,12 @@ package io.floe.gateway.kafka.produce;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
+import io.floe.api.transaction.TransactionalWrite;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.Partitions;
 import io.floe.gateway.kafka.protocol.Partitions.Lookup;
+import io.floe.gateway.kafka.protocol.TransactionErrors;
 import io.floe.gateway.network.Answer;
 import io.floe.gateway.network.Exchange;
 import io.floe.gateway.settings.GatewaySettings;
@@ -16,10 +18,12 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordValidation;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.security.QuotaKind;
+import io.floe.model.transaction.TransactionError;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,8 +105,9 @@ public final class ProduceRequests {
     Errors refusal = Errors.NONE;
     if (acks < -1 || acks > 1) {
       refusal = Errors.INVALID_REQUIRED_ACKS;
-    } else if (call.request().transactionalId() != null) {
-      // Nothing begins a transaction here (InitProducerId refuses), so this client is lost.
+    } else if (pending.write != null
+        && !log.metadata().featureLevel().isAtLeast(FeatureLevel.TRANSACTIONS)) {
+      // No transaction can have begun.
       refusal = Errors.INVALID_TXN_STATE;
     }
     if (refusal == Errors.NONE
@@ -184,6 +189,7 @@ public final class ProduceRequests {
           exchange.hold();
           admitted.appendTo(
               served.log(),
+              pending.write,
               exchange.connectionNumber(),
               exchange::letGo,
               result -> pending.finish(i, new Outcome.Answered(id, result)));
@@ -199,7 +205,8 @@ public final class ProduceRequests {
   /// The batch to append, or null after saying what is wrong with it.
   private Admission.@Nullable Admitted checked(Pending pending, int i, Lookup.Served served) {
     ByteBuffer batch = bytes(pending.items.get(i).records());
-    return switch (admission.check(served.topic(), batch)) {
+    FeatureLevel level = pending.write == null ? null : log.metadata().featureLevel();
+    return switch (admission.check(served.topic(), batch, level)) {
       case Admission.Refused refused -> {
         served.log().countInvalid();
         Outcome.Failed failed = failed(refused);
@@ -293,6 +300,7 @@ public final class ProduceRequests {
   /// whoever brings the last one, or the deadline, has it answered.
   private final class Pending {
     private final Call<ProduceRequest> call;
+    private final @Nullable TransactionalWrite write;
     private final List<Item> items = new ArrayList<>();
     private final AtomicReferenceArray<@Nullable Outcome> outcomes;
 
@@ -303,6 +311,11 @@ public final class ProduceRequests {
 
     Pending(Call<ProduceRequest> call) {
       this.call = call;
+      String id = call.request().transactionalId();
+      write =
+          id == null
+              ? null
+              : new TransactionalWrite(id, call.version() >= TransactionErrors.PRODUCE_ADDS_SINCE);
       for (TopicProduceData topic : call.request().data().topicData()) {
         for (PartitionProduceData partition : topic.partitionData()) {
           items.add(new Item(topic.name(), topic.topicId(), partition));
@@ -484,7 +497,11 @@ public final class ProduceRequests {
                 .setErrorCode(KafkaErrors.ofUnknownOutcome().code())
                 .setErrorMessage(unknown.message());
         case AppendResult.Refused refused -> {
-          Errors error = KafkaErrors.of(refused.reason());
+          TransactionError unverified = refused.transactionError();
+          Errors error =
+              unverified == null
+                  ? KafkaErrors.of(refused.reason())
+                  : TransactionErrors.inProduce(unverified, call.version());
           if (error == Errors.UNKNOWN_TOPIC_OR_PARTITION && call.version() >= TOPIC_ID_SINCE) {
             error = Errors.UNKNOWN_TOPIC_ID;
           }

@@ -11,7 +11,7 @@ import org.apache.kafka.common.requests.InitProducerIdResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// InitProducerId: a fresh id for an idempotent producer.
+/// InitProducerId without a transactional id: a fresh id for an idempotent producer.
 ///
 /// Thread-safety: stateless.
 public final class ProducerIdRequests {
@@ -24,12 +24,6 @@ public final class ProducerIdRequests {
   }
 
   public void init(Call<InitProducerIdRequest> call) {
-    String transactionalId = call.request().data().transactionalId();
-    if (transactionalId != null) {
-      // "" is never valid; any other asks for transactions, which a producer must be told for good.
-      fail(call, transactionalId.isEmpty() ? Errors.INVALID_REQUEST : Errors.UNSUPPORTED_VERSION);
-      return;
-    }
     call.whenComplete(
         log.nextProducerId(call.caller()),
         (id, failure) -> {

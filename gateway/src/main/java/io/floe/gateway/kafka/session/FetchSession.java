@@ -11,9 +11,10 @@ import org.apache.kafka.common.requests.FetchResponse;
 
 /// What a client fetches and what it was told last.
 ///
-/// A partition is told again when it has records, its high watermark or log start moved, the client
-/// is to read elsewhere, or it has an error; an error also makes the first answer after it news.
-/// Partitions that had records go to the end of the line, so that none starves behind others.
+/// A partition is told again when it has records, its high watermark, last stable offset or log
+/// start moved, the client is to read elsewhere, or it has an error; an error also makes the first
+/// answer after it news. Partitions that had records go to the end of the line, so that none
+/// starves behind others.
 ///
 /// Thread-safety: guarded by itself.
 final class FetchSession {
@@ -29,6 +30,7 @@ final class FetchSession {
   private static final class Reported {
     private FetchPart part;
     private long highWatermark = FetchResponse.INVALID_HIGH_WATERMARK;
+    private long lastStableOffset = FetchResponse.INVALID_LAST_STABLE_OFFSET;
     private long logStartOffset = FetchResponse.INVALID_LOG_START_OFFSET;
 
     Reported(FetchPart part) {
@@ -119,6 +121,7 @@ final class FetchSession {
     boolean isNews =
         hasRecords
             || answer.highWatermark() != reported.highWatermark
+            || answer.lastStableOffset() != reported.lastStableOffset
             || answer.logStartOffset() != reported.logStartOffset
             || FetchResponse.isPreferredReplica(answer)
             || answer.errorCode() != Errors.NONE.code();
@@ -126,6 +129,7 @@ final class FetchSession {
         answer.errorCode() == Errors.NONE.code()
             ? answer.highWatermark()
             : FetchResponse.INVALID_HIGH_WATERMARK;
+    reported.lastStableOffset = answer.lastStableOffset();
     reported.logStartOffset = answer.logStartOffset();
     if (hasRecords) {
       partitions.putLast(part.key(), reported);
