@@ -54,7 +54,9 @@ public interface Groups {
   }
 
   /// What was committed last. Partitions without a committed offset are not in the answer. Never
-  /// older than any commit that was acknowledged before the call, by whichever node.
+  /// older than any commit that was acknowledged before the call, by whichever node. While an open
+  /// transaction holds an offset for one of the partitions, it fails with the retriable
+  /// [GroupError#COORDINATOR_UNAVAILABLE].
   CompletionStage<Map<GroupPartition, CommittedOffset>> committed(Caller caller, OffsetQuery query);
 
   /// Joins a group, stays in it, or leaves it, in the shape of KIP-848: one kind of call, repeated
@@ -94,6 +96,12 @@ public interface Groups {
 
     @Override
     public CompletionStage<CommitResult> commit(Caller caller, OffsetCommit commit) {
+      return refused();
+    }
+
+    @Override
+    public CompletionStage<CommitResult> commitInTransaction(
+        Caller caller, String transactionalId, ProducerIdentity producer, OffsetCommit commit) {
       return refused();
     }
 

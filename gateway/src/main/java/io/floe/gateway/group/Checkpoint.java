@@ -3,6 +3,7 @@ package io.floe.gateway.group;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.model.bytes.FormatVersion;
+import io.floe.model.group.LatestValues;
 import io.floe.model.metadata.TopicNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// It is part of the log: replicated, fenced and committed with it, and right on whichever node
 /// loads it next. A checkpoint without its marker changes nothing for a loader that begins before
 /// it: each of its records repeats what the log already says, in the order in which it was said
-/// last.
+/// last. A key's committed and pending values are in one batch.
 ///
 /// Once the marker is committed, everything below the checkpoint is deleted.
 ///
@@ -57,20 +58,13 @@ final class Checkpoint {
   /// @param startOffset which offset the first of these records will have
   static List<MemoryRecords> batches(LatestValues latest, long startOffset, long nowMillis) {
     List<MemoryRecords> batches = new ArrayList<>();
-    List<SimpleRecord> batch = new ArrayList<>();
-    int sizeBytes = 0;
-    for (LatestValues.Entry entry : latest.entries()) {
-      batch.add(new SimpleRecord(nowMillis, entry.key(), entry.value()));
-      sizeBytes += entry.sizeBytes();
-      if (sizeBytes >= BATCH_BYTES) {
-        batches.add(
-            MemoryRecords.withRecords(Compression.NONE, batch.toArray(SimpleRecord[]::new)));
-        batch.clear();
-        sizeBytes = 0;
-      }
-    }
-    if (!batch.isEmpty()) {
-      batches.add(MemoryRecords.withRecords(Compression.NONE, batch.toArray(SimpleRecord[]::new)));
+    for (List<LatestValues.Entry> batch : latest.checkpoint(BATCH_BYTES)) {
+      batches.add(
+          MemoryRecords.withRecords(
+              Compression.NONE,
+              batch.stream()
+                  .map(entry -> TransactionRecords.of(entry, nowMillis))
+                  .toArray(SimpleRecord[]::new)));
     }
     batches.add(MemoryRecords.withRecords(Compression.NONE, marker(startOffset)));
     return batches;

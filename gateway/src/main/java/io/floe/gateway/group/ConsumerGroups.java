@@ -8,6 +8,7 @@ import io.floe.api.admin.TopicSpec;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.security.Access;
+import io.floe.api.transaction.Verifier;
 import io.floe.gateway.lag.LogRangeServer;
 import io.floe.gateway.walrus.GroupCursorStore;
 import io.floe.gateway.walrus.WriterSide;
@@ -19,6 +20,7 @@ import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.transaction.Marker;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -47,12 +49,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetCommitResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.BufferSupplier;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
+import org.apache.kafka.server.common.TransactionVersion;
 import org.apache.kafka.server.share.persister.NoOpStatePersister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 import org.apache.kafka.server.util.timer.SystemTimer;
@@ -101,6 +105,7 @@ public final class ConsumerGroups implements AutoCloseable {
   private final AtomicBoolean isDue = new AtomicBoolean();
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final NodeGroups groups;
+  private final TransactionalOffsets transactional;
   private final GroupConfigs configs;
   private final WriterSide cursors;
   private final CursorMoves cursorMoves;
@@ -144,6 +149,7 @@ public final class ConsumerGroups implements AutoCloseable {
             loaders,
             settings.checkpointBytes(),
             settings.skipsDamage(),
+            new TransactionAccess(node),
             this::onTrouble);
     GroupCoordinatorConfig coordinator = settings.coordinator();
     configs = new GroupConfigs(coordinator, settings.kafka());
@@ -154,6 +160,7 @@ public final class ConsumerGroups implements AutoCloseable {
             new CoordinatorTime(clockMillis),
             node.security().access());
     groups = new NodeGroups(log, node.peers(), this);
+    transactional = new TransactionalOffsets(log, this, offsets);
     cursors = WriterSide.start(log, node.peers(), new GroupCursorStore(log, groups));
     cursorMoves = new CursorMoves(log, cursors);
     cursorCommits = new CursorCommits(service);
@@ -178,6 +185,30 @@ public final class ConsumerGroups implements AutoCloseable {
             access.isOn() ? Optional.of(RegexAuthorizer.plugin(access, metrics)) : Optional.empty())
         .withPartitionMetadataClient(new NoShareGroups())
         .build();
+  }
+
+  private final class TransactionAccess implements OpenTransactions.Node {
+    private final LogService node;
+
+    TransactionAccess(LogService node) {
+      this.node = node;
+    }
+
+    @Override
+    public Verifier verifier() {
+      return node.transactions().verifier();
+    }
+
+    @Override
+    public CompletableFuture<Void> complete(PartitionId partition, Marker marker) {
+      return service.completeTransaction(
+          new TopicPartition(TopicNames.GROUP_OFFSETS, partition.index()),
+          marker.producer().id(),
+          marker.producer().epoch(),
+          marker.number(),
+          TransactionResult.forId(marker.isCommit()),
+          TransactionVersion.TV_UNKNOWN);
+    }
   }
 
   /// Only share groups ask, and there are none.
@@ -225,6 +256,10 @@ public final class ConsumerGroups implements AutoCloseable {
   /// and *not coordinator* for groups of other nodes.
   public GroupCoordinator service() {
     return service;
+  }
+
+  public TransactionalOffsets transactional() {
+    return transactional;
   }
 
   /// The configs of single groups.

@@ -5,19 +5,31 @@ import io.floe.api.log.PartitionLog;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.BatchValidation;
+import io.floe.model.group.LatestValues;
+import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
+import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.jspecify.annotations.Nullable;
 
 /// This node's time as the coordinator on one partition: from a load of the partition's log until
@@ -53,6 +65,10 @@ final class CoordinatorLeadership {
   /// Bytes of the coordinator's own batches that wait, in all, before it has to wait.
   private static final int WAITING_BYTES_MAX = 16 << 20;
 
+  /// Of one key's values, which a checkpoint must fit into one batch. Only hundreds of transactions
+  /// that commit the same offset at once, each with the longest metadata, come near it.
+  private static final int KEY_BYTES_MAX = 1 << 20;
+
   /// For an offset that a batch does not have.
   private static final long NONE = -1;
 
@@ -62,6 +78,7 @@ final class CoordinatorLeadership {
   private final long producerId;
   private final long checkpointBytes;
   private final LatestValues latest;
+  private final OpenTransactions transactions;
   private final LongConsumer onCheckpoint;
   private final Consumer<String> onEnd;
   private final Deque<Batch> waiting = new ArrayDeque<>();
@@ -110,6 +127,7 @@ final class CoordinatorLeadership {
       long producerId,
       long endOffset,
       LatestValues latest,
+      OpenTransactions transactions,
       long loadedBytes,
       long checkpointBytes,
       LongConsumer onCheckpoint,
@@ -119,6 +137,7 @@ final class CoordinatorLeadership {
     this.epoch = epoch;
     this.producerId = producerId;
     this.latest = latest;
+    this.transactions = transactions;
     this.checkpointBytes = checkpointBytes;
     this.onCheckpoint = onCheckpoint;
     this.onEnd = onEnd;
@@ -130,6 +149,10 @@ final class CoordinatorLeadership {
 
   int epoch() {
     return epoch;
+  }
+
+  OpenTransactions transactions() {
+    return transactions;
   }
 
   synchronized void listen(PartitionWriter.Listener wanted) {
@@ -145,9 +168,11 @@ final class CoordinatorLeadership {
   /// Takes one batch of the coordinator and tells its end at once, in the runtime's count.
   ///
   /// @param records one batch; its memory is the caller's again when this returns
+  /// @param guard the verification of a transactional batch
   /// @throws NotLeaderOrFollowerException when the tenure is over
   /// @throws NotEnoughReplicasException when too much waits already; nothing was taken
-  synchronized long append(MemoryRecords records) {
+  /// @throws ApiException also when a transaction's batch is not admitted; nothing was taken
+  synchronized long append(MemoryRecords records, VerificationGuard guard) {
     if (isOver) {
       throw new NotLeaderOrFollowerException("this node is not the coordinator of " + name);
     }
@@ -156,14 +181,63 @@ final class CoordinatorLeadership {
           waitingBytes + " bytes of " + name + " are not committed yet");
     }
     checkpointIfDue();
-    for (Record record : records.records()) {
-      latest.put(Utils.toArray(record.key()), Utils.toNullableArray(record.value()));
-    }
-    Batch batch = batch(records, true, NONE);
+    Batch batch = batch(apply(records, guard), true, NONE);
     lastBytes = batch.info().sizeBytes();
     waitingBytes += lastBytes;
     enqueue(batch);
     return runtimeOffset;
+  }
+
+  /// Applies a batch of the runtime to the live values, and returns it in the stored form.
+  private MemoryRecords apply(MemoryRecords records, VerificationGuard guard) {
+    RecordBatch batch = records.firstBatch();
+    if (!batch.isTransactional()) {
+      for (Record record : batch) {
+        latest.put(Utils.toArray(record.key()), Utils.toNullableArray(record.value()));
+      }
+      return records;
+    }
+    ProducerIdentity producer = new ProducerIdentity(batch.producerId(), batch.producerEpoch());
+    return batch.isControlBatch()
+        ? applyMarker(batch.iterator().next(), producer)
+        : applyPending(batch, producer, guard);
+  }
+
+  private MemoryRecords applyMarker(Record record, ProducerIdentity producer) {
+    EndTransactionMarker marker = EndTransactionMarker.deserialize(record);
+    // The transaction's number travels as the coordinator epoch.
+    if (!transactions.admitMarker(producer.id(), marker.coordinatorEpoch())) {
+      throw Errors.INVALID_TXN_STATE.exception(
+          "producer " + producer.id() + " has another transaction open in " + name);
+    }
+    boolean isCommit = marker.controlType() == ControlRecordType.COMMIT;
+    latest.complete(producer.id(), isCommit);
+    return MemoryRecords.withRecords(
+        Compression.NONE,
+        TransactionRecords.marker(
+            new TransactionRecords.Outcome(producer, isCommit), record.timestamp()));
+  }
+
+  private MemoryRecords applyPending(
+      RecordBatch batch, ProducerIdentity producer, VerificationGuard guard) {
+    for (Record record : batch) {
+      if (latest.sizeBytes(Utils.toArray(record.key())) > KEY_BYTES_MAX) {
+        throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception(
+            "the pending values of one offset in " + name + " exceed " + KEY_BYTES_MAX + " bytes");
+      }
+    }
+    if (!transactions.admitCommit(guard)) {
+      throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception(
+          "the verification of producer " + producer.id() + " in " + name + " is outdated");
+    }
+    List<SimpleRecord> stored = new ArrayList<>();
+    for (Record record : batch) {
+      byte[] key = Utils.toArray(record.key());
+      byte[] value = Utils.toArray(record.value());
+      latest.putPending(key, value, producer);
+      stored.add(TransactionRecords.pending(key, value, producer, record.timestamp()));
+    }
+    return MemoryRecords.withRecords(Compression.NONE, stored.toArray(SimpleRecord[]::new));
   }
 
   private void checkpointIfDue() {
@@ -254,9 +328,7 @@ final class CoordinatorLeadership {
         submit();
       } else {
         problem = problem(result);
-        isOver = true;
-        listener = null;
-        waiting.clear();
+        end();
       }
     }
     if (problem != null) {
@@ -281,6 +353,7 @@ final class CoordinatorLeadership {
     isOver = true;
     listener = null;
     waiting.clear();
+    transactions.close();
   }
 
   /// Whether the log may still write something of this tenure.

@@ -16,6 +16,8 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -99,6 +101,7 @@ final class GroupRpc {
           OffsetCommitResponseData::new,
           (groups, asked) -> groups.commit(context(ApiKeys.OFFSET_COMMIT, (short) 9), asked));
 
+  /// Requires stable offsets: a partition's new owner must not start before a pending one.
   static final Kind<OffsetFetchRequestGroup> FETCH =
       new Kind<>(
           (byte) 2,
@@ -106,7 +109,7 @@ final class GroupRpc {
           (short) 9,
           OffsetFetchRequestGroup::new,
           OffsetFetchResponseGroup::new,
-          (groups, asked) -> groups.fetch(context(ApiKeys.OFFSET_FETCH, (short) 9), asked, false));
+          (groups, asked) -> groups.fetch(context(ApiKeys.OFFSET_FETCH, (short) 9), asked, true));
 
   static final Kind<ConsumerGroupHeartbeatRequestData> HEARTBEAT =
       new Kind<>(
@@ -118,7 +121,17 @@ final class GroupRpc {
           (groups, asked) ->
               groups.heartbeat(context(ApiKeys.CONSUMER_GROUP_HEARTBEAT, (short) 1), asked));
 
-  private static final List<Kind<?>> ALL = List.of(COMMIT, FETCH, HEARTBEAT);
+  static final Kind<TxnOffsetCommitRequestData> COMMIT_IN_TRANSACTION =
+      new Kind<>(
+          (byte) 4,
+          ApiKeys.TXN_OFFSET_COMMIT,
+          (short) 5,
+          TxnOffsetCommitRequestData::new,
+          TxnOffsetCommitResponseData::new,
+          (groups, asked) ->
+              groups.transactional().commit(context(ApiKeys.TXN_OFFSET_COMMIT, (short) 5), asked));
+
+  private static final List<Kind<?>> ALL = List.of(COMMIT, FETCH, HEARTBEAT, COMMIT_IN_TRANSACTION);
   private static final ListenerName LISTENER = new ListenerName("NODES");
 
   private final ConsumerGroups groups;

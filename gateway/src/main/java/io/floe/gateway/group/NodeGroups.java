@@ -15,9 +15,12 @@ import io.floe.api.group.OffsetQuery;
 import io.floe.api.log.MetadataView;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
+import io.floe.api.transaction.TransactionException;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.transaction.ProducerIdentity;
+import io.floe.model.transaction.TransactionError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +41,10 @@ import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -111,22 +118,88 @@ final class NodeGroups implements Groups {
     Map<GroupPartition, GroupError> refused = new TreeMap<>();
     for (var topic : answer.topics()) {
       for (var partition : topic.partitions()) {
-        switch (Errors.forCode(partition.errorCode())) {
-          case NONE -> {}
-          case UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID ->
-              refused.put(
-                  new GroupPartition(topic.name(), partition.partitionIndex()),
-                  GroupError.UNKNOWN_PARTITION);
-          case OFFSET_METADATA_TOO_LARGE ->
-              refused.put(
-                  new GroupPartition(topic.name(), partition.partitionIndex()),
-                  GroupError.METADATA_TOO_LARGE);
-          // The coordinator refuses a commit as a whole for everything else.
-          case Errors error -> throw failure(error, null);
-        }
+        note(refused, topic.name(), partition.partitionIndex(), partition.errorCode());
       }
     }
     return new CommitResult(refused);
+  }
+
+  private static void note(
+      Map<GroupPartition, GroupError> refused, String topic, int partition, short errorCode) {
+    switch (Errors.forCode(errorCode)) {
+      case NONE -> {}
+      case UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID ->
+          refused.put(new GroupPartition(topic, partition), GroupError.UNKNOWN_PARTITION);
+      case OFFSET_METADATA_TOO_LARGE ->
+          refused.put(new GroupPartition(topic, partition), GroupError.METADATA_TOO_LARGE);
+      // The coordinator refuses a commit as a whole for everything else.
+      case Errors error -> throw failure(error, null);
+    }
+  }
+
+  @Override
+  public CompletionStage<CommitResult> commitInTransaction(
+      Caller caller, String transactionalId, ProducerIdentity producer, OffsetCommit commit) {
+    TxnOffsetCommitRequestData request =
+        new TxnOffsetCommitRequestData()
+            .setTransactionalId(transactionalId)
+            .setProducerId(producer.id())
+            .setProducerEpoch(producer.epoch())
+            .setGroupId(commit.groupId());
+    GroupMember member = commit.member();
+    if (member != null) {
+      request
+          .setMemberId(member.memberId())
+          .setGenerationId(member.memberEpoch())
+          .setGroupInstanceId(member.instanceId());
+    }
+    List<TxnOffsetCommitRequestTopic> topics = request.topics();
+    commit
+        .offsets()
+        .forEach(
+            (partition, offset) -> {
+              if (topics.isEmpty() || !topics.getLast().name().equals(partition.topic())) {
+                topics.add(new TxnOffsetCommitRequestTopic().setName(partition.topic()));
+              }
+              topics
+                  .getLast()
+                  .partitions()
+                  .add(
+                      new TxnOffsetCommitRequestPartition()
+                          .setPartitionIndex(partition.index())
+                          .setCommittedOffset(offset.offset())
+                          .setCommittedLeaderEpoch(offset.leaderEpoch())
+                          .setCommittedMetadata(offset.metadata()));
+            });
+    return ask(commit.groupId(), GroupRpc.COMMIT_IN_TRANSACTION, request)
+        .thenApply(answer -> result((TxnOffsetCommitResponseData) answer, transactionalId));
+  }
+
+  private static CommitResult result(TxnOffsetCommitResponseData answer, String transactionalId) {
+    Map<GroupPartition, GroupError> refused = new TreeMap<>();
+    for (var topic : answer.topics()) {
+      for (var partition : topic.partitions()) {
+        checkTransaction(Errors.forCode(partition.errorCode()), transactionalId);
+        note(refused, topic.name(), partition.partitionIndex(), partition.errorCode());
+      }
+    }
+    return new CommitResult(refused);
+  }
+
+  private static void checkTransaction(Errors error, String transactionalId) {
+    TransactionError refusal =
+        switch (error) {
+          case INVALID_PRODUCER_EPOCH -> TransactionError.PRODUCER_FENCED;
+          case INVALID_PRODUCER_ID_MAPPING -> TransactionError.INVALID_PRODUCER_ID_MAPPING;
+          case INVALID_TXN_STATE -> TransactionError.INVALID_TXN_STATE;
+          case POLICY_VIOLATION -> TransactionError.POLICY_VIOLATION;
+          case UNSUPPORTED_VERSION -> TransactionError.UNSUPPORTED_VERSION;
+          default -> null;
+        };
+    if (refusal != null) {
+      throw new TransactionException(
+          refusal, "transactional id " + transactionalId + " cannot commit offsets: " + refusal);
+    }
   }
 
   @Override
@@ -161,6 +234,12 @@ final class NodeGroups implements Groups {
     Map<GroupPartition, CommittedOffset> found = new TreeMap<>();
     for (var topic : answer.topics()) {
       for (var partition : topic.partitions()) {
+        if (partition.errorCode() == Errors.UNSTABLE_OFFSET_COMMIT.code()) {
+          throw failure(
+              Errors.UNSTABLE_OFFSET_COMMIT,
+              "an open transaction holds an offset of group %s for %s-%d"
+                  .formatted(answer.groupId(), topic.name(), partition.partitionIndex()));
+        }
         check(partition.errorCode(), null);
         if (partition.committedOffset() >= 0) {
           String metadata = partition.metadata();

@@ -5,7 +5,10 @@ import io.floe.api.admin.Admin;
 import io.floe.api.admin.TrimResult;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.transaction.TransactionException;
+import io.floe.api.transaction.TransactionalWrite;
 import io.floe.gateway.group.OffsetsReplay.Loaded;
+import io.floe.model.transaction.ProducerIdentity;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +20,7 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -43,6 +47,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
   private final Executor loaders;
   private final long checkpointBytes;
   private final boolean skipsDamage;
+  private final OpenTransactions.Node node;
   private final BiConsumer<Elected, String> onTrouble;
   private final LogConfig config = new LogConfig(Map.of());
   private final ConcurrentHashMap<Integer, Elected> elected = new ConcurrentHashMap<>();
@@ -83,12 +88,14 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
       Executor loaders,
       long checkpointBytes,
       boolean skipsDamage,
+      OpenTransactions.Node node,
       BiConsumer<Elected, String> onTrouble) {
     this.log = log;
     this.admin = admin;
     this.loaders = loaders;
     this.checkpointBytes = checkpointBytes;
     this.skipsDamage = skipsDamage;
+    this.node = node;
     this.onTrouble = onTrouble;
   }
 
@@ -98,6 +105,12 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
 
   @Nullable Elected elected(int partition) {
     return elected.get(partition);
+  }
+
+  /// Null unless this node leads the partition and has loaded it.
+  @Nullable OpenTransactions transactions(int partition) {
+    CoordinatorLeadership leadership = leaderships.get(partition);
+    return leadership == null ? null : leadership.transactions();
   }
 
   /// Ends the leadership, if there is one.
@@ -204,6 +217,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
             producerId,
             end,
             loaded.latest(),
+            new OpenTransactions(as.log().id(), loaded.latest().pendingProducers(), node),
             // The next load must not meet the damage again: a checkpoint is due at once.
             loaded.hasHoles() ? Long.MAX_VALUE / 2 : loaded.bytes(),
             checkpointBytes,
@@ -217,6 +231,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
       playback.updateLastWrittenOffset(end);
       playback.updateLastCommittedOffset(end);
     }
+    leadership.transactions().start();
   }
 
   /// Deletes what a committed checkpoint repeats. A log begins at its first record or at a whole
@@ -277,14 +292,31 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
       // What a former coordinator still has in hand would set groups back (I12 GroupMonotone).
       throw new NotLeaderOrFollowerException("this node is not the coordinator of " + name);
     }
-    return leadership.append(records);
+    return leadership.append(records, guard);
   }
 
   @Override
   public CompletableFuture<VerificationGuard> maybeStartTransactionVerification(
       TopicPartition name, String transactionalId, long producerId, short epoch, int version) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedVersionException("transactions are not supported"));
+    OpenTransactions open = transactions(name.partition());
+    if (open == null) {
+      Errors error =
+          elected.containsKey(name.partition())
+              ? Errors.COORDINATOR_LOAD_IN_PROGRESS
+              : Errors.NOT_COORDINATOR;
+      return CompletableFuture.failedFuture(error.exception());
+    }
+    boolean addsPartition =
+        version > TxnOffsetCommitRequest.LAST_STABLE_VERSION_BEFORE_TRANSACTION_V2;
+    return open.verify(
+            new TransactionalWrite(transactionalId, addsPartition),
+            new ProducerIdentity(producerId, epoch))
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    Errors.maybeUnwrapException(failure) instanceof TransactionException refused
+                        ? TransactionalOffsets.refusal(refused, version)
+                        : failure));
   }
 
   @Override

@@ -3,6 +3,8 @@ package io.floe.gateway.group;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.model.LogSlice;
+import io.floe.model.group.LatestValues;
+import io.floe.model.transaction.ProducerIdentity;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +19,7 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -175,7 +178,7 @@ final class OffsetsReplay {
       for (RecordBatch batch : MemoryRecords.readableRecords(slice.asBuffer()).batches()) {
         for (Record record : batch) {
           if (record.offset() >= offset) {
-            replay(batch, record);
+            replay(record);
             records++;
           }
         }
@@ -184,7 +187,7 @@ final class OffsetsReplay {
     }
   }
 
-  private void replay(RecordBatch batch, Record record) throws IOException {
+  private void replay(Record record) throws IOException {
     ByteBuffer key = record.key();
     if (key == null) {
       return;
@@ -193,8 +196,18 @@ final class OffsetsReplay {
       Checkpoint.checkVersion(record.value(), record.offset());
       return;
     }
+    TransactionRecords.Outcome outcome = TransactionRecords.outcomeOf(record);
+    if (outcome != null) {
+      replay(outcome);
+      return;
+    }
     ByteBuffer value = record.value();
-    latest.put(Utils.toArray(key), value == null ? null : Utils.toArray(value));
+    ProducerIdentity producer = TransactionRecords.producerOf(record);
+    if (producer == null || value == null) {
+      latest.put(Utils.toArray(key), Utils.toNullableArray(value));
+    } else {
+      latest.putPending(Utils.toArray(key), Utils.toArray(value), producer);
+    }
     CoordinatorRecord found;
     try {
       found = serde.deserialize(key.duplicate(), value == null ? null : value.duplicate());
@@ -217,15 +230,12 @@ final class OffsetsReplay {
           .log("skipping a record that is not a group record");
       return;
     }
-    // The coordinator's own producer id only keeps its batches in order; the state machine would
-    // take it
-    // for a transaction's.
-    boolean isOfTransaction = batch.isTransactional();
+    // Not the batch's producer id, which only keeps the coordinator's batches in order.
     try {
       playback.replay(
           record.offset(),
-          isOfTransaction ? batch.producerId() : RecordBatch.NO_PRODUCER_ID,
-          isOfTransaction ? batch.producerEpoch() : RecordBatch.NO_PRODUCER_EPOCH,
+          producer == null ? RecordBatch.NO_PRODUCER_ID : producer.id(),
+          producer == null ? RecordBatch.NO_PRODUCER_EPOCH : producer.epoch(),
           found);
     } catch (RuntimeException e) {
       if (!hasHoles) {
@@ -237,6 +247,13 @@ final class OffsetsReplay {
           .addKeyValue("cause", e.getMessage())
           .log("skipping a record that depends on a lost record");
     }
+  }
+
+  private void replay(TransactionRecords.Outcome outcome) {
+    ProducerIdentity producer = outcome.producer();
+    latest.complete(producer.id(), outcome.isCommit());
+    playback.replayEndTransactionMarker(
+        producer.id(), producer.epoch(), TransactionResult.forId(outcome.isCommit()));
   }
 
   private CompletableFuture<Loaded> poll(

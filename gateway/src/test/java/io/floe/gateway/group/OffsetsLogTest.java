@@ -11,6 +11,7 @@ import io.floe.gateway.MemoryPartition;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.group.LatestValues;
 import io.floe.model.metadata.TopicNames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -38,7 +39,6 @@ import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -114,6 +114,7 @@ final class OffsetsLogTest {
             Runnable::run,
             checkpointBytes,
             false,
+            new ScriptedTransactions(),
             (as, why) -> troubles.add(why));
     offsets.elect(0, election());
     return offsets;
@@ -188,6 +189,7 @@ final class OffsetsLogTest {
               loader,
               1 << 20,
               skipsCheckpointLookup,
+              new ScriptedTransactions(),
               (as, why) -> troubles.add(why));
       offsets.elect(0, election());
       Replayed replayed = new Replayed();
@@ -219,7 +221,13 @@ final class OffsetsLogTest {
 
     OffsetsLog offsets =
         new OffsetsLog(
-            log, log.admin(), Runnable::run, 1 << 20, skipsDamage, (as, why) -> troubles.add(why));
+            log,
+            log.admin(),
+            Runnable::run,
+            1 << 20,
+            skipsDamage,
+            new ScriptedTransactions(),
+            (as, why) -> troubles.add(why));
     offsets.elect(0, election());
 
     assertThatThrownBy(() -> load(offsets, new Replayed()))
@@ -243,7 +251,13 @@ final class OffsetsLogTest {
     until(() -> troubles.size() == 1);
     OffsetsLog skipping =
         new OffsetsLog(
-            log, log.admin(), Runnable::run, 1 << 20, true, (as, why) -> troubles.add(why));
+            log,
+            log.admin(),
+            Runnable::run,
+            1 << 20,
+            true,
+            new ScriptedTransactions(),
+            (as, why) -> troubles.add(why));
     skipping.elect(0, election());
     Replayed left =
         new Replayed() {
@@ -270,7 +284,13 @@ final class OffsetsLogTest {
     List<Runnable> loads = new CopyOnWriteArrayList<>();
     OffsetsLog offsets =
         new OffsetsLog(
-            log, log.admin(), loads::add, 1 << 20, false, (as, why) -> troubles.add(why));
+            log,
+            log.admin(),
+            loads::add,
+            1 << 20,
+            false,
+            new ScriptedTransactions(),
+            (as, why) -> troubles.add(why));
     offsets.elect(0, election());
     var former = offsets.load(NAME, new Replayed());
     until(() -> loads.size() == 1);
@@ -582,25 +602,5 @@ final class OffsetsLogTest {
     bytes.flip();
     partition.append(bytes, BatchInfo.of(bytes, 0), results::add);
     until(() -> !results.isEmpty());
-  }
-
-  @Test
-  void keepsTheOrderOfTheLastWrites() {
-    LatestValues latest = new LatestValues();
-    put(latest, "a", "1");
-    put(latest, "b", "2");
-    put(latest, "a", "3");
-    put(latest, "c", "4");
-    put(latest, "c", null);
-    assertThat(latest.entries().stream().map(entry -> new String(entry.key(), UTF_8)))
-        .containsExactly("b", "a");
-    assertThat(latest.count()).isEqualTo(2);
-    put(latest, "a", null);
-    put(latest, "b", null);
-    assertThat(latest.liveBytes()).isZero();
-  }
-
-  private static void put(LatestValues latest, String key, @Nullable String value) {
-    latest.put(key.getBytes(UTF_8), value == null ? null : value.getBytes(UTF_8));
   }
 }

@@ -3,6 +3,7 @@ package io.floe.model.group;
 import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -90,7 +91,7 @@ public final class LatestValues {
       if (removed.producer != null) {
         pending.computeIfPresent(
             removed.producer.id(),
-            (_, open) -> open.keys.remove(wrapped) && open.keys.isEmpty() ? null : open);
+            (unused, open) -> open.keys.remove(wrapped) && open.keys.isEmpty() ? null : open);
       }
     }
   }
@@ -100,7 +101,7 @@ public final class LatestValues {
     ByteBuffer wrapped = ByteBuffer.wrap(key);
     write(wrapped, new Entry(key, value, producer));
     pending
-        .computeIfAbsent(producer.id(), _ -> new Pending(producer, new LinkedHashSet<>()))
+        .computeIfAbsent(producer.id(), id -> new Pending(producer, new LinkedHashSet<>()))
         .keys
         .add(wrapped);
   }
@@ -118,7 +119,7 @@ public final class LatestValues {
     }
     after.add(entry);
     values.put(key, List.copyOf(after));
-    liveBytes += sizeBytes(after);
+    liveBytes += totalBytes(after);
   }
 
   private List<Entry> remove(ByteBuffer key) {
@@ -126,7 +127,7 @@ public final class LatestValues {
     if (removed == null) {
       return List.of();
     }
-    liveBytes -= sizeBytes(removed);
+    liveBytes -= totalBytes(removed);
     return removed;
   }
 
@@ -139,9 +140,9 @@ public final class LatestValues {
     for (ByteBuffer key : ended.keys) {
       values.computeIfPresent(
           key,
-          (_, before) -> {
+          (unused, before) -> {
             List<Entry> after = completed(before, producerId, isCommit);
-            liveBytes += sizeBytes(after) - sizeBytes(before);
+            liveBytes += totalBytes(after) - totalBytes(before);
             return after.isEmpty() ? null : after;
           });
     }
@@ -151,7 +152,8 @@ public final class LatestValues {
   private static List<Entry> completed(List<Entry> entries, long producerId, boolean isCommit) {
     List<Entry> kept = new ArrayList<>(entries.size());
     boolean hasCommitted = false;
-    for (Entry entry : entries.reversed()) {
+    for (int i = entries.size() - 1; i >= 0; i--) {
+      Entry entry = entries.get(i);
       boolean isEnded = entry.isPendingFor(producerId);
       if (entry.producer != null && !isEnded) {
         kept.add(entry);
@@ -160,10 +162,11 @@ public final class LatestValues {
         hasCommitted = true;
       }
     }
-    return List.copyOf(kept.reversed());
+    Collections.reverse(kept);
+    return List.copyOf(kept);
   }
 
-  private static long sizeBytes(List<Entry> entries) {
+  private static long totalBytes(List<Entry> entries) {
     long sum = 0;
     for (Entry entry : entries) {
       sum += entry.sizeBytes();
@@ -179,6 +182,11 @@ public final class LatestValues {
   /// A key's committed and pending values, in log order.
   public List<Entry> entries(byte[] key) {
     return values.getOrDefault(ByteBuffer.wrap(key), List.of());
+  }
+
+  /// The approximate size of a key's values in a checkpoint.
+  public long sizeBytes(byte[] key) {
+    return totalBytes(entries(key));
   }
 
   /// The producers that have pending values.

@@ -5,10 +5,10 @@ import io.floe.model.transaction.ProducerIdentity;
 import io.floe.model.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,7 @@ public final class OffsetsGate {
   private final Map<Long, Open> open = new LinkedHashMap<>();
 
   /// By producer id, the value of [#markers] after its last marker; oldest first.
-  private final SequencedMap<Long, Long> lastMarkers = new LinkedHashMap<>();
+  private final Map<Long, Long> lastMarkers = new LinkedHashMap<>();
 
   private long markers;
 
@@ -81,8 +81,8 @@ public final class OffsetsGate {
     return lastMarkers.getOrDefault(question.producerId(), forgotten) > question.markers();
   }
 
-  /// Admits a verified commit, which the caller then appends. After false it may verify again,
-  /// but only with KIP-890: a commit of the older protocol could join the next transaction.
+  /// Admits a verified commit, which the caller then appends. After false it may verify again, but
+  /// only with KIP-890: a commit of the older protocol could join the next transaction.
   ///
   /// @param number the coordinator's answer to `verification`
   public boolean admitCommit(Question verification, short epoch, int number, long nowNanos) {
@@ -110,9 +110,12 @@ public final class OffsetsGate {
       return false;
     }
     open.remove(producerId);
-    lastMarkers.putLast(producerId, ++markers);
+    lastMarkers.remove(producerId);
+    lastMarkers.put(producerId, ++markers);
     if (lastMarkers.size() > MARKED_MAX) {
-      forgotten = lastMarkers.pollFirstEntry().getValue();
+      Iterator<Long> oldest = lastMarkers.values().iterator();
+      forgotten = oldest.next();
+      oldest.remove();
     }
     return true;
   }
@@ -147,13 +150,13 @@ public final class OffsetsGate {
     if (transaction == null || isOvertaken(question)) {
       return null;
     }
-    if (answer instanceof Resolution.Ongoing(int number) && identify(transaction, number)) {
+    if (answer instanceof Resolution.Ongoing ongoing && identify(transaction, ongoing.number())) {
       transaction.dueNanos = nowNanos + RESOLVE_INTERVAL_NANOS;
       return null;
     }
-    if (answer instanceof Resolution.Decided(Marker marker)
-        && identify(transaction, marker.number())) {
-      return marker;
+    if (answer instanceof Resolution.Decided decided
+        && identify(transaction, decided.marker().number())) {
+      return decided.marker();
     }
     // An answer about another number also means that the coordinator has lost this transaction.
     transaction.number = ORPHAN;

@@ -25,6 +25,7 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.OffsetCommitResponse;
@@ -32,11 +33,13 @@ import org.apache.kafka.common.requests.OffsetDeleteRequest;
 import org.apache.kafka.common.requests.OffsetDeleteResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
+import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
+import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
 import org.apache.kafka.common.utils.BufferSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// OffsetCommit, OffsetFetch and OffsetDelete. The coordinator knows topics by name, and gets only
-/// those that the request may use.
+/// OffsetCommit, TxnOffsetCommit, OffsetFetch and OffsetDelete. The coordinator knows topics by
+/// name, and gets only those that the request may use.
 ///
 /// Thread-safety: any thread; nothing blocks.
 public final class GroupOffsetRequests {
@@ -82,6 +85,39 @@ public final class GroupOffsetRequests {
           }
           return response.merge(committed).build();
         });
+  }
+
+  public void commitInTransaction(Call<TxnOffsetCommitRequest> call) {
+    TxnOffsetCommitResponse.Builder response = new TxnOffsetCommitResponse.Builder();
+    TxnOffsetCommitRequestData permitted = call.request().data().duplicate();
+    permitted.topics().clear();
+    for (var topic : call.request().data().topics()) {
+      if (call.rights().mayUseTopic(topic.name())) {
+        permitted.topics().add(topic);
+      } else {
+        response.addPartitions(
+            topic.name(),
+            topic.partitions(),
+            partition -> partition.partitionIndex(),
+            Errors.TOPIC_AUTHORIZATION_FAILED);
+      }
+    }
+    call.answerWhen(
+        groups.transactional().commit(call.context(), permitted),
+        committed -> forVersion(response.merge(committed).build(), call.version()));
+  }
+
+  /// Producers that send versions 0 and 1 take a loading coordinator for a fatal error
+  /// (KAFKA-7296).
+  private static TxnOffsetCommitResponse forVersion(TxnOffsetCommitResponse response, int version) {
+    for (var topic : response.data().topics()) {
+      for (var partition : topic.partitions()) {
+        if (version < 2 && partition.errorCode() == Errors.COORDINATOR_LOAD_IN_PROGRESS.code()) {
+          partition.setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code());
+        }
+      }
+    }
+    return response;
   }
 
   /// @param byId the topic that the request names by its id, if it exists
