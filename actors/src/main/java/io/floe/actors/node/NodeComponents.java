@@ -10,6 +10,7 @@ import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.metrics.TransportMetrics;
 import io.floe.actors.partition.Footers;
 import io.floe.actors.partition.PartitionShared;
+import io.floe.actors.partition.PartitionTransactions;
 import io.floe.actors.partition.Partitions;
 import io.floe.actors.partition.ReplicaPartitions;
 import io.floe.actors.partition.Retention;
@@ -82,6 +83,8 @@ final class NodeComponents {
   private final NodeLog log;
   private final TrafficMetrics traffic = new TrafficMetrics();
   private final ReplicationMetrics replicationMetrics = new ReplicationMetrics();
+  private final PartitionTransactions partitionTransactions =
+      new PartitionTransactions(() -> log().transactions().verifier(), System::nanoTime);
 
   /// Starts the components.
   ///
@@ -133,7 +136,8 @@ final class NodeComponents {
             (partition, segment) -> guardian.tell(new WriterFenced(partition, segment)),
             segment -> guardian.tell(new DamageFound(segment)),
             traffic,
-            replicationMetrics);
+            replicationMetrics,
+            partitionTransactions);
     ReadableEnds readable = new ReadableEnds();
     ReplicaPartitions replicas = new ReplicaPartitions(shared, readable);
     partitions = new Partitions(shared, parts.directory(), replicas, this::spawnWatched, metadata);

@@ -4,6 +4,7 @@ import io.floe.actors.metrics.TopicTraffic;
 import io.floe.api.log.AppendResult;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.transaction.Marker;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,14 +42,23 @@ final class AppendLimiter {
       ByteBuffer batch,
       BatchInfo info,
       long connection,
+      @Nullable TransactionPart transaction,
       Runnable onTaken,
       Consumer<AppendResult> onResult) {
-    send(router, batch, info, connection, new Answer(info, true, onTaken, onResult));
+    send(router, batch, info, connection, transaction, new Answer(info, true, onTaken, onResult));
+  }
+
+  /// A marker passes the limit: the batches that fill it may be waiting for that marker.
+  void sendMarker(
+      ActorRef<PartitionCommand> router, Marker marker, Consumer<AppendResult> onResult) {
+    PartitionCommand.Append append = PartitionCommand.Append.of(marker, onResult::accept);
+    Answer answer = new Answer(append.info(), false, () -> {}, onResult);
+    send(router, append.batch(), append.info(), 0, append.transaction(), answer);
   }
 
   /// Passes on the header of a batch that a listener has refused, and has counted already.
   void sendRefused(ActorRef<PartitionCommand> router, BatchInfo info, Runnable onRecorded) {
-    send(router, EMPTY, info, 0, new Answer(info, false, () -> {}, _ -> onRecorded.run()));
+    send(router, EMPTY, info, 0, null, new Answer(info, false, () -> {}, _ -> onRecorded.run()));
   }
 
   private void send(
@@ -56,19 +66,21 @@ final class AppendLimiter {
       ByteBuffer batch,
       BatchInfo info,
       long connection,
+      @Nullable TransactionPart transaction,
       Answer answer) {
     int sizeBytes = info.sizeBytes();
     long pending = pendingBytes.addAndGet(sizeBytes);
     // A single batch is always admitted, however large.
-    boolean isOverload =
-        !batch.hasRemaining() || (pending > pendingBytesMax && pending > sizeBytes);
+    boolean isOverLimit = pending > pendingBytesMax && pending > sizeBytes;
+    boolean isOverload = !batch.hasRemaining() || (isOverLimit && !info.kind().isMarker());
     unanswered.add(answer);
     if (isOverload) {
       answer.taken();
     }
     router.tell(
         new PartitionCommand.Append(
-            isOverload ? EMPTY : batch, info, connection, isOverload, answer));
+                isOverload ? EMPTY : batch, info, connection, isOverload, answer)
+            .as(transaction));
     if (isStopped) {
       // stop() may have run before this append was registered.
       answer.unknown();

@@ -125,6 +125,10 @@ final class Gone extends AbstractMatchingBehavior<PartitionCommand> {
         confirm.answer().complete(false);
         yield this;
       }
+      case PartitionCommand.OfTransactions message -> {
+        message.fail("this node does not write partition " + served.id() + " now");
+        yield this;
+      }
       case PartitionCommand.Roll ignored -> this;
       case PartitionCommand.HandingOver ignored -> this;
       case PartitionCommand.Leave ignored -> this;

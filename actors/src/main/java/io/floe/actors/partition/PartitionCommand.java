@@ -1,6 +1,8 @@
 package io.floe.actors.partition;
 
 import io.floe.api.log.AppendResult;
+import io.floe.api.log.LogReadException;
+import io.floe.api.transaction.TransactionalWrite;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEvent;
@@ -10,8 +12,11 @@ import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.batch.MarkerBatch;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.transaction.ActiveProducer;
+import io.floe.model.transaction.Marker;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,17 +35,37 @@ sealed interface PartitionCommand {
   ///   must not pass as its first; `batch` is empty then
   /// @param connection as in [WriterEvent.Append]
   /// @param logAppendTime the time that [#timestamped] has given the batch, else -1
+  /// @param transaction null for a batch outside a transaction
   record Append(
       ByteBuffer batch,
       BatchInfo info,
       long connection,
       boolean isOverload,
       long logAppendTime,
+      @Nullable TransactionPart transaction,
       Appender onResult)
       implements PartitionCommand, SegmentWriterCommand {
     Append(
         ByteBuffer batch, BatchInfo info, long connection, boolean isOverload, Appender onResult) {
-      this(batch, info, connection, isOverload, AppendResult.Acked.NO_TIME, onResult);
+      this(batch, info, connection, isOverload, AppendResult.Acked.NO_TIME, null, onResult);
+    }
+
+    static Append of(Marker marker, Appender onResult) {
+      ByteBuffer batch =
+          MarkerBatch.build(
+              marker.producer().id(),
+              marker.producer().epoch(),
+              marker.isCommit(),
+              marker.coordinatorEpoch(),
+              System.currentTimeMillis());
+      return new Append(batch, BatchInfo.of(batch, 0), 0, false, onResult)
+          .as(new TransactionPart.End(marker.number()));
+    }
+
+    Append as(@Nullable TransactionPart part) {
+      return part == null
+          ? this
+          : new Append(batch, info, connection, isOverload, logAppendTime, part, onResult);
     }
 
     /// Sets the time of a batch that is marked `LogAppendTime`. The writer does it as it assigns
@@ -55,17 +80,24 @@ sealed interface PartitionCommand {
         BatchHeader.setMaxTimestamp(batch, position, now);
       }
       return new Append(
-          batch, BatchInfo.of(batch, position), connection, isOverload, now, onResult);
+          batch, BatchInfo.of(batch, position), connection, isOverload, now, transaction, onResult);
     }
 
-    WriterEvent.Append event(long token) {
-      return new WriterEvent.Append(token, info, connection);
+    WriterEvent event(long token) {
+      return switch (transaction) {
+        case null -> new WriterEvent.Append(token, info, connection);
+        case TransactionPart.Records(TransactionalWrite write) ->
+            new WriterEvent.AppendTransactional(
+                token, info, connection, write.transactionalId(), write.addsPartition());
+        case TransactionPart.End(int number) -> new WriterEvent.AppendMarker(token, info, number);
+      };
     }
 
     /// What is left to wait for the result once nobody here needs the bytes.
     Append taken() {
       onResult.taken();
-      return new Append(AppendLimiter.EMPTY, info, connection, isOverload, logAppendTime, onResult);
+      return new Append(
+          AppendLimiter.EMPTY, info, connection, isOverload, logAppendTime, transaction, onResult);
     }
 
     /// The same with a batch of its own, while there is memory for that. Whoever waits for long
@@ -78,7 +110,7 @@ sealed interface PartitionCommand {
       }
       ByteBuffer copy = ByteBuffer.allocate(sizeBytes).put(batch.duplicate()).flip();
       onResult.copied(() -> CopiedBatches.give(sizeBytes));
-      return new Append(copy, info, connection, isOverload, logAppendTime, onResult);
+      return new Append(copy, info, connection, isOverload, logAppendTime, transaction, onResult);
     }
   }
 
@@ -155,6 +187,37 @@ sealed interface PartitionCommand {
   /// @param answer completed with false when nobody knows
   record Confirm(CompletableFuture<Boolean> answer)
       implements PartitionCommand, SegmentWriterCommand {}
+
+  /// A message about transactions for whichever writer the partition has when it arrives.
+  sealed interface OfTransactions extends PartitionCommand, SegmentWriterCommand {
+    /// The future of the caller that waits, if there is one.
+    @Nullable CompletableFuture<?> result();
+
+    /// No writer can handle the message.
+    default void fail(String message) {
+      CompletableFuture<?> result = result();
+      if (result != null) {
+        result.completeExceptionally(new LogReadException(message));
+      }
+    }
+
+    /// A coordinator has answered.
+    ///
+    /// @param result of the [Resolve] that caused the request, or null
+    record Answered(
+        long producerId,
+        WriterEvent.OfTransactions event,
+        @Nullable CompletableFuture<Boolean> result)
+        implements OfTransactions {}
+
+    /// Asks the coordinator about the producer's open transaction.
+    ///
+    /// @param result whether a transaction is still open afterwards
+    record Resolve(long producerId, CompletableFuture<Boolean> result) implements OfTransactions {}
+
+    record ListProducers(CompletableFuture<List<ActiveProducer>> result)
+        implements OfTransactions {}
+  }
 
   /// Another node writes the partition now: answer everybody.
   enum Leave implements PartitionCommand {

@@ -45,6 +45,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
   private final WriterAuthority authority;
   private final Deque<PartitionCommand.Append> held = new ArrayDeque<>();
   private final List<PartitionCommand.Confirm> confirmations = new ArrayList<>();
+  private final List<PartitionCommand.OfTransactions> ofTransactions = new ArrayList<>();
 
   private PartitionSettings settings;
   private @Nullable ActorRef<SegmentWriterCommand> writer;
@@ -91,6 +92,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
       case PartitionCommand.WriterDrained _ -> onWriterDrained();
       case PartitionCommand.Drain drain -> onDrain(drain);
       case PartitionCommand.Confirm confirm -> onConfirm(confirm);
+      case PartitionCommand.OfTransactions message -> onTransactions(message);
       case PartitionCommand.StopWriter stop -> onStopWriter(stop);
       case PartitionCommand.Roll wanted -> onRoll(wanted);
       case PartitionCommand.HandingOver handing -> {
@@ -184,6 +186,8 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
     writer = started;
     authority.writerStarted(core.segment());
     isForwarding = true;
+    ofTransactions.forEach(started::tell);
+    ofTransactions.clear();
     held.forEach(started::tell);
     held.clear();
     confirmations.forEach(started::tell);
@@ -214,6 +218,18 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
       confirm.answer().complete(true);
     } else {
       confirmations.add(confirm);
+      loadIfWanted();
+    }
+    return this;
+  }
+
+  private Behavior<PartitionCommand> onTransactions(PartitionCommand.OfTransactions message) {
+    if (writer != null && isForwarding) {
+      writer.tell(message);
+    } else if (isDraining && writer == null) {
+      message.fail("the node is stopping");
+    } else {
+      ofTransactions.add(message);
       loadIfWanted();
     }
     return this;
@@ -375,6 +391,8 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
 
   private void refuseHeld(AppendResult.Reason reason, String message) {
     denyConfirmations();
+    ofTransactions.forEach(each -> each.fail(message));
+    ofTransactions.clear();
     held.forEach(append -> refuse(append, reason, message));
     held.clear();
   }

@@ -53,7 +53,8 @@ public record PartitionShared(
     BiConsumer<PartitionId, SegmentId> onWriterFenced,
     Consumer<SegmentId> onDamaged,
     TrafficMetrics traffic,
-    ReplicationMetrics replicationMetrics) {
+    ReplicationMetrics replicationMetrics,
+    PartitionTransactions transactions) {
 
   ProducerStates tables() {
     return footers.tables();

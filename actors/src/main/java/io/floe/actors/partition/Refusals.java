@@ -68,6 +68,14 @@ final class Refusals {
             + " up; nothing was written");
   }
 
+  /// The open segment was opened with `floe.durability=written`, and cannot be rolled now.
+  static AppendResult.Refused syncedLater(PartitionId partition) {
+    return refused(
+        AppendResult.Reason.OVERLOADED,
+        partition,
+        "its open segment has floe.durability=written and takes no transactions");
+  }
+
   private static AppendResult.Refused refused(
       AppendResult.Reason reason, PartitionId partition, String what) {
     return new AppendResult.Refused(reason, "partition " + partition + ": " + what);

@@ -12,6 +12,7 @@ import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.AppendRefusal;
 import io.floe.consensus.replication.core.FollowerEvent;
 import io.floe.consensus.replication.core.FollowerSettings;
+import io.floe.consensus.replication.core.TransactionEffects;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEffects;
 import io.floe.consensus.replication.core.WriterEvent;
@@ -76,6 +77,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   private final RollCoordinator rolls;
   private final AppendQueue<PartitionCommand.Append> appends;
   private final DiskStallDetector diskStall;
+  private final WriterTransactions transactions;
 
   /// Unanswered appends by token.
   private final Long2ObjectHashMap<PartitionCommand.Append> pending = new Long2ObjectHashMap<>();
@@ -131,6 +133,10 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     diskStall =
         new DiskStallDetector(
             shared.diskStallMax().toNanos(), TICK_MAX.toNanos(), rules, System.nanoTime());
+    transactions =
+        new WriterTransactions(
+            served.id(), shared.transactions(), router, timers, core, events, appends, pending);
+    transactions.tick(System.nanoTime());
     follow(record, settings);
   }
 
@@ -191,6 +197,8 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     switch (command) {
       case PartitionCommand.Append append -> appends.append(append, now);
       case PartitionCommand.Confirm confirm -> onConfirm(confirm);
+      case PartitionCommand.OfTransactions message -> transactions.handle(message);
+      case SegmentWriterCommand.TransactionTick _ -> transactions.tick(now);
       case SegmentWriterCommand.Durable durable -> onDurable(durable.endOffset());
       case SegmentWriterCommand.Space _ -> appends.spaceAvailable();
       case SegmentWriterCommand.Failed failed -> onFailed(failed.cause(), now);
@@ -222,6 +230,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     events.drain();
     appends.flush(now);
     served.logEndAdvanced(core.endOffset());
+    transactions.scheduleTick();
     if (isDraining && core.openRequests() == 0 && appends.isEmpty() && forSuccessor.isEmpty()) {
       isDraining = false;
       router.tell(PartitionCommand.WriterDrained.WRITER_DRAINED);
@@ -348,6 +357,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   }
 
   private void unregister() {
+    transactions.withdrawReport();
     DataPlane plane = shared.plane();
     if (plane != null) {
       plane.unregisterWriter(core.segment().id(), inbox);
@@ -356,6 +366,12 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
 
   private void answer(long token, AppendResult result) {
     pending.remove(token).onResult().accept(result);
+  }
+
+  /// The open segment keeps `floe.durability=written` after its topic has changed to `synced`.
+  private boolean needsSyncedSegment(PartitionCommand.Append append) {
+    return append.transaction() instanceof TransactionPart.Records
+        && segment.spec().isSyncedLater();
   }
 
   private LoggingEventBuilder log(Level level) {
@@ -373,6 +389,11 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     }
 
     @Override
+    public boolean endsTransaction(PartitionCommand.Append append) {
+      return append.info().kind().isMarker() && core.hasOpenTransaction(append.info().producerId());
+    }
+
+    @Override
     public AppendQueue.Space reserve(PartitionCommand.Append append) {
       return switch (segment.reserve(append.info().sizeBytes())) {
         case READY -> AppendQueue.Space.READY;
@@ -384,15 +405,21 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
 
     @Override
     public void appendReserved(PartitionCommand.Append offered) {
+      if (needsSyncedSegment(offered)) {
+        segment.giveBack();
+        rolls.syncedSegmentWanted(System.nanoTime());
+        appendUnreserved(offered, true);
+        return;
+      }
       PartitionCommand.Append append = offered.timestamped(System::currentTimeMillis);
       long endBefore = segment.endOffset();
       long token = remember(append);
       events.step(append.event(token));
-      if (core.state() == WriterState.OPEN) {
+      if (core.state() != WriterState.OPEN) {
+        copyIfWaiting(token);
+      } else if (!transactions.isHeld(token)) {
         // The store has copied the batch, or it is a duplicate and is not written.
         pending.replace(token, append.taken());
-      } else {
-        copyIfWaiting(token);
       }
       if (segment.endOffset() == endBefore) {
         segment.giveBack();
@@ -571,11 +598,18 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     @Override
     public void refused(long token, AppendRefusal reason) {
       PartitionCommand.Append append = pending.get(token);
-      answer(
-          token,
-          reason == AppendRefusal.NO_SPACE && rolls.isOverfull()
-              ? Refusals.overfull(served.id(), segment.sizeBytes())
-              : Refusals.of(served.id(), append, reason));
+      if (reason == AppendRefusal.NO_SPACE && rolls.isOverfull()) {
+        answer(token, Refusals.overfull(served.id(), segment.sizeBytes()));
+      } else if (reason == AppendRefusal.NO_SPACE && needsSyncedSegment(append)) {
+        answer(token, Refusals.syncedLater(served.id()));
+      } else {
+        answer(token, Refusals.of(served.id(), append, reason));
+      }
+    }
+
+    @Override
+    public TransactionEffects transactions() {
+      return transactions;
     }
 
     @Override

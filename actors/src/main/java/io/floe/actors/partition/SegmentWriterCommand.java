@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The messages of a [SegmentWriter].
 sealed interface SegmentWriterCommand
-    permits PartitionCommand.Append, PartitionCommand.Confirm, SegmentWriterCommand.Own {
+    permits PartitionCommand.Append,
+        PartitionCommand.Confirm,
+        PartitionCommand.OfTransactions,
+        SegmentWriterCommand.Own {
 
   /// The messages that are not forwarded by the router unchanged.
   sealed interface Own extends SegmentWriterCommand {}
@@ -85,6 +88,11 @@ sealed interface SegmentWriterCommand
 
   enum Tick implements Own {
     TICK
+  }
+
+  /// Comes once a second while a transaction is open.
+  enum TransactionTick implements Own {
+    TRANSACTION_TICK
   }
 
   /// Asks for a roll to a better placement or another writer.

@@ -3,14 +3,19 @@ package io.floe.actors.partition;
 import io.floe.actors.metrics.TopicTraffic;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
+import io.floe.api.log.LogReadException;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.transaction.TransactionalWrite;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.transaction.ActiveProducer;
+import io.floe.model.transaction.Marker;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -21,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// directly to the store and involve no actor.
 final class ServedPartition implements PartitionLog {
   private static final long CONFIRM_TIMEOUT_SECONDS = 3;
+
+  /// Covers loading the producer state, a coordinator's answer and the commit of a marker.
+  private static final long ASK_TIMEOUT_SECONDS = 25;
 
   private final PartitionState state;
   private final SegmentSource source;
@@ -122,16 +130,86 @@ final class ServedPartition implements PartitionLog {
       long connection,
       Runnable onTaken,
       Consumer<AppendResult> onResult) {
+    send(batch, info, null, connection, onTaken, onResult);
+  }
+
+  @Override
+  public void appendTransactional(
+      ByteBuffer batch,
+      BatchInfo info,
+      TransactionalWrite write,
+      long connection,
+      Runnable onTaken,
+      Consumer<AppendResult> onResult) {
+    send(batch, info, new TransactionPart.Records(write), connection, onTaken, onResult);
+  }
+
+  private void send(
+      ByteBuffer batch,
+      BatchInfo info,
+      @Nullable TransactionPart transaction,
+      long connection,
+      Runnable onTaken,
+      Consumer<AppendResult> onResult) {
     if (state.isDeleted() || router == null) {
-      AppendResult refused =
-          new AppendResult.Refused(
-              AppendResult.Reason.UNKNOWN_PARTITION, "partition " + id() + " is not served here");
+      AppendResult refused = notServed();
       traffic.appendAnswered(refused, 0, 0, 0);
       onTaken.run();
       onResult.accept(refused);
       return;
     }
-    appends.send(router, batch, info, connection, onTaken, duplicateTimes.around(batch, onResult));
+    appends.send(
+        router,
+        batch,
+        info,
+        connection,
+        transaction,
+        onTaken,
+        duplicateTimes.around(batch, onResult));
+  }
+
+  private AppendResult.Refused notServed() {
+    return new AppendResult.Refused(
+        AppendResult.Reason.UNKNOWN_PARTITION, "partition " + id() + " is not served here");
+  }
+
+  @Override
+  public void appendMarker(Marker marker, Consumer<AppendResult> onResult) {
+    if (state.isDeleted() || router == null) {
+      onResult.accept(notServed());
+    } else {
+      appends.sendMarker(router, marker, onResult);
+    }
+  }
+
+  @Override
+  public CompletionStage<Boolean> resolveTransaction(long producerId) {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    return ask(new PartitionCommand.OfTransactions.Resolve(producerId, result), result);
+  }
+
+  @Override
+  public CompletionStage<List<ActiveProducer>> producers() {
+    CompletableFuture<List<ActiveProducer>> result = new CompletableFuture<>();
+    return ask(new PartitionCommand.OfTransactions.ListProducers(result), result);
+  }
+
+  private <T> CompletionStage<T> ask(
+      PartitionCommand.OfTransactions message, CompletableFuture<T> result) {
+    if (router == null || !state.isActive()) {
+      message.fail(notServed().message());
+      return result;
+    }
+    router.tell(message);
+    return result
+        .orTimeout(ASK_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        .exceptionally(
+            failure -> {
+              throw failure instanceof LogReadException known
+                  ? known
+                  : new LogReadException(
+                      "the writer of partition " + id() + " did not answer", failure);
+            });
   }
 
   /// The writer refuses the batch again, in order with the producer's other batches.

@@ -45,6 +45,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /// One partition with real actors on a fake store, and the test as its metadata log.
 final class PartitionRig {
+  final ManualVerifier verifier = new ManualVerifier();
   static final Duration AGE = Duration.ofHours(1);
   static final Duration DISK_STALL_MAX = Duration.ofMillis(50);
   static final int SEGMENT_BYTES = 1_000_000;
@@ -103,7 +104,8 @@ final class PartitionRig {
             (partition, segment) -> {},
             segment -> {},
             new TrafficMetrics(),
-            new ReplicationMetrics());
+            new ReplicationMetrics(),
+            new PartitionTransactions(() -> verifier, System::nanoTime));
     PartitionState state = new PartitionState(id, record());
     router =
         kit.spawn(

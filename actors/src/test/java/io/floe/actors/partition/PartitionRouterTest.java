@@ -211,7 +211,8 @@ class PartitionRouterTest {
             mine.onWriterFenced(),
             mine.onDamaged(),
             new TrafficMetrics(),
-            new ReplicationMetrics());
+            new ReplicationMetrics(),
+            mine.transactions());
     rig.served =
         ServedPartition.of(
             others,

@@ -145,7 +145,8 @@ class WriterWithCopiesTest {
         (partition, ended) -> {},
         damaged -> {},
         new TrafficMetrics(),
-        new ReplicationMetrics());
+        new ReplicationMetrics(),
+        new PartitionTransactions(ManualVerifier::new, System::nanoTime));
   }
 
   private ActorRef<SegmentWriterCommand> writer(

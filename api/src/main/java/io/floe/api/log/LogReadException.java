@@ -12,6 +12,10 @@ public final class LogReadException extends RuntimeException {
     super(message, cause);
   }
 
+  public LogReadException(String message) {
+    super(message);
+  }
+
   /// Unwraps the failure of a lookup's future, and rethrows it if it is of another kind.
   public static LogReadException from(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;

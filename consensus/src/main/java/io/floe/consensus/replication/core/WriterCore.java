@@ -315,7 +315,7 @@ public final class WriterCore {
 
   /// A sealed writer still records answers, because its successor takes the gate over.
   private void ofTransactions(WriterEvent.OfTransactions event, WriterEffects effects) {
-    if (!state.isFinal() || state == WriterState.SEALED) {
+    if (!state.isHalted()) {
       gate.step(event, effects);
     }
   }

@@ -34,4 +34,9 @@ public enum WriterState {
   boolean isFinal() {
     return compareTo(SEALED) >= 0;
   }
+
+  /// Whether the writer has ended without a successor.
+  public boolean isHalted() {
+    return isFinal() && this != SEALED;
+  }
 }

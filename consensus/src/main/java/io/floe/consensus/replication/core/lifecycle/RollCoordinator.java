@@ -150,6 +150,13 @@ public final class RollCoordinator {
     }
   }
 
+  /// Rolls a segment that acknowledges before the sync, if the topic no longer asks for that.
+  public void syncedSegmentWanted(long nowNanos) {
+    if (isOpen() && host.isSyncedLater() && !policy.isSyncedLater() && mayRoll(nowNanos)) {
+      roll(RollPolicy.Reason.DURABILITY);
+    }
+  }
+
   /// The writer has handled an append for which the store had space.
   void appended(long nowNanos) {
     policy.spaceReserved();

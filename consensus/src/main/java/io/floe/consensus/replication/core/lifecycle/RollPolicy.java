@@ -20,6 +20,8 @@ public final class RollPolicy {
     RECORDS,
     /// The segment's list of transaction outcomes is full.
     OUTCOMES,
+    /// A transaction needs a segment that syncs before it acknowledges.
+    DURABILITY,
     AGE,
     /// A restarted follower may have lost unsynced records. It stays in doubt until the segment is
     /// sealed, and a seal after a failure would have to wait for every replica.
@@ -58,6 +60,10 @@ public final class RollPolicy {
   boolean isOverfull(long sizeBytes) {
     return sizeBytes
         >= Math.max(OVERFULL_FACTOR * settings.segmentBytes(), limits.overfullBytesMin());
+  }
+
+  boolean isSyncedLater() {
+    return settings.isSyncedLater();
   }
 
   boolean isWriterRotated() {

@@ -1,0 +1,12 @@
+package io.floe.actors.partition;
+
+import io.floe.api.transaction.TransactionalWrite;
+
+/// What an append is to a transaction.
+sealed interface TransactionPart {
+  /// Records of the transaction.
+  record Records(TransactionalWrite write) implements TransactionPart {}
+
+  /// The marker that ends the transaction with this number.
+  record End(int number) implements TransactionPart {}
+}
