@@ -115,6 +115,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.SyncGroupRequest;
+import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.requests.UnregisterBrokerRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 
@@ -355,6 +356,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
       case AlterUserScramCredentialsRequest r -> users.alter(call.as(r));
       case FindCoordinatorRequest r -> coordinators.find(call.as(r));
       case OffsetCommitRequest r -> groupOffsets.commit(call.as(r));
+      case TxnOffsetCommitRequest r -> groupOffsets.commitInTransaction(call.as(r));
       case OffsetFetchRequest r -> groupOffsets.fetch(call.as(r));
       case OffsetDeleteRequest r -> groupOffsets.deleteOffsets(call.as(r));
       case JoinGroupRequest r -> groups.join(call.as(r));

@@ -59,6 +59,7 @@ final class SupportedApis {
               served(ApiKeys.ADD_OFFSETS_TO_TXN, 0, 4),
               served(ApiKeys.END_TXN, 0, 5),
               served(ApiKeys.WRITE_TXN_MARKERS, 1, 2),
+              served(ApiKeys.TXN_OFFSET_COMMIT, 0, 5),
               served(ApiKeys.DESCRIBE_ACLS, 1, 3),
               served(ApiKeys.CREATE_ACLS, 1, 3),
               served(ApiKeys.DELETE_ACLS, 1, 3),

@@ -73,6 +73,7 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.SyncGroupRequest;
+import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.requests.UnregisterBrokerRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 
@@ -130,6 +131,9 @@ final class RequestRules {
           needs(onTransaction(r.data().v3AndBelowTransactionalId())).eachTopic(topic(WRITE));
       case AddOffsetsToTxnRequest r ->
           needs(onTransaction(r.data().transactionalId()).and(onGroup(READ, r.data().groupId())));
+      case TxnOffsetCommitRequest r ->
+          needs(onTransaction(r.data().transactionalId()).and(onGroup(READ, r.data().groupId())))
+              .eachTopic(topic(READ));
       case EndTxnRequest r -> needs(onTransaction(r.data().transactionalId()));
       case WriteTxnMarkersRequest _ -> needs(MARKERS).eachTopic(topic(DESCRIBE));
       case ListTransactionsRequest _ -> OPEN.eachTransaction(LISTED_TRANSACTION);
