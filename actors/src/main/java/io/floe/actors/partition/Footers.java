@@ -40,6 +40,7 @@ public final class Footers implements Finishing {
   private final Executor later;
   private final Consumer<Throwable> onFatal;
   private final ProducerStates tables;
+  private final OutcomeLists outcomes;
   private volatile boolean isStopped;
 
   /// When the last copy that was to be finished has been read. One after another: all headers of a
@@ -62,10 +63,15 @@ public final class Footers implements Finishing {
     this.later = CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS, mayBlock);
     this.onFatal = onFatal;
     this.tables = new ProducerStates(store, self, others, mayBlock);
+    this.outcomes = new OutcomeLists(store, self, others, mayBlock, OutcomeLists.CACHE_WEIGHT_MAX);
   }
 
   ProducerStates tables() {
     return tables;
+  }
+
+  OutcomeLists outcomes() {
+    return outcomes;
   }
 
   /// Leaves the rest to the next start: the store is about to be closed.

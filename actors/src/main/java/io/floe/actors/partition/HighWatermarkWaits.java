@@ -7,7 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The readers that wait for a partition's high watermark to pass an offset.
+/// The readers that wait for a partition's high watermark, or its last stable offset, to pass an
+/// offset.
 ///
 /// Thread-safety: any thread. A wait is woken at most once; wakes run outside the lock, so a waker
 /// may wait again at once.
@@ -33,6 +34,10 @@ final class HighWatermarkWaits {
     if (count > 0) {
       wake(highWatermark);
     }
+  }
+
+  boolean isEmpty() {
+    return count == 0;
   }
 
   /// Wakes all, whatever they wait for.

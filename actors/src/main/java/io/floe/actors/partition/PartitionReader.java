@@ -29,7 +29,12 @@ final class PartitionReader {
 
   /// See [PartitionLog#read].
   CompletableFuture<LogRead> read(long offset, int maxBytes) {
-    long committed = state.readableEnd();
+    return read(offset, maxBytes, Long.MAX_VALUE);
+  }
+
+  /// Reads as if the log ended at `endOffset` at the latest.
+  CompletableFuture<LogRead> read(long offset, int maxBytes, long endOffset) {
+    long committed = Math.min(state.readableEnd(), endOffset);
     PVector<SegmentRecord> chain = state.record().chain();
     if (state.isDeleted()) {
       return completedFuture(new LogRead.Failed("partition " + state.id() + " is deleted"));
@@ -88,7 +93,7 @@ final class PartitionReader {
     return new LogRead.Failed(String.valueOf(e.getMessage()));
   }
 
-  private LogRead outOfRange() {
+  LogRead outOfRange() {
     return new LogRead.OutOfRange(state.logStartOffset(), state.logEndOffset());
   }
 

@@ -177,6 +177,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
 
   private void startWriter(WriterCore core, boolean isHot) {
     served.writerBegins(core.segment());
+    served.transactions().writerBegins(core.segment().id(), core.copyOpenTransactions());
     ActorRef<SegmentWriterCommand> started =
         getContext()
             .spawn(

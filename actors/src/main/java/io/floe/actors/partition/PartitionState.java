@@ -28,6 +28,8 @@ import org.pcollections.PVector;
 final class PartitionState {
   private final PartitionId id;
   private final HighWatermarkWaits waits = new HighWatermarkWaits();
+  private final OpenSegmentTransactions transactions;
+  private volatile @Nullable Listener listener;
   private volatile PartitionRecord record;
 
   /// Ahead of the record's log start offset just after a trim.
@@ -46,36 +48,68 @@ final class PartitionState {
   /// The durable end offset of each replica of a segment, as last reported to the writer.
   private record ReplicaProgress(SegmentRecord segment, AtomicLongArray ends) {}
 
+  /// Hears what ends the waits of readers, on the thread that caused it. Must not block.
+  interface Listener {
+    /// The readable end or the log start offset has advanced.
+    void advanced();
+
+    /// The epoch has changed, or the partition is no longer active.
+    void interrupted();
+  }
+
   PartitionState(PartitionId id, PartitionRecord record) {
     this.id = id;
     this.record = record;
-    long committed = sealedEnd(record);
+    this.transactions = new OpenSegmentTransactions(record);
+    long committed = SegmentChain.sealedEnd(record);
     this.highWatermark = new AtomicLong(committed);
     this.logStart = new AtomicLong(record.logStartOffset());
     this.durableHere = new AtomicLong(committed);
     this.logEndOffset = committed;
   }
 
-  /// Everything before the open segment is sealed, and therefore committed.
-  private static long sealedEnd(PartitionRecord record) {
-    return SegmentChain.endOf(record.last(), record.last().baseOffset());
+  OpenSegmentTransactions transactions() {
+    return transactions;
+  }
+
+  void listen(Listener listener) {
+    this.listener = listener;
+  }
+
+  private void advanced() {
+    waits.passed(readableEnd());
+    Listener current = listener;
+    if (current != null) {
+      current.advanced();
+    }
+  }
+
+  private void wakeAll() {
+    waits.wakeAll();
+    Listener current = listener;
+    if (current != null) {
+      current.interrupted();
+    }
   }
 
   void chainChanged(PartitionRecord changed) {
     boolean isNewEpoch = changed.last().epoch() != record.last().epoch();
     trimmed(changed.logStartOffset());
+    transactions.chainChanged(changed);
     record = changed;
-    long committed = sealedEnd(changed);
+    long committed = SegmentChain.sealedEnd(changed);
     durableHere(committed);
     highWatermarkAdvanced(committed);
     if (isNewEpoch) {
-      waits.wakeAll();
+      wakeAll();
     }
   }
 
   /// Advances the log start offset. Must be called before any file below it is deleted.
   void trimmed(long logStartOffset) {
-    logStart.accumulateAndGet(logStartOffset, Math::max);
+    if (logStart.getAndAccumulate(logStartOffset, Math::max) < logStartOffset) {
+      advanced();
+    }
   }
 
   void highWatermarkAdvanced(long offset) {
@@ -83,14 +117,14 @@ final class PartitionState {
       if (logEndOffset < offset) {
         logEndOffset = offset;
       }
-      waits.passed(readableEnd());
+      advanced();
     }
   }
 
   /// The local replica of the open segment is durable up to `offset`.
   void durableHere(long offset) {
     if (durableHere.getAndAccumulate(offset, Math::max) < offset) {
-      waits.passed(readableEnd());
+      advanced();
     }
   }
 
@@ -141,18 +175,18 @@ final class PartitionState {
 
   void deleted() {
     isDeleted = true;
-    waits.wakeAll();
+    wakeAll();
   }
 
   /// Another node writes the partition now. Committed records stay readable, but no reader waits.
   void moved() {
     isMoved = true;
-    waits.wakeAll();
+    wakeAll();
   }
 
   void stopped() {
     isStopped = true;
-    waits.wakeAll();
+    wakeAll();
   }
 
   boolean isDeleted() {

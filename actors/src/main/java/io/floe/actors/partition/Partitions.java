@@ -50,6 +50,7 @@ public final class Partitions {
     this.copies = copies;
     this.spawner = spawner;
     this.metadata = metadata;
+    noteTransactions();
     metadata.topics().forEach(topic -> start(topic, 0));
   }
 
@@ -61,6 +62,7 @@ public final class Partitions {
   public void applied(AppliedEntry entry) {
     MetadataState before = metadata;
     metadata = entry.state();
+    noteTransactions();
     for (MetadataEvent event : entry.events()) {
       switch (event) {
         case MetadataEvent.TopicCreated created -> start(topic(created.id()), 0);
@@ -87,6 +89,12 @@ public final class Partitions {
         case MetadataEvent.GroupConfigsAltered altered -> {}
         case MetadataEvent.SecurityEvent security -> {}
       }
+    }
+  }
+
+  private void noteTransactions() {
+    if (metadata.topic(TopicId.TRANSACTION_STATE) != null) {
+      shared.footers().outcomes().transactionsEnabled();
     }
   }
 

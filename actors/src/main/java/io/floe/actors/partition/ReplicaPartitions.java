@@ -106,8 +106,10 @@ public final class ReplicaPartitions {
     }
 
     synchronized void follow() {
-      long end = ends.of(last, -1);
-      if (end > state.highWatermark()) {
+      ReadableEnds.Exposed exposed = ends.of(last);
+      if (exposed != null && exposed.endOffset() > state.highWatermark()) {
+        long end = exposed.endOffset();
+        state.transactions().replicaHolds(exposed.transactionalEnd(), exposed.recoveredEnd());
         state.durableHere(end);
         state.highWatermarkAdvanced(end);
         movedNanos = System.nanoTime();

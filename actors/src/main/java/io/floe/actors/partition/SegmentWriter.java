@@ -30,6 +30,7 @@ import io.floe.consensus.replication.core.lifecycle.WriterRules;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.batch.BatchKind;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.storage.DurabilityListener;
@@ -549,7 +550,13 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   private final class CoreEffects implements WriterEffects {
     @Override
     public void write(long token, long baseOffset, int epoch) {
-      segment.append(pending.get(token).batch(), baseOffset);
+      PartitionCommand.Append append = pending.get(token);
+      segment.append(append.batch(), baseOffset);
+      if (append.info().kind() != BatchKind.PLAIN) {
+        served
+            .transactions()
+            .replay(core.segment().id(), append.info(), baseOffset, core.highWatermark());
+      }
       wasBusy = true;
       if (!areFramesDue && !followers.isEmpty()) {
         areFramesDue = true;

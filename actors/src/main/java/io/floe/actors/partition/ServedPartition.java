@@ -10,7 +10,9 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.transaction.ActiveProducer;
+import io.floe.model.transaction.Isolation;
 import io.floe.model.transaction.Marker;
+import io.floe.storage.StoreException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +35,9 @@ final class ServedPartition implements PartitionLog {
   private final PartitionState state;
   private final SegmentSource source;
   private final PartitionReader reader;
+  private final StableOffsets stable;
+  private final CommittedReader committed;
+  private final Executor mayBlock;
   private final AppendLimiter appends;
   private final TopicTraffic traffic;
   private final DuplicateAppendTimes duplicateTimes;
@@ -43,6 +48,7 @@ final class ServedPartition implements PartitionLog {
   ServedPartition(
       PartitionState state,
       LocalSegmentSource source,
+      OutcomeLists lists,
       @Nullable ActorRef<PartitionCommand> router,
       long pendingBytesMax,
       Executor mayBlock,
@@ -52,6 +58,10 @@ final class ServedPartition implements PartitionLog {
     this.source = source;
     this.router = router;
     this.reader = new PartitionReader(state, source, this::confirmLeadership);
+    this.mayBlock = mayBlock;
+    this.stable = new StableOffsets(state, lists, source, mayBlock, this::startWriter);
+    this.committed = new CommittedReader(state, reader, stable, lists, source, mayBlock);
+    state.listen(stable);
     this.duplicateTimes = new DuplicateAppendTimes(reader, mayBlock);
     this.appends = new AppendLimiter(state.id(), pendingBytesMax, traffic);
   }
@@ -62,6 +72,7 @@ final class ServedPartition implements PartitionLog {
     return new ServedPartition(
         state,
         new LocalSegmentSource(shared.store().reads(), shared.replica(), peers, shared.onDamaged()),
+        shared.footers().outcomes(),
         router,
         shared.pendingBytesMax(),
         shared.mayBlock(),
@@ -96,6 +107,40 @@ final class ServedPartition implements PartitionLog {
   @Override
   public long highWatermark() {
     return state.highWatermark();
+  }
+
+  @Override
+  public long lastStableOffset() {
+    return stable.current();
+  }
+
+  @Override
+  public CompletableFuture<Long> exactLastStableOffset() {
+    return stable
+        .exact(mayBlock)
+        .exceptionally(
+            failure -> {
+              StoreException cause = SegmentSource.causeOf(failure);
+              throw new LogReadException(
+                  "the transactions of partition "
+                      + id()
+                      + " cannot be read: "
+                      + cause.getMessage(),
+                  cause);
+            });
+  }
+
+  /// Any request starts an idle leader's writer, which asks the coordinators about the transactions
+  /// that it inherits.
+  private void startWriter() {
+    if (router != null) {
+      router.tell(new PartitionCommand.OfTransactions.ListProducers(new CompletableFuture<>()));
+    }
+  }
+
+  @Override
+  public Wait awaitStableBeyond(long offset, Runnable wake) {
+    return stable.awaitBeyond(offset, wake);
   }
 
   @Override
@@ -245,6 +290,13 @@ final class ServedPartition implements PartitionLog {
   @Override
   public CompletableFuture<LogRead> read(long offset, int maxBytes) {
     return reader.read(offset, maxBytes);
+  }
+
+  @Override
+  public CompletableFuture<LogRead> read(long offset, int maxBytes, Isolation isolation) {
+    return isolation == Isolation.READ_COMMITTED
+        ? committed.read(offset, maxBytes)
+        : reader.read(offset, maxBytes);
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
+import io.floe.model.batch.BatchHeader;
 import io.floe.storage.BatchRun;
 import io.floe.storage.DurabilityListener;
 import io.floe.storage.FenceAnswer;
@@ -76,6 +77,12 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
 
   private boolean isTaken;
 
+  /// The end of the batches that were in the store before this actor began.
+  private final long recoveredEnd;
+
+  /// The end of the last frame that held a transactional batch or a marker.
+  private long transactionalEnd;
+
   private SegmentReplica(
       ActorContext<ReplicaCommand> context,
       TimerScheduler<ReplicaCommand> timers,
@@ -101,6 +108,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
             start,
             ReplicaRules.SAFE,
             ReplicaTrace.NONE);
+    this.recoveredEnd = core.acceptedEnd();
     this.inbox = new ToSelf(context.getSelf());
     shared.plane().registerReplica(segment.id(), inbox);
   }
@@ -348,6 +356,17 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     return BatchRun.verify(bytes, baseOffset, segment.epoch(), core.acceptedDigest());
   }
 
+  private static boolean hasTransactional(ByteBuffer batches) {
+    for (int at = batches.position();
+        at < batches.limit();
+        at += BatchHeader.sizeBytes(batches, at)) {
+      if (BatchHeader.isTransactional(batches, at)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// The store's end of the segment, opened again if it is there; null when it cannot be.
   private @Nullable OpenSegment tail() {
     OpenSegment open = tail;
@@ -499,6 +518,9 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
         throw new IllegalStateException("nothing to append to segment " + segment.id());
       }
       isTaken = true;
+      if (hasTransactional(bytes)) {
+        transactionalEnd = endOffset;
+      }
       if (core.fencedAttempt() > 0) {
         open.appendRecovery(core.fencedAttempt(), bytes, baseOffset);
       } else {
@@ -525,7 +547,10 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
 
     @Override
     public void expose(long readableEnd) {
-      shared.readable().expose(segment.id(), readableEnd);
+      shared
+          .readable()
+          .expose(
+              segment.id(), new ReadableEnds.Exposed(readableEnd, transactionalEnd, recoveredEnd));
     }
 
     @Override

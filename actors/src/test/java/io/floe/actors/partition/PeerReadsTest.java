@@ -137,6 +137,8 @@ class PeerReadsTest {
     return new ServedPartition(
         new PartitionState(new PartitionId(new TopicId(UUID.randomUUID()), 0), record),
         new LocalSegmentSource(store, SELF, peers, _ -> {}),
+        new OutcomeLists(
+            new FakeStore(), SELF, (_, _, none) -> none.accept(null), Runnable::run, 0),
         null,
         0,
         Runnable::run,

@@ -91,7 +91,7 @@ class ProducerStatesTest {
           .fence(
               List.of(
                   new FenceRequest(
-                      new SegmentSpec(segment, partition, 0, 1, false), 1, new byte[] {3})))
+                      new SegmentSpec(segment, partition, 0, 1, false), 1, new byte[] {4})))
           .toCompletableFuture()
           .get(10, TimeUnit.SECONDS);
       ProducerStates tables =
@@ -103,7 +103,7 @@ class ProducerStatesTest {
               Runnable::run);
 
       assertThatThrownBy(() -> tables.atEnd(segment, 0, null))
-          .hasMessageContainingAll(dir.toString(), "format version 3, this release supports 2")
+          .hasMessageContainingAll(dir.toString(), "format version 4, this release supports 3")
           .hasFieldOrPropertyWithValue("category", StoreException.Category.UNSUPPORTED_VERSION);
     }
   }

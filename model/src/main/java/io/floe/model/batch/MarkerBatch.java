@@ -51,6 +51,13 @@ public final class MarkerBatch {
     return buffer.getShort(position + TYPE) == 1 ? BatchKind.COMMIT : BatchKind.ABORT;
   }
 
+  /// Whether the control batch at `position` has a marker's size and matches its checksum.
+  public static boolean isIntact(ByteBuffer buffer, int position) {
+    return BatchHeader.sizeBytes(buffer, position) == SIZE_BYTES
+        && BatchHeader.computeCrc(buffer, position, SIZE_BYTES)
+            == BatchHeader.crc(buffer, position);
+  }
+
   public static int coordinatorEpoch(ByteBuffer buffer, int position) {
     return buffer.getInt(position + COORDINATOR_EPOCH);
   }

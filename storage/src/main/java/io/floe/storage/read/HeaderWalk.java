@@ -60,7 +60,7 @@ final class HeaderWalk {
     ByteBuffer marker = ByteBuffer.allocate(MarkerBatch.SIZE_BYTES);
     if (sizeBytes == MarkerBatch.SIZE_BYTES) {
       read(marker);
-      if (BatchHeader.computeCrc(marker, 0, sizeBytes) == BatchHeader.crc(header, 0)) {
+      if (MarkerBatch.isIntact(marker, 0)) {
         return marker;
       }
     }

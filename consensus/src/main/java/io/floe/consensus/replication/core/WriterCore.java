@@ -1,6 +1,7 @@
 package io.floe.consensus.replication.core;
 
 import io.floe.consensus.BrokenInvariant;
+import io.floe.consensus.isolation.OutcomeList;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.BatchKind;
@@ -195,6 +196,11 @@ public final class WriterCore {
 
   public boolean hasOpenTransaction(long producerId) {
     return gate.isOpen(producerId);
+  }
+
+  /// A new list of the transactions that are open at [#endOffset()].
+  public OutcomeList copyOpenTransactions() {
+    return producers.outcomes().next(endOffset);
   }
 
   /// The stored form of the producer table at [#endOffset()].

@@ -201,8 +201,8 @@ class ProducerStateTest {
           .isInstanceOf(IllegalArgumentException.class);
     }
     byte[] newer = good.clone();
-    newer[0] = 3;
-    assertThatThrownBy(() -> ProducerState.decode(newer)).hasMessageContaining("version 3");
+    newer[0] = 4;
+    assertThatThrownBy(() -> ProducerState.decode(newer)).hasMessageContaining("version 4");
     byte[] hostile = good.clone();
     hostile[17] = 0x7F;
     assertThatThrownBy(() -> ProducerState.decode(hostile)).hasMessageContaining("producers");

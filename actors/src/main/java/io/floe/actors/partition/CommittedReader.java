@@ -1,0 +1,211 @@
+package io.floe.actors.partition;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.floe.api.log.LogRead;
+import io.floe.consensus.isolation.AbortSearch;
+import io.floe.consensus.isolation.IsolationRules;
+import io.floe.consensus.isolation.Outcome;
+import io.floe.consensus.isolation.OutcomeList;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.transaction.AbortedTransaction;
+import io.floe.storage.StoreException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads a partition below its last stable offset, and finds the aborted transactions that overlap
+/// each slice. It never looks at the slice's bytes, so they can still be sent from the file.
+///
+/// Thread-safety: any thread that may read the disk.
+final class CommittedReader {
+  private static final Logger LOG = LoggerFactory.getLogger(CommittedReader.class);
+  private static final CompletableFuture<Void> DONE = CompletableFuture.allOf();
+
+  private final PartitionState state;
+  private final PartitionReader reader;
+  private final StableOffsets stable;
+  private final OutcomeLists lists;
+  private final SegmentSource source;
+  private final Executor mayBlock;
+
+  CommittedReader(
+      PartitionState state,
+      PartitionReader reader,
+      StableOffsets stable,
+      OutcomeLists lists,
+      SegmentSource source,
+      Executor mayBlock) {
+    this.state = state;
+    this.reader = reader;
+    this.stable = stable;
+    this.lists = lists;
+    this.source = source;
+    this.mayBlock = mayBlock;
+  }
+
+  CompletableFuture<LogRead> read(long offset, int maxBytes) {
+    long known = stable.current();
+    if (offset < known || offset > state.highWatermark() || !state.isActive()) {
+      return read(offset, maxBytes, known);
+    }
+    return stable
+        .exact(Runnable::run)
+        .thenCompose(exact -> read(offset, maxBytes, exact))
+        .exceptionally(failure -> failed(offset, failure));
+  }
+
+  private CompletableFuture<LogRead> read(long offset, int maxBytes, long endOffset) {
+    return reader
+        .read(offset, maxBytes, endOffset)
+        .thenCompose(
+            read ->
+                read instanceof LogRead.Batches batches
+                    ? new Lookup(offset, maxBytes, batches).start()
+                    : completedFuture(read));
+  }
+
+  private LogRead failed(long offset, Throwable failure) {
+    if (offset < state.logStartOffset()) {
+      return reader.outOfRange(); // Retention deleted a segment during the read.
+    }
+    StoreException cause = SegmentSource.causeOf(failure);
+    return new LogRead.Failed(
+        "the transactions of partition " + state.id() + " cannot be read: " + cause.getMessage());
+  }
+
+  /// The search for one slice's aborts, a segment at a time. It owns the slice until it returns it.
+  private final class Lookup {
+    private final long offset;
+    private final int maxBytes;
+    private final LogRead.Batches batches;
+    private @Nullable AbortSearch search;
+
+    /// Of the slice's segment, if that is sealed.
+    private OutcomeLists.@Nullable Entry own;
+
+    /// An offset of the segment whose list is next, or in the gap before it.
+    private long next;
+
+    Lookup(long offset, int maxBytes, LogRead.Batches batches) {
+      this.offset = offset;
+      this.maxBytes = maxBytes;
+      this.batches = batches;
+      this.next = batches.nextOffset() - 1;
+    }
+
+    CompletableFuture<LogRead> start() {
+      return DONE.thenCompose(_ -> step())
+          .whenComplete(
+              (_, failure) -> {
+                if (failure != null) {
+                  batches.discard();
+                }
+              })
+          .thenCompose(this::result)
+          .exceptionally(failure -> failed(offset, failure));
+    }
+
+    /// Loops while lists are at hand: a transaction can span thousands of segments.
+    private CompletableFuture<AbortSearch> step() {
+      while (search == null || !search.isDone()) {
+        CompletableFuture<Void> taken = takeNextList();
+        if (!taken.isDone() || taken.isCompletedExceptionally()) {
+          return taken.thenComposeAsync(_ -> step(), mayBlock);
+        }
+      }
+      return completedFuture(search);
+    }
+
+    private CompletableFuture<Void> takeNextList() {
+      List<SegmentRecord> chain = state.transactions().record().chain();
+      int index = SegmentChain.firstEndingAfter(chain, next);
+      if (index < 0 || next < chain.getFirst().baseOffset()) {
+        return missing("no segment follows offset " + next);
+      }
+      SegmentRecord segment = chain.get(index);
+      if (!segment.isSealed()) {
+        return takeOpenList(chain);
+      }
+      next = SegmentChain.endOf(segment, -1);
+      if (!lists.mayBeStored()) {
+        accept(new OutcomeLists.Entry(new OutcomeList(segment.baseOffset())));
+        return DONE;
+      }
+      return lists
+          .of(chain, index, source, state.transactions().sealedList(segment.id()))
+          .thenAccept(this::accept);
+    }
+
+    private CompletableFuture<Void> takeOpenList(List<SegmentRecord> chain) {
+      SegmentRecord segment = chain.getLast();
+      AbortSearch begun = search == null ? begin(new HashMap<>()) : search;
+      if (state.transactions().offer(segment.id(), begun)) {
+        search = begun;
+        return expectDone(begun);
+      }
+      if (!state.transactions().record().last().equals(segment)) {
+        return DONE; // It was sealed meanwhile.
+      }
+      if (search == null) {
+        return missing("those of segment " + segment.id() + " are not loaded");
+      }
+      // Its base shows which transactions were lost in a gap before it.
+      return lists
+          .atBase(chain, chain.size() - 1, source)
+          .thenAccept(begun::accept)
+          .thenCompose(_ -> expectDone(begun));
+    }
+
+    private CompletableFuture<Void> expectDone(AbortSearch ended) {
+      return ended.isDone() ? DONE : missing("one below the last stable offset has no outcome");
+    }
+
+    private void accept(OutcomeLists.Entry entry) {
+      if (search == null) {
+        own = entry;
+        search = begin(entry.resolved());
+      }
+      search.accept(entry.list());
+    }
+
+    private AbortSearch begin(Map<Long, Outcome> resolved) {
+      return new AbortSearch(offset, batches.nextOffset(), resolved, IsolationRules.SAFE);
+    }
+
+    private CompletableFuture<Void> missing(String problem) {
+      return CompletableFuture.failedFuture(
+          new StoreException(StoreException.Category.IO, problem));
+    }
+
+    private CompletableFuture<LogRead> result(AbortSearch done) {
+      List<AbortedTransaction> aborts = done.aborts();
+      if (aborts.isEmpty()) {
+        return completedFuture(batches);
+      }
+      done.lost().forEach(this::report);
+      if (done.endOffset() < batches.nextOffset()) {
+        batches.discard();
+        return read(offset, maxBytes, done.endOffset());
+      }
+      return completedFuture(new LogRead.Batches(batches.slice(), batches.nextOffset(), aborts));
+    }
+
+    private void report(Outcome lost) {
+      if (own != null && own.reported().add(lost)) {
+        LOG.atWarn()
+            .addKeyValue("partition", state.id())
+            .addKeyValue("producer", lost.producerId())
+            .addKeyValue("offset", lost.firstOffset())
+            .log(
+                "a transaction was open where records were lost, after offset {}; it counts as aborted",
+                lost.lastOffset());
+      }
+    }
+  }
+}

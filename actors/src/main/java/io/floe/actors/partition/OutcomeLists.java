@@ -1,0 +1,248 @@
+package io.floe.actors.partition;
+
+import io.floe.consensus.isolation.Outcome;
+import io.floe.consensus.isolation.OutcomeList;
+import io.floe.consensus.replication.core.ProducerState;
+import io.floe.model.NodeId;
+import io.floe.model.SegmentId;
+import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.storage.SegmentStore;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The outcome lists of sealed segments, with one bounded cache for the node.
+///
+/// A list comes from the local footer, else from a peer's, else from the segment's batches. If none
+/// of that works, the future fails with a `StoreException`: a list is never assumed to be empty.
+///
+/// Thread-safety: any thread that may block.
+final class OutcomeLists {
+  /// In transactions, of which each takes about 60 bytes.
+  static final long CACHE_WEIGHT_MAX = 500_000;
+
+  /// What an empty list takes.
+  private static final int LIST_WEIGHT = 10;
+
+  private final SegmentStore store;
+  private final ReplicaId self;
+  private final PeerProducerStates peers;
+  private final Executor mayBlock;
+  private final long weightMax;
+
+  /// The least recently used first. Its lock also guards `loading` and `weight`.
+  private final SequencedMap<SegmentId, Entry> cache = new LinkedHashMap<>(16, 0.75f, true);
+
+  private final Map<SegmentId, CompletableFuture<Entry>> loading = new HashMap<>();
+  private long weight;
+  private volatile boolean mayBeStored;
+
+  /// A segment's list, and what reads of the segment have found out.
+  ///
+  /// @param resolved how its open transactions ended, by producer id
+  /// @param reported the lost markers that were logged
+  record Entry(OutcomeList list, Map<Long, Outcome> resolved, Set<Outcome> reported) {
+    Entry(OutcomeList list) {
+      this(list, new ConcurrentHashMap<>(), ConcurrentHashMap.newKeySet());
+    }
+
+    long weight() {
+      return LIST_WEIGHT + list.outcomes().size() + 3L * list.openCount();
+    }
+  }
+
+  OutcomeLists(
+      SegmentStore store,
+      ReplicaId self,
+      PeerProducerStates peers,
+      Executor mayBlock,
+      long weightMax) {
+    this.store = store;
+    this.self = self;
+    this.peers = peers;
+    this.mayBlock = mayBlock;
+    this.weightMax = weightMax;
+  }
+
+  /// Whether a sealed segment, or a file that this node found at its start, may hold a transaction.
+  ///
+  /// The first transaction follows the creation of `__transaction_state`, and so does the seal of
+  /// its segment. A node that has not applied that creation therefore needs no list. Only batches
+  /// that arrive for an open segment can be ahead of its metadata.
+  boolean mayBeStored() {
+    return mayBeStored;
+  }
+
+  /// Must be called before any chain that is newer than `__transaction_state` is published.
+  void transactionsEnabled() {
+    mayBeStored = true;
+  }
+
+  /// The list of the sealed segment at `index`.
+  ///
+  /// @param known the list if the caller has it, else null
+  CompletableFuture<Entry> of(
+      List<SegmentRecord> chain, int index, SegmentSource source, @Nullable OutcomeList known) {
+    SegmentId segment = chain.get(index).id();
+    CompletableFuture<Entry> result;
+    synchronized (cache) {
+      Entry cached = cache.get(segment);
+      if (cached != null) {
+        return CompletableFuture.completedFuture(cached);
+      }
+      result = new CompletableFuture<>();
+      CompletableFuture<Entry> running = loading.putIfAbsent(segment, result);
+      if (running != null) {
+        return running;
+      }
+    }
+    var _ =
+        CompletableFuture.completedFuture(index)
+            .thenCompose(
+                at ->
+                    known == null
+                        ? load(chain, at, source)
+                        : CompletableFuture.completedFuture(known))
+            .thenApply(Entry::new)
+            .whenComplete(
+                (entry, failure) -> {
+                  loaded(segment, entry);
+                  if (failure == null) {
+                    result.complete(entry);
+                  } else {
+                    result.completeExceptionally(failure);
+                  }
+                });
+    return result;
+  }
+
+  private void loaded(SegmentId segment, @Nullable Entry entry) {
+    synchronized (cache) {
+      loading.remove(segment);
+      if (entry != null) {
+        cache.put(segment, entry);
+        weight += entry.weight();
+        while (weight > weightMax) {
+          weight -= cache.pollFirstEntry().getValue().weight();
+        }
+      }
+    }
+  }
+
+  private CompletableFuture<OutcomeList> load(
+      List<SegmentRecord> chain, int index, SegmentSource source) {
+    SegmentRecord segment = chain.get(index);
+    long end = SegmentChain.endOf(segment, -1);
+    List<NodeId> holders = PeerSegmentSource.holders(segment, self);
+    OutcomeList local =
+        decode(bytesOf(store.producerState(segment.id())), segment.baseOffset(), end);
+    // A marker that was lost to the writer of this footer may be intact on another replica.
+    if (local != null && (!local.hasLoss() || holders.isEmpty())) {
+      return CompletableFuture.completedFuture(local);
+    }
+    return fetch(segment, end, holders.iterator())
+        .thenCompose(
+            fetched ->
+                fetched == null
+                    ? rebuild(chain, index, source)
+                    : CompletableFuture.completedFuture(fetched));
+  }
+
+  /// From the first peer that has a footer without a loss; null if none has.
+  private CompletableFuture<@Nullable OutcomeList> fetch(
+      SegmentRecord segment, long end, Iterator<NodeId> holders) {
+    if (!holders.hasNext()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<byte @Nullable []> answer = new CompletableFuture<>();
+    peers.fetch(holders.next(), segment.id(), answer::complete);
+    return answer.thenComposeAsync(
+        bytes -> {
+          OutcomeList list = decode(bytes, segment.baseOffset(), end);
+          return list == null || list.hasLoss()
+              ? fetch(segment, end, holders)
+              : CompletableFuture.completedFuture(list);
+        },
+        mayBlock);
+  }
+
+  private CompletableFuture<OutcomeList> rebuild(
+      List<SegmentRecord> chain, int index, SegmentSource source) {
+    SegmentRecord segment = chain.get(index);
+    // On another stack: the segment before may have to be rebuilt too.
+    return CompletableFuture.completedFuture(index)
+        .thenComposeAsync(at -> atBase(chain, at, source), mayBlock)
+        .thenComposeAsync(
+            list ->
+                replay(segment, source, list::replay, list::batchesLost)
+                    .run(segment.baseOffset(), SegmentChain.endOf(segment, -1))
+                    .thenApply(_ -> list),
+            mayBlock);
+  }
+
+  /// See [TransactionReplay].
+  TransactionReplay replay(
+      SegmentRecord segment,
+      SegmentSource source,
+      ObjLongConsumer<BatchInfo> onBatch,
+      @Nullable LongConsumer onLoss) {
+    return new TransactionReplay(store.reads(), source, mayBlock, segment, onBatch, onLoss);
+  }
+
+  /// The list with which the segment at `index` begins; belongs to the caller.
+  CompletableFuture<OutcomeList> atBase(
+      List<SegmentRecord> chain, int index, SegmentSource source) {
+    long base = chain.get(index).baseOffset();
+    OutcomeList stored =
+        decode(bytesOf(store.producerStateAtBase(chain.get(index).id())), base, base);
+    return stored == null
+        ? openAt(base, chain, index - 1, source)
+        : CompletableFuture.completedFuture(stored.next(base));
+  }
+
+  /// The transactions that are open at `offset`, where a segment after the one at `index` begins.
+  CompletableFuture<OutcomeList> openAt(
+      long offset, List<SegmentRecord> chain, int index, SegmentSource source) {
+    int before = index;
+    while (before >= 0 && SegmentChain.isEmpty(chain.get(before))) {
+      before--;
+    }
+    // No transaction is open across a gap. One that began before the first segment matters only
+    // from its next batch on, which opens it again.
+    if (before < 0 || SegmentChain.endOf(chain.get(before), -1) < offset) {
+      return CompletableFuture.completedFuture(new OutcomeList(offset));
+    }
+    return of(chain, before, source, null).thenApply(entry -> entry.list().next(offset));
+  }
+
+  private static byte @Nullable [] bytesOf(CompletionStage<byte[]> stored) {
+    try {
+      return stored.toCompletableFuture().join();
+    } catch (CompletionException e) {
+      return null;
+    }
+  }
+
+  /// Null unless the bytes are a table at `end`. A replica without a footer gives that at its base.
+  private static @Nullable OutcomeList decode(byte @Nullable [] table, long base, long end) {
+    try {
+      return table == null ? null : ProducerState.decodeOutcomes(table, base, end);
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
+  }
+}
