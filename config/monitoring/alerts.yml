@@ -162,6 +162,16 @@ groups:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind on topic {{ $labels.topic }}, and falling further behind."
           runbook: docs/operating/alerts.md#floeconsumerlaggrowing
 
+      - alert: FloeLongTransaction
+        expr: |
+          cluster:floe_doctor_partitions:max{kind="LONG_TRANSACTION"} > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Open transactions hold read_committed consumers of {{ $value }} partitions back."
+          runbook: docs/operating/alerts.md#floelongtransaction
+
       - alert: FloeCertificateExpiring
         expr: |
           min without (name) (floe_certificate_expiry_timestamp_seconds) - time() < 14 * 24 * 3600

@@ -279,6 +279,27 @@ tests:
         exp_samples:
           - {labels: '{alertname="FloeUnderReplicated", cluster="a", kind="UNDER_REPLICATED"}', value: 1}
 
+  - name: a transaction that holds consumers back, and then ends
+    interval: 1m
+    input_series:
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n1"}'
+        values: 1x15
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n1", kind="OPEN_TRANSACTION"}'
+        values: 1x15
+      - series: 'floe_doctor_partitions{job="floe", cluster="a", instance="n1", kind="LONG_TRANSACTION"}'
+        values: 6x8 stale
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="FloeLongTransaction", cluster="a", kind="LONG_TRANSACTION"}', value: 1}
+      - expr: *firing
+        eval_time: 10m
+        exp_samples: []
+
   - name: disks that are full in 5 and in 8 hours
     interval: 1m
     input_series:

@@ -25,6 +25,7 @@ import io.floe.api.admin.UpgradeStatus;
 import io.floe.api.admin.VerificationReport;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.peer.PeerRpc;
+import io.floe.api.peer.PeerService;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.ClusterStatus;
@@ -34,6 +35,7 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.storage.SegmentStore;
@@ -184,16 +186,24 @@ public final class NodeAdmin implements Admin {
 
   @Override
   public CompletionStage<ClusterHealth> health(Caller caller) {
-    CompletionStage<List<ClusterHealth.Finding>> security =
-        peers == null
+    CompletionStage<List<ClusterHealth.Finding>> security = askNodes(PeerService.SECURITY_FINDINGS);
+    CompletionStage<List<ClusterHealth.Finding>> transactions =
+        node.metadata().get().featureLevel().number() < FeatureLevel.TRANSACTIONS.number()
             ? completedStage(List.of())
-            : SecurityFindings.ask(peers, node.liveness().live());
+            : askNodes(PeerService.TRANSACTION_FINDINGS);
     return quorum
         .describe()
         .handleAsync(
             (view, _) -> Reports.health(node.liveness(), view, node.status().get()), BACKGROUND)
         .thenCompose(upgrades::withNote)
-        .thenCombine(security, SecurityFindings::addTo);
+        .thenCombine(security, NodeFindings::addTo)
+        .thenCombine(transactions, NodeFindings::addTo);
+  }
+
+  private CompletionStage<List<ClusterHealth.Finding>> askNodes(PeerService service) {
+    return peers == null
+        ? completedStage(List.of())
+        : NodeFindings.ask(peers, service, node.liveness().live());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.floe.actors.node;
 
+import io.floe.actors.admin.TransactionHealth;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
@@ -207,6 +208,12 @@ final class NodeComponents {
     StoreMetrics store = new StoreMetrics(parts.store(), log::metadata);
     metrics.register(store);
     metrics.refreshInBackground("store", store::refresh);
+    Duration warningAge =
+        context.getSystem().settings().config().getDuration("floe.partition.transaction-warning");
+    TransactionHealth transactionHealth =
+        new TransactionHealth(partitionTransactions, log::metadata, warningAge);
+    transactionHealth.serve(plane.calls());
+    metrics.register(transactionHealth);
     HealthMetrics health = new HealthMetrics(() -> log.admin().health(Caller.NODE));
     metrics.register(health);
     metrics.refreshInBackground("health", health::refresh);

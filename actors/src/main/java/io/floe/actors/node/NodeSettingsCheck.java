@@ -103,6 +103,7 @@ public final class NodeSettingsCheck {
     bytes("floe.partition.inflight-bytes-max", 1, Long.MAX_VALUE);
     number("floe.partition.roll-queue-batches-max", 1);
     bytes("floe.partition.roll-queue-bytes-max", 1, Long.MAX_VALUE);
+    duration("floe.partition.transaction-warning", MILLISECOND, AGE_MAX);
     duration("floe.retention.check-interval", MILLISECOND, TIMER_MAX);
   }
 

@@ -27,6 +27,16 @@ public enum Metric {
   APPEND_DURATION_SECONDS(Type.HISTOGRAM, "Time from accepting a batch to acknowledging it."),
   APPENDS_REFUSED_TOTAL(Type.COUNTER, "Batches that the leader refused.", "reason"),
 
+  // Transactions in partitions
+  PARTITION_OPEN_TRANSACTIONS(
+      Type.GAUGE, "Open transactions, summed over the partitions that this node leads."),
+  PARTITION_TRANSACTION_AGE_SECONDS(
+      Type.GAUGE, "Age of the oldest open transaction in the partitions that this node leads."),
+  PARTITION_LAST_STABLE_OFFSET_LAG_RECORDS(
+      Type.GAUGE, "Largest distance from a last stable offset to its high watermark."),
+  PARTITION_ORPHAN_TRANSACTIONS_TOTAL(
+      Type.COUNTER, "Transactions that were aborted because their coordinator did not know them."),
+
   // Consumer groups
   GROUP_LAG_RECORDS(
       Type.GAUGE,

@@ -24,7 +24,9 @@ public enum PeerService {
   /// a health report in the text of `ReportCodec`.
   SECURITY_FINDINGS(8, true),
   /// Requests to transaction coordinators, and their markers.
-  TRANSACTIONS(9, false);
+  TRANSACTIONS(9, false),
+  /// Long and orphaned transactions in the partitions that a node leads, as [#SECURITY_FINDINGS].
+  TRANSACTION_FINDINGS(10, true);
 
   private final int code;
   private final boolean isUrgent;

@@ -9,9 +9,11 @@ import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import io.floe.cli.records.RecordPrinter;
 import io.floe.model.batch.BatchHeader;
+import io.floe.model.batch.BatchKind;
 import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.InvalidBatchException;
+import io.floe.model.batch.MarkerBatch;
 import io.floe.model.batch.RecordCursor;
 import io.floe.model.batch.RecordHeader;
 import io.floe.storage.inspect.SegmentInspection;
@@ -158,12 +160,15 @@ final class InspectSegmentCommand implements Callable<Integer> {
 
     @Override
     public void onBatch(Batch batch, ByteBuffer bytes) {
+      BatchKind kind = kind(batch, bytes);
       if (listsBatches && isJson) {
-        writeBatchJson(batch);
+        writeBatchJson(batch, kind);
       } else if (listsBatches) {
-        writeBatch(batch);
+        writeBatch(batch, kind);
       }
-      if (isRecords) {
+      if (isRecords && kind.isMarker()) {
+        writeMarker(batch, kind, MarkerBatch.coordinatorEpoch(bytes, 0));
+      } else if (isRecords) {
         writeRecords(batch, bytes);
       }
       if (!listsBatches && !isRecords) {
@@ -171,7 +176,7 @@ final class InspectSegmentCommand implements Callable<Integer> {
       }
     }
 
-    private void writeBatch(Batch batch) {
+    private void writeBatch(Batch batch, BatchKind kind) {
       if (!hasHeading) {
         hasHeading = true;
         out.line(
@@ -198,18 +203,11 @@ final class InspectSegmentCommand implements Callable<Integer> {
                   batch.epoch(),
                   codec(batch),
                   batch.maxTimestamp() < 0 ? "" : Instant.ofEpochMilli(batch.maxTimestamp()),
-                  batch.producerId() < 0
-                      ? ""
-                      : "id "
-                          + batch.producerId()
-                          + " epoch "
-                          + batch.producerEpoch()
-                          + " from "
-                          + batch.baseSequence())
+                  producer(batch, kind))
               .stripTrailing());
     }
 
-    private void writeBatchJson(Batch batch) {
+    private void writeBatchJson(Batch batch, BatchKind kind) {
       Json.line(
           out,
           json -> {
@@ -229,7 +227,33 @@ final class InspectSegmentCommand implements Callable<Integer> {
             json.writeNumberField("producerId", batch.producerId());
             json.writeNumberField("producerEpoch", batch.producerEpoch());
             json.writeNumberField("baseSequence", batch.baseSequence());
+            json.writeStringField("kind", label(kind));
           });
+    }
+
+    private void writeMarker(Batch batch, BatchKind kind, int coordinatorEpoch) {
+      if (isJson) {
+        Json.line(
+            out,
+            json -> {
+              json.writeStringField("type", "marker");
+              json.writeNumberField("offset", batch.baseOffset());
+              json.writeNumberField("timestamp", batch.maxTimestamp());
+              json.writeStringField("kind", label(kind));
+              json.writeNumberField("producerId", batch.producerId());
+              json.writeNumberField("producerEpoch", batch.producerEpoch());
+              json.writeNumberField("coordinatorEpoch", coordinatorEpoch);
+            });
+        return;
+      }
+      out.line(
+          String.format(
+              Locale.ROOT,
+              "%12d  %s  producer %s, coordinator epoch %d",
+              batch.baseOffset(),
+              batch.maxTimestamp() < 0 ? "-" : Instant.ofEpochMilli(batch.maxTimestamp()),
+              producer(batch, kind),
+              coordinatorEpoch));
     }
 
     private void writeRecords(Batch batch, ByteBuffer bytes) {
@@ -284,6 +308,29 @@ final class InspectSegmentCommand implements Callable<Integer> {
               Json.object(json -> Json.bytes(json, "value", value)),
               headers.isEmpty() ? "" : " " + headers.size() + " headers"));
     }
+  }
+
+  /// A foreign file may hold control batches that are no markers.
+  private static BatchKind kind(Batch batch, ByteBuffer bytes) {
+    boolean isOtherControl =
+        BatchHeader.isControl(bytes, 0) && batch.sizeBytes() != MarkerBatch.SIZE_BYTES;
+    return isOtherControl ? BatchKind.PLAIN : MarkerBatch.kind(bytes, 0);
+  }
+
+  private static String label(BatchKind kind) {
+    return kind.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static String producer(Batch batch, BatchKind kind) {
+    if (batch.producerId() < 0) {
+      return "";
+    }
+    String producer = "id " + batch.producerId() + " epoch " + batch.producerEpoch();
+    return switch (kind) {
+      case PLAIN -> producer + " from " + batch.baseSequence();
+      case TRANSACTIONAL -> producer + " from " + batch.baseSequence() + ", transactional";
+      case COMMIT, ABORT -> producer + ", " + label(kind) + " marker";
+    };
   }
 
   private static byte @Nullable [] bytes(@Nullable ByteBuffer buffer) {

@@ -7,6 +7,7 @@ import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.Compression;
+import io.floe.model.batch.MarkerBatch;
 import io.floe.storage.inspect.SegmentInspection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +84,32 @@ final class InspectSegmentCommandTest {
             "\"timestampType\":\"LogAppendTime\"",
             "\"timestampType\":\"CreateTime\"",
             "\"timestamp\":777");
+  }
+
+  @Test
+  void showsAMarkerAsItsDecisionAndNotAsARecord() throws IOException {
+    command.path = directory.resolve("1.log");
+    Files.write(command.path, MarkerBatch.build(7, (short) 2, false, 3, 0).array());
+    command.isBatches = true;
+    command.isRecords = true;
+    assertThat(inspectFile())
+        .contains("  id 7 epoch 2, abort marker\n")
+        .contains("producer id 7 epoch 2, abort marker, coordinator epoch 3\n")
+        .doesNotContain("key");
+    command.isJson = true;
+    assertThat(inspectFile())
+        .contains(
+            "\"baseSequence\":-1,\"kind\":\"abort\"}",
+            "{\"type\":\"marker\",\"offset\":0,\"timestamp\":0,\"kind\":\"abort\",\"producerId\":7,")
+        .doesNotContain("\"record\"");
+  }
+
+  private String inspectFile() {
+    screen.reset();
+    Terminal terminal = new Terminal(new PrintStream(screen, false, StandardCharsets.UTF_8), false);
+    assertThat(command.inspect(List.of(command.path), new StandardOutput(screen), terminal))
+        .isEqualTo(ExitCodes.OK);
+    return screen.toString(StandardCharsets.UTF_8);
   }
 
   @Test

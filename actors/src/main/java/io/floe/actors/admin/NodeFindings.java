@@ -22,21 +22,22 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Asks the live nodes what is wrong with their security. A node that does not answer, such as one
-/// of an older release, contributes nothing.
-final class SecurityFindings {
+/// Asks the live nodes for findings that only each of them knows. A node that does not answer, such
+/// as one of an older release, contributes nothing.
+final class NodeFindings {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  private SecurityFindings() {}
+  private NodeFindings() {}
 
   /// Equal findings of several nodes become one. The stage never fails.
-  static CompletionStage<List<Finding>> ask(PeerRpc peers, Collection<NodeId> nodes) {
+  static CompletionStage<List<Finding>> ask(
+      PeerRpc peers, PeerService service, Collection<NodeId> nodes) {
     SortedMap<NodeId, CompletableFuture<List<Finding>>> answers = new TreeMap<>();
     for (NodeId node : nodes) {
       answers.put(
           node,
           peers
-              .call(node, PeerService.SECURITY_FINDINGS, ByteBuffer.allocate(0), TIMEOUT)
+              .call(node, service, ByteBuffer.allocate(0), TIMEOUT)
               .thenApply(
                   bytes ->
                       ReportCodec.decodeHealth(StandardCharsets.UTF_8.decode(bytes).toString())
@@ -70,8 +71,8 @@ final class SecurityFindings {
         finding.severity(),
         finding.kind(),
         nodes,
-        0,
-        List.of(),
+        finding.partitionCount(),
+        finding.partitions(),
         finding.what() + where,
         finding.advice());
   }
