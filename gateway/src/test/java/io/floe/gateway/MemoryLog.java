@@ -12,6 +12,7 @@ import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
 import io.floe.api.security.Security;
+import io.floe.api.transaction.Transactions;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -66,6 +67,9 @@ public final class MemoryLog implements LogService, Log, AutoCloseable {
 
   /// Steers what [#admin()] answers.
   public final MemoryAdmin admin = new MemoryAdmin(this, partitions::get, thread);
+
+  /// Steers what [#transactions()] answers.
+  public final MemoryTransactions transactions = new MemoryTransactions(this);
 
   public MemoryLog() {
     this(FeatureLevel.HIGHEST);
@@ -330,6 +334,11 @@ public final class MemoryLog implements LogService, Log, AutoCloseable {
   @Override
   public Groups groups() {
     return groups;
+  }
+
+  @Override
+  public Transactions transactions() {
+    return transactions;
   }
 
   @Override

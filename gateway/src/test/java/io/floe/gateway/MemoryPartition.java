@@ -3,6 +3,7 @@ package io.floe.gateway;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.transaction.TransactionalWrite;
 import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -10,6 +11,12 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.RecordCursor;
+import io.floe.model.transaction.AbortedTransaction;
+import io.floe.model.transaction.ActiveProducer;
+import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.Marker;
+import io.floe.model.transaction.ProducerIdentity;
+import io.floe.model.transaction.TransactionError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -63,6 +70,10 @@ public final class MemoryPartition implements PartitionLog {
   private long highWatermark;
   private long durableHere = Long.MAX_VALUE;
   private @Nullable Long toldLogEnd;
+  private @Nullable ActiveProducer openTransaction;
+  private List<AbortedTransaction> aborts = List.of();
+  private @Nullable TransactionError verificationError;
+  private @Nullable TransactionalWrite lastWrite;
 
   MemoryPartition(PartitionId id, int epoch, Executor committer) {
     this.id = id;
@@ -184,6 +195,23 @@ public final class MemoryPartition implements PartitionLog {
   /// What is committed from here on only other nodes have synced.
   public synchronized void durableHere(long offset) {
     durableHere = offset;
+    wake(readableEnd());
+  }
+
+  /// From now on transactional batches are not verified.
+  public synchronized void failVerification(TransactionError error) {
+    verificationError = error;
+  }
+
+  /// The transaction that the last transactional batch named.
+  public synchronized @Nullable TransactionalWrite lastWrite() {
+    return lastWrite;
+  }
+
+  /// Ends the one open transaction without a marker. Committed reads name these aborts from now on.
+  public synchronized void endTransaction(AbortedTransaction... named) {
+    openTransaction = null;
+    aborts = List.of(named);
     wake(readableEnd());
   }
 
@@ -311,6 +339,61 @@ public final class MemoryPartition implements PartitionLog {
         });
   }
 
+  @Override
+  public synchronized void appendTransactional(
+      ByteBuffer batch,
+      BatchInfo info,
+      TransactionalWrite write,
+      long connection,
+      Runnable onTaken,
+      Consumer<AppendResult> onResult) {
+    lastWrite = write;
+    if (verificationError != null) {
+      onTaken.run();
+      onResult.accept(
+          new AppendResult.Refused(
+              AppendResult.Reason.NOT_VERIFIED, "refused by the test", verificationError));
+      return;
+    }
+    openTransaction =
+        new ActiveProducer(
+            new ProducerIdentity(info.producerId(), info.producerEpoch()),
+            info.lastSequence(),
+            info.maxTimestamp(),
+            -1,
+            openTransaction == null ? end : openTransaction.transactionFirstOffset());
+    append(batch, info, connection, onTaken, onResult);
+  }
+
+  @Override
+  public void appendMarker(Marker marker, Consumer<AppendResult> onResult) {
+    throw new UnsupportedOperationException("no listener appends markers");
+  }
+
+  @Override
+  public CompletionStage<Boolean> resolveTransaction(long producerId) {
+    endTransaction();
+    return CompletableFuture.completedStage(false);
+  }
+
+  @Override
+  public synchronized CompletionStage<List<ActiveProducer>> producers() {
+    return CompletableFuture.completedStage(
+        openTransaction == null ? List.of() : List.of(openTransaction));
+  }
+
+  @Override
+  public synchronized long lastStableOffset() {
+    return openTransaction == null
+        ? highWatermark
+        : Math.min(highWatermark, openTransaction.transactionFirstOffset());
+  }
+
+  @Override
+  public CompletableFuture<Long> exactLastStableOffset() {
+    return CompletableFuture.completedFuture(lastStableOffset());
+  }
+
   private void commit(Runnable action) {
     if (isHoldingCommits) {
       heldCommits.add(action);
@@ -321,7 +404,8 @@ public final class MemoryPartition implements PartitionLog {
 
   private void wake(long reached) {
     for (MemoryWait wait : List.copyOf(waits)) {
-      if (reached > wait.offset) {
+      if (reached > wait.offset
+          && (!wait.isStable || openTransaction == null || lastStableOffset() > wait.offset)) {
         waits.remove(wait);
         committer.execute(wait.wake);
       }
@@ -342,10 +426,16 @@ public final class MemoryPartition implements PartitionLog {
 
   @Override
   public CompletableFuture<LogRead> read(long offset, int maxBytes) {
-    return afterPeer(() -> readNow(offset, maxBytes));
+    return read(offset, maxBytes, Isolation.READ_UNCOMMITTED);
   }
 
-  private synchronized LogRead readNow(long offset, int maxBytes) {
+  @Override
+  public CompletableFuture<LogRead> read(long offset, int maxBytes, Isolation isolation) {
+    return afterPeer(() -> readNow(offset, maxBytes, isolation == Isolation.READ_COMMITTED));
+  }
+
+  private synchronized LogRead readNow(long offset, int maxBytes, boolean isCommitted) {
+    long limit = isCommitted ? Math.min(readableEnd(), lastStableOffset()) : readableEnd();
     if (readError != null) {
       throw readError;
     }
@@ -358,8 +448,8 @@ public final class MemoryPartition implements PartitionLog {
     if (offset < damagedBelow) {
       return new LogRead.Damaged(damagedBelow, "offsets before " + damagedBelow + " are damaged");
     }
-    if (offset >= readableEnd()) {
-      return new LogRead.AtEnd(readableEnd());
+    if (offset >= limit) {
+      return new LogRead.AtEnd(limit);
     }
     List<ByteBuffer> found = new ArrayList<>();
     int bytes = 0;
@@ -369,7 +459,7 @@ public final class MemoryPartition implements PartitionLog {
       if (batchEnd <= offset) {
         continue;
       }
-      if (batchEnd > readableEnd() || (!found.isEmpty() && bytes + batch.limit() > maxBytes)) {
+      if (batchEnd > limit || (!found.isEmpty() && bytes + batch.limit() > maxBytes)) {
         break;
       }
       found.add(batch.duplicate());
@@ -377,10 +467,11 @@ public final class MemoryPartition implements PartitionLog {
       next = batchEnd;
     }
     if (found.isEmpty()) {
-      return new LogRead.AtEnd(readableEnd()); // A gap, and nothing behind it.
+      return new LogRead.AtEnd(limit); // A gap, and nothing behind it.
     }
     openSlices.incrementAndGet();
-    return new LogRead.Batches(new MemorySlice(found, bytes, next), next);
+    return new LogRead.Batches(
+        new MemorySlice(found, bytes, next), next, isCommitted ? aborts : List.of());
   }
 
   @Override
@@ -397,9 +488,18 @@ public final class MemoryPartition implements PartitionLog {
 
   @Override
   public synchronized Wait awaitBeyond(long offset, Runnable wake) {
-    MemoryWait wait = new MemoryWait(offset, wake);
+    return await(offset, wake, false);
+  }
+
+  @Override
+  public synchronized Wait awaitStableBeyond(long offset, Runnable wake) {
+    return await(offset, wake, true);
+  }
+
+  private Wait await(long offset, Runnable wake, boolean isStable) {
+    MemoryWait wait = new MemoryWait(offset, wake, isStable);
     // Nobody is woken for a gap.
-    if (readableBytes(offset, 1) > 0) {
+    if (readableBytes(offset, 1) > 0 && (!isStable || lastStableOffset() > offset)) {
       wake.run();
     } else {
       waits.add(wait);
@@ -410,8 +510,10 @@ public final class MemoryPartition implements PartitionLog {
   private final class MemoryWait implements Wait {
     private final long offset;
     private final Runnable wake;
+    private final boolean isStable;
 
-    MemoryWait(long offset, Runnable wake) {
+    MemoryWait(long offset, Runnable wake, boolean isStable) {
+      this.isStable = isStable;
       this.offset = offset;
       this.wake = wake;
     }

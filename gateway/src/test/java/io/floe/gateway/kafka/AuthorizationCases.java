@@ -29,6 +29,7 @@ import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -139,6 +140,26 @@ final class AuthorizationCases {
             Requests.initProducerId().setTransactionalId("tx"),
             need(WRITE, transaction));
       }
+      case FIND_COORDINATOR -> {
+        add(GroupBodies.request(api, version, id), need(DESCRIBE, G));
+        if (version > 0) {
+          add(
+              "transaction",
+              TransactionBodies.findCoordinator(version, "tx"),
+              need(DESCRIBE, transaction));
+        }
+      }
+      case ADD_PARTITIONS_TO_TXN ->
+          add(TransactionBodies.addPartitions("t", 0), need(WRITE, transaction), need(WRITE, T));
+      case ADD_OFFSETS_TO_TXN ->
+          add(TransactionBodies.addOffsets(), need(WRITE, transaction), need(READ, G));
+      case END_TXN -> add(TransactionBodies.commit(), need(WRITE, transaction));
+      case WRITE_TXN_MARKERS ->
+          add(TransactionBodies.abortMarker("t"), need(ALTER, CLUSTER), need(DESCRIBE, T));
+      case LIST_TRANSACTIONS -> add(new ListTransactionsRequestData());
+      case DESCRIBE_TRANSACTIONS ->
+          add(TransactionBodies.describe("tx"), need(DESCRIBE, transaction));
+      case DESCRIBE_PRODUCERS -> add(TransactionBodies.describeProducers("t", 0), need(READ, T));
       case METADATA -> {
         add(Requests.metadata("t"), need(DESCRIBE, T));
         add(
@@ -234,7 +255,7 @@ final class AuthorizationCases {
 
   private Need[] groupNeeds() {
     return switch (api) {
-      case FIND_COORDINATOR, DESCRIBE_GROUPS -> new Need[] {need(DESCRIBE, G)};
+      case DESCRIBE_GROUPS -> new Need[] {need(DESCRIBE, G)};
       case JOIN_GROUP -> new Need[] {need(READ, Resource.group("join-" + version))};
       case SYNC_GROUP, HEARTBEAT, LEAVE_GROUP -> new Need[] {need(READ, G)};
       case OFFSET_COMMIT -> new Need[] {need(READ, G), need(READ, T)};

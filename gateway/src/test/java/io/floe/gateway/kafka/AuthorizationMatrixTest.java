@@ -132,7 +132,12 @@ final class AuthorizationMatrixTest {
             case DESCRIBE_CONFIGS -> Set.of(AclOperation.ALTER, AclOperation.READ);
             default -> EnumSet.complementOf(EnumSet.of(AclOperation.ALL, lacking.operation()));
           };
-      others.forEach(operation -> acls.add(AuthorizingGateway.allow(operation, resource)));
+      others.stream()
+          // Either of two rights on the cluster allows WriteTxnMarkers.
+          .filter(
+              other ->
+                  each.api() != ApiKeys.WRITE_TXN_MARKERS || other != AclOperation.CLUSTER_ACTION)
+          .forEach(operation -> acls.add(AuthorizingGateway.allow(operation, resource)));
     }
     return acls.toArray(Acl[]::new);
   }
@@ -155,6 +160,7 @@ final class AuthorizationMatrixTest {
         node.admin.call(ApiKeys.LIST_GROUPS, 0, new ListGroupsRequestData());
     return List.of(
         node.log.metadata().version(),
+        node.log.transactions.calls.size(),
         node.log.memory("t", 0).logEndOffset(),
         groups.groups().stream().map(group -> group.groupId()).sorted().toList(),
         node.admin.call(
@@ -211,6 +217,13 @@ final class AuthorizationMatrixTest {
         .contains(
             ApiKeys.PRODUCE,
             ApiKeys.INIT_PRODUCER_ID,
+            ApiKeys.FIND_COORDINATOR,
+            ApiKeys.ADD_PARTITIONS_TO_TXN,
+            ApiKeys.ADD_OFFSETS_TO_TXN,
+            ApiKeys.END_TXN,
+            ApiKeys.WRITE_TXN_MARKERS,
+            ApiKeys.DESCRIBE_TRANSACTIONS,
+            ApiKeys.DESCRIBE_PRODUCERS,
             ApiKeys.CREATE_TOPICS,
             ApiKeys.DELETE_TOPICS,
             ApiKeys.DELETE_RECORDS,

@@ -66,13 +66,13 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
-import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -81,7 +81,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.ListTransactionsRequest;
+import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -305,12 +305,13 @@ final class AuthorizationTest {
   void aRequestWithoutARuleIsDenied() {
     Access allowingAll = AuthorizingGateway.proxy(Access.class, (_, _, _) -> true);
     AbstractRequest unserved =
-        new ListTransactionsRequest.Builder(new ListTransactionsRequestData()).build();
+        new ShareGroupHeartbeatRequest.Builder(new ShareGroupHeartbeatRequestData()).build();
     Rights rights = Rights.of(allowingAll, Caller.ANONYMOUS, unserved);
 
     assertThat(rights.denial()).hasMessageContaining("no authorization rule");
     assertThat(rights.mayUseTopic("t")).isFalse();
     assertThat(rights.mayUseGroup("g")).isFalse();
+    assertThat(rights.mayUseTransaction("tx")).isFalse();
   }
 
   // Produce and fetch

@@ -14,11 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -158,6 +159,13 @@ final class EveryVersionTest {
       case ALTER_CLIENT_QUOTAS -> AdminRequests.alterQuotas();
       case DESCRIBE_USER_SCRAM_CREDENTIALS -> AdminRequests.describeScram();
       case ALTER_USER_SCRAM_CREDENTIALS -> AdminRequests.setScram("a");
+      case ADD_PARTITIONS_TO_TXN -> TransactionBodies.addPartitions("t", 0);
+      case ADD_OFFSETS_TO_TXN -> TransactionBodies.addOffsets();
+      case END_TXN -> TransactionBodies.commit();
+      case WRITE_TXN_MARKERS -> TransactionBodies.abortMarker("t");
+      case LIST_TRANSACTIONS -> new ListTransactionsRequestData();
+      case DESCRIBE_TRANSACTIONS -> TransactionBodies.describe("tx");
+      case DESCRIBE_PRODUCERS -> TransactionBodies.describeProducers("t", 0);
       case DELETE_GROUPS -> {
         commit(fresh);
         yield GroupBodies.deleteGroup(fresh);
@@ -182,7 +190,13 @@ final class EveryVersionTest {
       case API_VERSIONS -> null;
       case CREATE_TOPICS -> Requests.createTopic("t");
       case DELETE_TOPICS -> Requests.deleteTopic(version, "none");
-      case INIT_PRODUCER_ID -> Requests.initProducerId().setTransactionalId("tx");
+      case INIT_PRODUCER_ID -> Requests.initProducerId().setTransactionalId("");
+      case ADD_PARTITIONS_TO_TXN -> TransactionBodies.addPartitions("none", 0);
+      case WRITE_TXN_MARKERS -> TransactionBodies.abortMarker("none");
+      case DESCRIBE_TRANSACTIONS -> TransactionBodies.describe("none");
+      case DESCRIBE_PRODUCERS -> TransactionBodies.describeProducers("none", 0);
+      // TransactionRequestsTest has the coordinator's refusals in every version.
+      case ADD_OFFSETS_TO_TXN, END_TXN, LIST_TRANSACTIONS -> null;
       case OFFSET_FOR_LEADER_EPOCH -> Requests.epochEnd("none", 1);
       case DESCRIBE_CONFIGS -> Requests.describeConfigs(version, 2, "none");
       case CREATE_PARTITIONS -> Requests.createPartitions("none", 3);
@@ -271,7 +285,7 @@ final class EveryVersionTest {
   }
 
   @Test
-  void advertisesWhatIsServedAndNoTransactions() throws Exception {
+  void advertisesWhatIsServed() throws Exception {
     try (RawClient client = new RawClient(fixture.port())) {
       ApiVersionsResponseData data = client.call(ApiKeys.API_VERSIONS, 3, Requests.apiVersions());
       Set<Short> keys = new HashSet<>();
@@ -283,10 +297,8 @@ final class EveryVersionTest {
               ApiKeys.JOIN_GROUP.id,
               ApiKeys.CONSUMER_GROUP_HEARTBEAT.id,
               ApiKeys.API_VERSIONS.id)
-          .doesNotContain(
-              ApiKeys.SHARE_GROUP_HEARTBEAT.id,
-              ApiKeys.ADD_PARTITIONS_TO_TXN.id,
-              ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS.id);
+          .doesNotContain(ApiKeys.SHARE_GROUP_HEARTBEAT.id, ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS.id);
+
       // librdkafka stops compressing otherwise (KAFKA-18659).
       assertThat(data.apiKeys().find(ApiKeys.PRODUCE.id).minVersion()).isZero();
     }
@@ -326,9 +338,7 @@ final class EveryVersionTest {
   void refusesApisThatAreNotServedWithAClearError() throws Exception {
     try (RawClient client = new RawClient(fixture.port())) {
       client.send(
-          ApiKeys.ADD_OFFSETS_TO_TXN,
-          4,
-          new AddOffsetsToTxnRequestData().setTransactionalId("tx").setGroupId("g"));
+          ApiKeys.SHARE_GROUP_HEARTBEAT, 1, new ShareGroupHeartbeatRequestData().setGroupId("g"));
       assertThat(client.receive().errorCounts()).containsKey(Errors.UNSUPPORTED_VERSION);
       // And the connection goes on.
       client.call(ApiKeys.METADATA, 12, Requests.metadata("t"));

@@ -70,7 +70,8 @@ final class GroupBodies {
       case FIND_COORDINATOR ->
           version == 0
               ? null
-              : ((FindCoordinatorRequestData) findCoordinator(version, "tx")).setKeyType((byte) 1);
+              : ((FindCoordinatorRequestData) findCoordinator(version, "share"))
+                  .setKeyType((byte) 2);
       case OFFSET_COMMIT -> commit("g", "none", Uuid.randomUuid());
       case OFFSET_FETCH ->
           version < 9 ? null : fetch(version, "consumers", Uuid.randomUuid(), MEMBER);

@@ -3,7 +3,6 @@ package io.floe.gateway.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.gateway.GatewayFixture;
 import java.time.Duration;
@@ -16,9 +15,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -167,17 +164,6 @@ final class KafkaClientsTest {
         consumer.poll(Duration.ofMillis(200)).forEach(records::add);
       }
       assertThat(records.get(0).offset()).isEqualTo(55);
-    }
-  }
-
-  @Test
-  void failsTransactionsWithAClearError() {
-    try (KafkaProducer<byte[], byte[]> producer =
-        producer("transactional.id", "tx", "max.block.ms", 15_000)) {
-      assertThatThrownBy(producer::initTransactions)
-          .isInstanceOf(KafkaException.class)
-          .isNotInstanceOf(RetriableException.class)
-          .hasMessageContaining("version of API is not supported");
     }
   }
 }

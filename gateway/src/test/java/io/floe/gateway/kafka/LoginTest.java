@@ -143,7 +143,10 @@ final class LoginTest {
       assertThat(versions.apiKeys())
           .map(api -> ApiKeys.forId(api.apiKey()))
           .containsExactlyInAnyOrderElementsOf(expected);
-      assertThat(versions.finalizedFeatures()).isEmpty();
+      // Some clients do not ask again after their login.
+      assertThat(versions.finalizedFeatures())
+          .map(each -> each.name())
+          .containsExactly("transaction.version");
       assertNotServed(client);
     }
     node.awaitAudited("did not log in with SASL; it needs security.protocol=SASL_PLAINTEXT");

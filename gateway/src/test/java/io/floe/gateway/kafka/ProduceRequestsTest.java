@@ -188,11 +188,7 @@ final class ProduceRequestsTest {
   }
 
   @Test
-  void refusesTransactions() throws Exception {
-    ProduceResponseData answer =
-        client.call(
-            ApiKeys.PRODUCE, 9, Requests.produce("t", id, -1, batch("a")).setTransactionalId("tx"));
-    assertError(only(answer), Errors.INVALID_TXN_STATE);
+  void refusesATransactionalBatchWithoutATransactionalId() throws Exception {
     MemoryRecords transactional =
         MemoryRecords.withTransactionalRecords(
             Compression.NONE, 5, (short) 0, 0, new SimpleRecord(1, null, new byte[1]));

@@ -20,7 +20,8 @@ final class SupportedApisTest {
       74:0-1 75:0-0 80:0-1 88:0-0 89:0-0
       """;
 
-  private static final String ADDED_SINCE = "51:0-0";
+  private static final String ADDED_SINCE =
+      "24:0-3 25:0-4 26:0-5 27:1-2 61:0-0 65:0-0 66:0-2 51:0-0";
 
   @Test
   void advertisesExactlyTheReleasedAndAddedVersions() throws Exception {
