@@ -19,6 +19,8 @@ import io.floe.actors.partition.StatusExchange;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ReadableEnds;
 import io.floe.actors.replication.Replication;
+import io.floe.actors.transaction.NodeTransactions;
+import io.floe.actors.transaction.TransactionSettings;
 import io.floe.api.Caller;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.Metrics;
@@ -182,7 +184,12 @@ final class NodeComponents {
             new Metrics(parts.metricsRefreshInterval()),
             replication.operations(context.getSystem().scheduler()),
             id -> NativeRole.of(cluster, id),
-            SecuritySettings.of(context.getSystem().settings().config()).cluster());
+            SecuritySettings.of(context.getSystem().settings().config()).cluster(),
+            node ->
+                NodeTransactions.start(
+                    node,
+                    TransactionSettings.of(context.getSystem().settings().config()),
+                    this::spawnWatched));
     spawnWatched(
         Retention.create(
             shared,

@@ -16,6 +16,7 @@ import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
 import io.floe.api.tls.TlsFiles;
+import io.floe.api.transaction.Transactions;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.LivenessView;
@@ -60,6 +61,7 @@ final class NodeLog implements LogService, Log {
   private final Function<NodeId, @Nullable HostPort> nativeAddresses;
   private final @Nullable TlsFiles clusterTls;
 
+  private final Transactions transactions;
   private volatile Groups groups = Groups.NONE;
   private volatile MetadataState metadata;
   private volatile Set<NodeId> live = Set.of();
@@ -78,7 +80,8 @@ final class NodeLog implements LogService, Log {
       Metrics metrics,
       ReplicationOperations replication,
       Function<NodeId, @Nullable HostPort> nativeAddresses,
-      @Nullable TlsFiles clusterTls) {
+      @Nullable TlsFiles clusterTls,
+      Function<LogService, Transactions> startTransactions) {
     this.clusterTls = clusterTls;
     this.peers = peers;
     this.metrics = metrics;
@@ -103,6 +106,7 @@ final class NodeLog implements LogService, Log {
             status,
             replication,
             peers);
+    this.transactions = startTransactions.apply(this);
   }
 
   void publish(MetadataState applied) {
@@ -209,6 +213,11 @@ final class NodeLog implements LogService, Log {
   @Override
   public Groups groups() {
     return groups;
+  }
+
+  @Override
+  public Transactions transactions() {
+    return transactions;
   }
 
   @Override

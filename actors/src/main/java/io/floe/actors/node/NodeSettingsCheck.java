@@ -4,6 +4,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValueFactory;
 import io.floe.actors.metadata.MetadataSettings;
+import io.floe.actors.transaction.TransactionSettings;
+import io.floe.consensus.transaction.Coordinators;
 import io.floe.model.InvalidSettingsException;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
@@ -48,6 +50,7 @@ public final class NodeSettingsCheck {
     check.metadata();
     check.replication();
     check.partition();
+    check.transactions();
     check.store();
     return List.copyOf(check.mistakes);
   }
@@ -107,6 +110,20 @@ public final class NodeSettingsCheck {
     duration("floe.retention.check-interval", MILLISECOND, TIMER_MAX);
   }
 
+  private void transactions() {
+    number("floe.transactions.partitions", 1, Coordinators.PARTITIONS_MAX);
+    number("floe.transactions.replication-factor", 1);
+    duration("floe.transactions.max-timeout", MILLISECOND, Duration.ofMillis(Integer.MAX_VALUE));
+    duration("floe.transactions.id-expiration", MILLISECOND, AGE_MAX);
+    number("floe.transactions.max-ids", 1);
+    bytes("floe.transactions.max-id-size", 1, TransactionSettings.ID_BYTES_LIMIT);
+    number("floe.transactions.max-open", 1);
+    number("floe.transactions.max-partitions", 1, TransactionSettings.PARTITIONS_LIMIT);
+    number("floe.transactions.max-waiting-requests", 1);
+    bytes("floe.transactions.checkpoint-bytes", 1, Integer.MAX_VALUE);
+    run(() -> config.getBoolean("floe.transactions.skip-damage"));
+  }
+
   private void store() {
     String io = config.getString("floe.store.io");
     run(() -> StoreSettings.Io.of("floe.store.io", io));
@@ -126,7 +143,11 @@ public final class NodeSettingsCheck {
   }
 
   private void number(String key, int min) {
-    run(() -> range(key, config.getInt(key), min, Integer.MAX_VALUE, ""));
+    number(key, min, Integer.MAX_VALUE);
+  }
+
+  private void number(String key, int min, int max) {
+    run(() -> range(key, config.getInt(key), min, max, ""));
   }
 
   private void bytes(String key, long min, long max) {

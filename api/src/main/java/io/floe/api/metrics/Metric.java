@@ -37,6 +37,17 @@ public enum Metric {
   PARTITION_ORPHAN_TRANSACTIONS_TOTAL(
       Type.COUNTER, "Transactions that were aborted because their coordinator did not know them."),
 
+  // Transaction coordinators
+  TRANSACTIONAL_IDS(Type.GAUGE, "Transactional ids that this node coordinates."),
+  TRANSACTIONS_OPEN(Type.GAUGE, "Transactions that have begun and are not complete."),
+  TRANSACTION_OLDEST_AGE_SECONDS(Type.GAUGE, "Age of the oldest open transaction."),
+  TRANSACTION_MARKERS_PENDING(
+      Type.GAUGE, "Markers of decided transactions that are not committed yet."),
+  TRANSACTION_COMMITS_TOTAL(Type.COUNTER, "Transactions that this node decided to commit."),
+  TRANSACTION_ABORTS_TOTAL(Type.COUNTER, "Transactions that this node decided to abort.", "reason"),
+  TRANSACTION_LOAD_DURATION_SECONDS(
+      Type.HISTOGRAM, "Time that a new transaction coordinator took to load its log."),
+
   // Consumer groups
   GROUP_LAG_RECORDS(
       Type.GAUGE,

@@ -91,7 +91,9 @@ final class RequestDecisions {
       TransactionOutcome outcome = TransactionOutcome.FENCED;
       return new Decision(bumped(entry, outcome, current, nowMillis), outcome, null);
     }
-    ProducerIdentity next = isRetry ? entry.producer() : successor(entry.producer());
+    // An epoch that an abort made is never handed out here: a repeated EndTxn is told that one.
+    boolean isAnswered = isRetry && entry.state() == TransactionState.EMPTY;
+    ProducerIdentity next = isAnswered ? entry.producer() : successor(entry.producer());
     return identify(entry.initialized(init, next, nowMillis), null);
   }
 

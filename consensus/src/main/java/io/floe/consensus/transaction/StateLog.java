@@ -61,6 +61,11 @@ final class StateLog {
     sinceCheckpointBytes += sizeBytes(record);
   }
 
+  void checkpointSoon() {
+    sinceCheckpointBytes = Long.MAX_VALUE / 2;
+    deferred.add(_ -> {});
+  }
+
   void loaded(long endOffset) {
     nextOffset = endOffset;
   }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The transaction coordinator of one partition of `__transaction_state`, from a load of its log
@@ -73,6 +74,7 @@ public final class TransactionCore {
         table.replay(record);
         log.replayed(record);
       }
+      case TransactionEvent.RecordsLost _ -> log.checkpointSoon();
       case TransactionEvent.Loaded(long endOffset) -> loaded(endOffset, effects);
       case TransactionEvent.Requested(long call, TransactionRequest request) ->
           requested(call, request, effects);
@@ -92,8 +94,9 @@ public final class TransactionCore {
     return Optional.ofNullable(table.row(transactionalId)).map(this::describe);
   }
 
-  public List<TransactionDescription> list() {
-    return table.rows().stream().map(this::describe).toList();
+  /// The ids that sort after `transactionalId`, in order. Use the stream before the next step.
+  public Stream<TransactionDescription> listAfter(String transactionalId) {
+    return table.rowsAfter(transactionalId).stream().map(this::describe);
   }
 
   public CoordinatorCounts counts(Moment time) {

@@ -8,6 +8,9 @@ public sealed interface TransactionEvent {
   /// The next committed record, from the start of the log. Only before [Loaded].
   record Replayed(TransactionRecord record) implements TransactionEvent {}
 
+  /// Damaged records were skipped. A checkpoint follows the load, so that no later one meets them.
+  record RecordsLost() implements TransactionEvent {}
+
   /// Every committed record was replayed, and the next one will get `endOffset`.
   record Loaded(long endOffset) implements TransactionEvent {}
 

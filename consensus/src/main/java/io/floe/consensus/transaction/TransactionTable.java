@@ -3,10 +3,10 @@ package io.floe.consensus.transaction;
 import io.floe.model.transaction.ProducerIdentity;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A coordinator's transactional ids, with every change that it has made, committed or not.
@@ -35,7 +35,7 @@ final class TransactionTable {
   }
 
   private final int partition;
-  private final Map<String, Row> rows = new LinkedHashMap<>();
+  private final TreeMap<String, Row> rows = new TreeMap<>();
   private final Map<Long, Row> byProducerId = new HashMap<>();
   private final Set<Row> open = new LinkedHashSet<>();
   private long nextSequence;
@@ -94,6 +94,10 @@ final class TransactionTable {
 
   Collection<Row> rows() {
     return rows.values();
+  }
+
+  Collection<Row> rowsAfter(String id) {
+    return rows.tailMap(id, false).values();
   }
 
   Collection<Row> open() {

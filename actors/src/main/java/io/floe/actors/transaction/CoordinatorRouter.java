@@ -1,0 +1,130 @@
+package io.floe.actors.transaction;
+
+import io.floe.api.log.MetadataView;
+import io.floe.api.peer.PeerRpc;
+import io.floe.api.peer.PeerService;
+import io.floe.api.transaction.TransactionException;
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.TopicNames;
+import io.floe.model.transaction.Marker;
+import io.floe.model.transaction.TransactionError;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+
+/// Takes a call to the leader of its partition of `__transaction_state`, and serves the calls of
+/// other nodes. A call is forwarded at most once and never repeated.
+///
+/// Thread-safety: any thread.
+final class CoordinatorRouter {
+  /// An append waits for as long as too few replicas answer. A caller does not.
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+
+  private final MetadataView view;
+  private final PeerRpc peers;
+  private final MarkerSender markers;
+  private final ActorRef<CoordinatorActor.Command> actor;
+
+  CoordinatorRouter(
+      MetadataView view,
+      PeerRpc peers,
+      MarkerSender markers,
+      ActorRef<CoordinatorActor.Command> actor) {
+    this.view = view;
+    this.peers = peers;
+    this.markers = markers;
+    this.actor = actor;
+  }
+
+  /// The node that leads a partition of the topic, or null if none does now.
+  @Nullable NodeId leader(int index) {
+    MetadataState state = view.metadata();
+    PartitionRecord partition = state.partition(new PartitionId(TopicId.TRANSACTION_STATE, index));
+    NodeRecord leader = partition == null ? null : view.leader(state, partition);
+    return leader == null ? null : leader.id();
+  }
+
+  NodeId requireLeader(int index) {
+    NodeId leader = leader(index);
+    if (leader == null) {
+      throw new TransactionException(
+          TransactionError.COORDINATOR_NOT_AVAILABLE,
+          "partition " + index + " of " + TopicNames.TRANSACTION_STATE + " has no leader now");
+    }
+    return leader;
+  }
+
+  /// Calls a coordinator on any node.
+  ///
+  /// @param decode reads another node's answer
+  <T> CompletionStage<T> call(int index, CoordinatorCall<T> call, Function<ByteBuffer, T> decode) {
+    NodeId leader = requireLeader(index);
+    if (leader.equals(view.nodeId())) {
+      return callHere(index, call);
+    }
+    ByteBuffer request = PeerMessages.request(new PeerMessages.ToCoordinator(index, call));
+    return peers.call(leader, PeerService.TRANSACTIONS, request, CALL_TIMEOUT).thenApply(decode);
+  }
+
+  <T> CompletionStage<T> callHere(int index, CoordinatorCall<T> call) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    actor.tell(new CoordinatorActor.Call<>(index, call, result));
+    return result.orTimeout(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  void serve(ByteBuffer request, PeerRpc.Reply reply) {
+    CompletableFuture.completedStage(request)
+        .thenCompose(bytes -> answer(PeerMessages.readRequest(bytes)))
+        .exceptionally(
+            failure -> {
+              TransactionException refusal = refusal(failure);
+              return PeerMessages.failure(refusal.error(), String.valueOf(refusal.getMessage()));
+            })
+        .thenAccept(reply::send);
+  }
+
+  private CompletionStage<ByteBuffer> answer(PeerMessages.Request request) {
+    return switch (request) {
+      case PeerMessages.Markers(Marker marker, List<PartitionId> partitions) ->
+          markers.writeHere(marker, partitions).thenApply(PeerMessages::committed);
+      case PeerMessages.ToCoordinator(int index, CoordinatorCall.Decide call) ->
+          callHere(index, call).thenApply(PeerMessages::answer);
+      case PeerMessages.ToCoordinator(int index, CoordinatorCall.Describe call) ->
+          callHere(index, call).thenApply(PeerMessages::descriptions);
+      case PeerMessages.ToCoordinator(int index, CoordinatorCall.ListAfter call) ->
+          callHere(index, call).thenApply(PeerMessages::descriptions);
+    };
+  }
+
+  /// Any failure that is not a refusal leaves the outcome unknown, and the call may be repeated.
+  static TransactionException refusal(Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    return switch (cause) {
+      case TransactionException refusal -> refusal;
+      case TimeoutException _ ->
+          new TransactionException(
+              TransactionError.COORDINATOR_NOT_AVAILABLE, "the coordinator did not answer in time");
+      default ->
+          new TransactionException(
+              TransactionError.COORDINATOR_NOT_AVAILABLE,
+              Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+    };
+  }
+}

@@ -1,0 +1,126 @@
+package io.floe.actors.transaction;
+
+import io.floe.api.Caller;
+import io.floe.api.log.AppendResult;
+import io.floe.api.log.Log;
+import io.floe.api.log.PartitionLog;
+import io.floe.api.peer.PeerRpc;
+import io.floe.api.peer.PeerService;
+import io.floe.api.transaction.OffsetsParticipant;
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.TopicNames;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.model.transaction.Marker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Takes a transaction's markers to the leaders of its partitions, in one message for each node,
+/// and writes those that are for this node. The core repeats what fails.
+///
+/// Transactions share no message, so a partition that cannot commit delays only its own.
+///
+/// Thread-safety: any thread.
+final class MarkerSender {
+  /// A partition that takes longer is reported as failed, so that the others' results get through.
+  private static final long WRITE_TIMEOUT_MILLIS = 3_000;
+
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(4);
+
+  private final Log log;
+  private final PeerRpc peers;
+  private volatile @Nullable OffsetsParticipant offsets;
+
+  MarkerSender(Log log, PeerRpc peers) {
+    this.log = log;
+    this.peers = peers;
+  }
+
+  void provide(OffsetsParticipant participant) {
+    offsets = participant;
+  }
+
+  @Nullable OffsetsParticipant offsets() {
+    return offsets;
+  }
+
+  /// Sends once, and tells for each partition whether its marker is committed.
+  void send(
+      Marker marker, List<PartitionId> partitions, BiConsumer<PartitionId, Boolean> onResult) {
+    MetadataState state = log.metadata();
+    Map<NodeId, List<PartitionId>> byLeader = new HashMap<>();
+    for (PartitionId id : partitions) {
+      PartitionRecord partition = state.partition(id);
+      NodeRecord leader = partition == null ? null : log.leader(state, partition);
+      if (leader == null) {
+        onResult.accept(id, false);
+      } else if (leader.id().equals(log.nodeId())) {
+        var _ = write(marker, id).thenAccept(isCommitted -> onResult.accept(id, isCommitted));
+      } else {
+        byLeader.computeIfAbsent(leader.id(), _ -> new ArrayList<>()).add(id);
+      }
+    }
+    byLeader.forEach(
+        (node, ids) ->
+            peers
+                .call(
+                    node,
+                    PeerService.TRANSACTIONS,
+                    PeerMessages.request(new PeerMessages.Markers(marker, ids)),
+                    CALL_TIMEOUT)
+                .thenApply(PeerMessages::readCommitted)
+                .exceptionally(_ -> List.of())
+                .thenAccept(
+                    committed -> {
+                      Set<PartitionId> done = new HashSet<>(committed);
+                      ids.forEach(id -> onResult.accept(id, done.contains(id)));
+                    }));
+  }
+
+  /// Writes markers to partitions of this node, and completes with those that committed theirs.
+  CompletionStage<List<PartitionId>> writeHere(Marker marker, List<PartitionId> partitions) {
+    List<CompletableFuture<Boolean>> writes =
+        partitions.stream().map(id -> write(marker, id)).toList();
+    return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            _ ->
+                IntStream.range(0, writes.size())
+                    .filter(i -> writes.get(i).join())
+                    .mapToObj(partitions::get)
+                    .toList());
+  }
+
+  private CompletableFuture<Boolean> write(Marker marker, PartitionId id) {
+    CompletableFuture<Boolean> isCommitted = new CompletableFuture<>();
+    TopicRecord topic = log.metadata().topic(id.topic());
+    PartitionLog partition = log.partition(Caller.NODE, id);
+    OffsetsParticipant groups = offsets;
+    if (topic == null || partition == null) {
+      isCommitted.complete(false);
+    } else if (!topic.name().equals(TopicNames.GROUP_OFFSETS)) {
+      partition.appendMarker(
+          marker, result -> isCommitted.complete(result instanceof AppendResult.Acked));
+    } else if (groups == null) {
+      isCommitted.complete(false);
+    } else {
+      groups
+          .writeMarker(id, marker)
+          .whenComplete((_, failure) -> isCommitted.complete(failure == null));
+    }
+    return isCommitted.completeOnTimeout(false, WRITE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+  }
+}
