@@ -233,6 +233,7 @@ public final class ConsumerGroups implements AutoCloseable {
     ConsumerGroups groups = new ConsumerGroups(node, settings, clockMillis);
     groups.groups.serve();
     node.provideGroups(groups.groups);
+    node.transactions().provideOffsets(groups.transactional);
     GroupMetrics metrics = new GroupMetrics(groups.groups.admin().listings(), groups.metrics);
     node.metrics().register(metrics);
     node.metrics().refreshInBackground("group-lag", metrics::refresh);
