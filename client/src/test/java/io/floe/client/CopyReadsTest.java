@@ -18,6 +18,7 @@ import io.floe.client.internal.connection.PartitionReader;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.transaction.Isolation;
 import io.floe.server.listener.NativeServer;
 import java.time.Duration;
 import java.util.List;
@@ -160,7 +161,9 @@ final class CopyReadsTest extends StreamFixture {
     AssignedPartition assigned =
         new AssignedPartition(
             new TopicPartition(TOPIC, index), log.partition(TOPIC, index).id(), from);
-    return new InNodeLog(log).read(assigned, from, 1 << 10, blocking).toCompletableFuture();
+    return new InNodeLog(log)
+        .read(assigned, from, Isolation.READ_COMMITTED, 1 << 10, blocking)
+        .toCompletableFuture();
   }
 
   @Test

@@ -14,16 +14,19 @@ import io.floe.api.group.Groups;
 import io.floe.api.group.Membership;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
+import io.floe.model.transaction.ProducerIdentity;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /// One group in memory that keeps the contract of [Groups]: a partition goes to another member only
 /// once its owner said that it let go. Everything is answered at once, or refused on demand.
@@ -45,6 +48,11 @@ public final class InMemoryGroups implements Groups {
   private final ArrayDeque<GroupError> lookupRefusals = new ArrayDeque<>();
   final List<Map<GroupPartition, CommittedOffset>> commits = new ArrayList<>();
   public final Map<String, Integer> partitionsOf = new HashMap<>();
+  final InMemoryTransactions transactions = new InMemoryTransactions(this);
+
+  /// Offsets of open transactions, by producer id.
+  private final Map<Long, Map<GroupPartition, CommittedOffset>> pending = new HashMap<>();
+
   int committing;
   int committingMax;
   private List<Runnable> held = new ArrayList<>();
@@ -126,6 +134,28 @@ public final class InMemoryGroups implements Groups {
 
   @Override
   public CompletionStage<CommitResult> commit(Caller caller, OffsetCommit commit) {
+    return submit(() -> store(commit, offsets));
+  }
+
+  @Override
+  public CompletionStage<CommitResult> commitInTransaction(
+      Caller caller, String id, ProducerIdentity producer, OffsetCommit commit) {
+    return submit(
+        () -> transactions.write(id, producer, null, () -> store(commit, pending(producer.id()))));
+  }
+
+  private synchronized Map<GroupPartition, CommittedOffset> pending(long producerId) {
+    return pending.computeIfAbsent(producerId, _ -> new HashMap<>());
+  }
+
+  synchronized void endTransaction(long producerId, boolean isCommit) {
+    Map<GroupPartition, CommittedOffset> ended = pending.remove(producerId);
+    if (ended != null && isCommit) {
+      offsets.putAll(ended);
+    }
+  }
+
+  private CompletionStage<CommitResult> submit(Supplier<CommitResult> commit) {
     CompletableFuture<CommitResult> answer = new CompletableFuture<>();
     synchronized (this) {
       committing++;
@@ -140,38 +170,45 @@ public final class InMemoryGroups implements Groups {
     return answer;
   }
 
-  private void apply(OffsetCommit commit, CompletableFuture<CommitResult> answer) {
-    GroupError error;
+  private void apply(Supplier<CommitResult> commit, CompletableFuture<CommitResult> answer) {
     synchronized (this) {
       committing--;
-      error = commitRefusals.poll();
-      GroupMember by = commit.member();
-      if (error == null && by != null) {
-        Member member = members.get(by.memberId());
-        if (member == null) {
-          error = GroupError.UNKNOWN_MEMBER;
-        } else if (member.epoch != by.memberEpoch()) {
-          error = GroupError.STALE_EPOCH;
-        }
-      } else if (error == null && !members.isEmpty()) {
+    }
+    answer.completeAsync(commit, Runnable::run);
+  }
+
+  private synchronized CommitResult store(
+      OffsetCommit commit, Map<GroupPartition, CommittedOffset> into) {
+    GroupError error = commitRefusals.poll();
+    GroupMember by = commit.member();
+    if (error == null && by != null) {
+      Member member = members.get(by.memberId());
+      if (member == null) {
         error = GroupError.UNKNOWN_MEMBER;
+      } else if (member.epoch != by.memberEpoch()) {
+        error = GroupError.STALE_EPOCH;
       }
-      if (error == null) {
-        commits.add(commit.offsets());
-        offsets.putAll(commit.offsets());
-      }
+    } else if (error == null && !members.isEmpty()) {
+      error = GroupError.UNKNOWN_MEMBER;
     }
-    if (error == null) {
-      answer.complete(new CommitResult(Map.of()));
-    } else {
-      answer.completeExceptionally(new GroupException(error, "refused"));
+    if (error != null) {
+      throw new GroupException(error, "refused");
     }
+    commits.add(commit.offsets());
+    into.putAll(commit.offsets());
+    return new CommitResult(Map.of());
   }
 
   @Override
   public synchronized CompletionStage<Map<GroupPartition, CommittedOffset>> committed(
       Caller caller, OffsetQuery query) {
-    GroupError refusal = lookupRefusals.poll();
+    Set<GroupPartition> asked = query.partitions();
+    boolean isPending =
+        asked != null
+            && pending.values().stream()
+                .flatMap(each -> each.keySet().stream())
+                .anyMatch(asked::contains);
+    GroupError refusal = isPending ? GroupError.COORDINATOR_UNAVAILABLE : lookupRefusals.poll();
     if (refusal != null) {
       return CompletableFuture.failedStage(new GroupException(refusal, "refused"));
     }

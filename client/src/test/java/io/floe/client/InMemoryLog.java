@@ -11,6 +11,7 @@ import io.floe.api.log.PartitionReplica;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
+import io.floe.api.transaction.Transactions;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
@@ -63,6 +64,7 @@ public final class InMemoryLog implements LogService, Log, AutoCloseable {
   private final List<Runnable> metadataWakes = new CopyOnWriteArrayList<>();
   private volatile MetadataState metadata = MetadataState.EMPTY;
   public final InMemoryGroups groups = new InMemoryGroups();
+  final InMemoryTransactions transactions = groups.transactions;
   public volatile @Nullable HostPort nativeAddress;
   private final Map<NodeId, HostPort> neighbours = new ConcurrentHashMap<>();
   volatile boolean hasProducerIds = true;
@@ -226,6 +228,11 @@ public final class InMemoryLog implements LogService, Log, AutoCloseable {
   @Override
   public Groups groups() {
     return groups;
+  }
+
+  @Override
+  public Transactions transactions() {
+    return transactions;
   }
 
   @Override

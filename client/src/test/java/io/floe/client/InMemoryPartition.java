@@ -1,18 +1,29 @@
 package io.floe.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.transaction.TransactionException;
+import io.floe.api.transaction.TransactionalWrite;
 import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.batch.BatchKind;
 import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.BatchValidation;
 import io.floe.model.batch.Compression;
+import io.floe.model.batch.MarkerBatch;
 import io.floe.model.batch.RecordCursor;
+import io.floe.model.transaction.AbortedTransaction;
+import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.ProducerIdentity;
+import io.floe.model.transaction.TransactionError;
+import io.floe.model.transaction.VisibleBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -29,6 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +57,7 @@ final class InMemoryPartition implements PartitionLog {
     NO_SPACE,
     STORE_FAILED,
     PRODUCER_FENCED,
+    CONCURRENT_TRANSACTIONS,
     UNKNOWN_AND_WRITTEN,
     UNKNOWN_AND_LOST,
     NEVER_ANSWERED
@@ -54,7 +67,7 @@ final class InMemoryPartition implements PartitionLog {
 
   private record Remembered(int baseSequence, int lastSequence, long baseOffset) {}
 
-  private record Waiting(long offset, Runnable wake) {}
+  private record Waiting(long offset, Isolation isolation, Runnable wake) {}
 
   private final InMemoryLog log;
   private final PartitionId id;
@@ -64,6 +77,11 @@ final class InMemoryPartition implements PartitionLog {
   private final List<Waiting> waiting = new ArrayList<>();
   private final BatchBuilder builder = new BatchBuilder(Compression.NONE, Integer.MAX_VALUE);
   private final List<Runnable> heldAnswers = new ArrayList<>();
+
+  /// The first offset of each open transaction, by producer id.
+  private final Map<Long, Long> open = new HashMap<>();
+
+  private final List<AbortedTransaction> aborts = new ArrayList<>();
   private boolean holdsAnswers;
   private long logStartOffset;
   private long heldHighWatermark = Long.MAX_VALUE;
@@ -116,9 +134,25 @@ final class InMemoryPartition implements PartitionLog {
     fill(records, recordsPerBatch, Compression.NONE, offset -> 1_000_000 + offset);
   }
 
-  synchronized void fillWithMarker() {
-    builder.begin(logEndOffset()).control().producer(5, (short) 0, -1).transactional();
-    store(builder.append(1, utf8("\0\0\0\1"), utf8("\0\0\0\0\0\0")).build());
+  /// Writes one batch of a producer's transaction, with the offsets as values.
+  synchronized void fillTransactional(long producerId, int records) {
+    long base = logEndOffset();
+    builder.begin(base).producer(producerId, (short) 0, 0).transactional();
+    for (int i = 0; i < records; i++) {
+      builder.append(1, null, utf8(Long.toString(base + i)));
+    }
+    store(builder.build());
+    wake();
+  }
+
+  /// Writes a marker. The producer's sequences start again.
+  synchronized void endTransaction(long producerId, boolean isCommit) {
+    Long first = open.remove(producerId);
+    if (first != null && !isCommit) {
+      aborts.add(new AbortedTransaction(producerId, first, logEndOffset()));
+    }
+    producers.remove(producerId);
+    store(MarkerBatch.build(producerId, (short) 0, isCommit, 0, 1));
     wake();
   }
 
@@ -209,9 +243,20 @@ final class InMemoryPartition implements PartitionLog {
 
   /// All values in the log, in order.
   synchronized List<String> values() {
+    return values(_ -> true);
+  }
+
+  /// The values that a committed reader gets.
+  synchronized List<String> committedValues() {
+    VisibleBatches visible = VisibleBatches.of(aborts);
+    return values(
+        stored -> stored.baseOffset() < lastStableOffset() && visible.contains(stored.bytes(), 0));
+  }
+
+  private List<String> values(Predicate<Stored> filter) {
     List<String> values = new ArrayList<>();
     BatchReader reader = new BatchReader(1 << 20);
-    for (Stored stored : batches) {
+    for (Stored stored : batches.stream().filter(filter).toList()) {
       RecordCursor cursor = reader.open(stored.bytes(), 0);
       while (cursor.next()) {
         ByteBuffer value = cursor.value();
@@ -235,6 +280,9 @@ final class InMemoryPartition implements PartitionLog {
     copy.put(0, batch, batch.position(), batch.remaining());
     long base = logEndOffset();
     BatchHeader.stamp(copy, 0, base, epoch);
+    if (MarkerBatch.kind(copy, 0) == BatchKind.TRANSACTIONAL) {
+      open.putIfAbsent(BatchHeader.producerId(copy, 0), base);
+    }
     batches.add(new Stored(copy, base, BatchHeader.nextOffset(copy, 0), segment));
   }
 
@@ -292,6 +340,40 @@ final class InMemoryPartition implements PartitionLog {
 
   @Override
   public void append(ByteBuffer batch, BatchInfo info, Consumer<AppendResult> onResult) {
+    assertThat(info.kind()).isEqualTo(BatchKind.PLAIN);
+    submit(batch, info, () -> resultOf(batch, info), onResult);
+  }
+
+  @Override
+  public void appendTransactional(
+      ByteBuffer batch,
+      BatchInfo info,
+      TransactionalWrite write,
+      long connection,
+      Runnable onTaken,
+      Consumer<AppendResult> onResult) {
+    assertThat(write.addsPartition()).isTrue();
+    ProducerIdentity producer = new ProducerIdentity(info.producerId(), info.producerEpoch());
+    Supplier<AppendResult> verified =
+        () -> {
+          try {
+            return log.transactions.write(
+                write.transactionalId(), producer, this, () -> resultOf(batch, info));
+          } catch (TransactionException e) {
+            return new AppendResult.Refused(
+                AppendResult.Reason.NOT_VERIFIED, e.getMessage(), e.error());
+          } finally {
+            onTaken.run();
+          }
+        };
+    submit(batch, info, verified, onResult);
+  }
+
+  private void submit(
+      ByteBuffer batch,
+      BatchInfo info,
+      Supplier<AppendResult> write,
+      Consumer<AppendResult> onResult) {
     if (!(BatchValidation.check(
             batch, batch.position(), Integer.MAX_VALUE, BatchValidation.Origin.INTERNAL)
         instanceof BatchValidation.Valid valid)) {
@@ -304,7 +386,7 @@ final class InMemoryPartition implements PartitionLog {
     onTheWayMax.accumulateAndGet(onTheWay.incrementAndGet(), Math::max);
     log.thread.execute(
         () -> {
-          AppendResult result = resultOf(batch, info);
+          AppendResult result = write.get();
           if (result == null) {
             return;
           }
@@ -333,6 +415,11 @@ final class InMemoryPartition implements PartitionLog {
       case NO_SPACE -> refused(AppendResult.Reason.NO_SPACE);
       case STORE_FAILED -> refused(AppendResult.Reason.STORE_FAILED);
       case PRODUCER_FENCED -> refused(AppendResult.Reason.PRODUCER_FENCED);
+      case CONCURRENT_TRANSACTIONS ->
+          new AppendResult.Refused(
+              AppendResult.Reason.NOT_VERIFIED,
+              "injected",
+              TransactionError.CONCURRENT_TRANSACTIONS);
       case UNKNOWN_AND_LOST -> new AppendResult.Unknown("lost, but nobody knows");
       case UNKNOWN_AND_WRITTEN -> {
         AppendResult written = write(batch, info);
@@ -361,6 +448,9 @@ final class InMemoryPartition implements PartitionLog {
       Remembered newest = last.peekLast();
       if (newest != null
           && info.baseSequence() != ((newest.lastSequence() + 1) & Integer.MAX_VALUE)) {
+        return refused(AppendResult.Reason.OUT_OF_ORDER_SEQUENCE);
+      }
+      if (newest == null && info.kind() == BatchKind.TRANSACTIONAL && info.baseSequence() != 0) {
         return refused(AppendResult.Reason.OUT_OF_ORDER_SEQUENCE);
       }
       if (last.size() == REMEMBERED_BATCHES) {
@@ -392,10 +482,29 @@ final class InMemoryPartition implements PartitionLog {
 
   @Override
   public CompletableFuture<LogRead> read(long offset, int maxBytes) {
-    return afterPeer(() -> readNow(offset, maxBytes));
+    return read(offset, maxBytes, Isolation.READ_UNCOMMITTED);
   }
 
-  private LogRead readNow(long offset, int maxBytes) {
+  @Override
+  public CompletableFuture<LogRead> read(long offset, int maxBytes, Isolation isolation) {
+    return afterPeer(() -> readNow(offset, maxBytes, isolation));
+  }
+
+  @Override
+  public synchronized long lastStableOffset() {
+    return open.values().stream().reduce(highWatermark(), Math::min);
+  }
+
+  @Override
+  public CompletableFuture<Long> exactLastStableOffset() {
+    return CompletableFuture.completedFuture(lastStableOffset());
+  }
+
+  private long end(Isolation isolation) {
+    return isolation == Isolation.READ_COMMITTED ? lastStableOffset() : highWatermark();
+  }
+
+  private LogRead readNow(long offset, int maxBytes, Isolation isolation) {
     reads.incrementAndGet();
     beforeRead.run();
     LogRead fault = readFault.get();
@@ -406,8 +515,9 @@ final class InMemoryPartition implements PartitionLog {
       if (offset < logStartOffset || offset > logEndOffset()) {
         return new LogRead.OutOfRange(logStartOffset, logEndOffset());
       }
-      if (offset >= highWatermark()) {
-        return new LogRead.AtEnd(highWatermark());
+      long end = end(isolation);
+      if (offset >= end) {
+        return new LogRead.AtEnd(end);
       }
       List<Stored> found = new ArrayList<>();
       int size = 0;
@@ -415,7 +525,7 @@ final class InMemoryPartition implements PartitionLog {
         if (stored.nextOffset() <= offset) {
           continue;
         }
-        if (stored.nextOffset() > highWatermark()
+        if (stored.nextOffset() > end
             || (!found.isEmpty()
                 && (size + stored.bytes().capacity() > maxBytes
                     || stored.segment() != found.getFirst().segment()))) {
@@ -431,7 +541,13 @@ final class InMemoryPartition implements PartitionLog {
         at += stored.bytes().capacity();
       }
       long next = found.getLast().nextOffset();
-      return new LogRead.Batches(new Slice(bytes, next), next);
+      return new LogRead.Batches(
+          new Slice(bytes, next),
+          next,
+          aborts.stream()
+              .filter(abort -> isolation == Isolation.READ_COMMITTED)
+              .filter(abort -> abort.lastOffset() >= offset && abort.firstOffset() < next)
+              .toList());
     }
   }
 
@@ -442,11 +558,20 @@ final class InMemoryPartition implements PartitionLog {
 
   @Override
   public Wait awaitBeyond(long offset, Runnable wake) {
+    return await(offset, Isolation.READ_UNCOMMITTED, wake);
+  }
+
+  @Override
+  public Wait awaitStableBeyond(long offset, Runnable wake) {
+    return await(offset, Isolation.READ_COMMITTED, wake);
+  }
+
+  private Wait await(long offset, Isolation isolation, Runnable wake) {
     log.openWaits.incrementAndGet();
-    Waiting mine = new Waiting(offset, wake);
+    Waiting mine = new Waiting(offset, isolation, wake);
     boolean isThere;
     synchronized (this) {
-      isThere = highWatermark() > offset || standsStill;
+      isThere = end(isolation) > offset || standsStill;
       if (!isThere) {
         waiting.add(mine);
       }
@@ -471,10 +596,9 @@ final class InMemoryPartition implements PartitionLog {
   }
 
   private synchronized void wake() {
-    long end = highWatermark();
     waiting.removeIf(
         wait -> {
-          if (wait.offset() >= end) {
+          if (wait.offset() >= end(wait.isolation())) {
             return false;
           }
           log.thread.execute(wait.wake());

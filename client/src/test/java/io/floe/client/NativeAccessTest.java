@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,7 @@ final class NativeAccessTest {
   private static final String USER = "legacy";
   private static final Resource ORDERS = Resource.topic(TOPIC);
   private static final Resource BILLING = Resource.group(GROUP);
+  private static final Resource COPIER = Resource.transactionalId(NativeRequests.TRANSACTIONAL_ID);
 
   private SecuredListener node;
   private InMemoryPartition partition;
@@ -61,6 +63,10 @@ final class NativeAccessTest {
   /// The least that a request needs.
   private static Map<Resource, AclOperation> rights(Request request) {
     return switch (request) {
+      case Request.Produce produce when produce.transactionalId() != null ->
+          Map.of(ORDERS, WRITE, COPIER, WRITE);
+      case Request.InitTransactions _, Request.EndTransaction _ -> Map.of(COPIER, WRITE);
+      case Request.CommitInTransaction _ -> Map.of(ORDERS, READ, BILLING, READ, COPIER, WRITE);
       case Request.Produce _, Request.ProducerId _ -> Map.of(ORDERS, WRITE);
       case Request.Fetch _, Request.Await _ -> Map.of(ORDERS, READ);
       case Request.Locate _, Request.CheckTopic _ -> Map.of(ORDERS, DESCRIBE);
@@ -83,12 +89,16 @@ final class NativeAccessTest {
   @Test
   void theSamplesCoverEveryRequest() {
     assertThat(NativeRequests.all(id).stream().<Class<?>>map(Object::getClass).distinct())
-        .containsExactlyInAnyOrder(Request.class.getPermittedSubclasses());
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.of(Request.class, Request.Read.class)
+                .<Class<?>>flatMap(type -> Stream.of(type.getPermittedSubclasses()))
+                .filter(Class::isRecord)
+                .toList());
   }
 
   @Test
   void eachRequestNeedsEachOfItsRightsAndNoOther() throws Exception {
-    try (RawClient client = connect(4)) {
+    try (RawClient client = connect(5)) {
       for (Request request : guarded()) {
         Map<Resource, AclOperation> rights = rights(request);
         rights.forEach((resource, operation) -> node.allow(USER, operation, resource));
@@ -109,14 +119,17 @@ final class NativeAccessTest {
                 Reply.Failed.class,
                 Reply.NotRead.class,
                 Reply.AppendRefused.class,
-                Reply.GroupRefused.class);
+                Reply.GroupRefused.class,
+                Reply.TransactionRefused.class);
         rights.forEach((resource, operation) -> node.revoke(USER, operation, resource));
       }
     }
-    assertThat(partition.appends).hasValue(1);
-    assertThat(partition.reads).hasValue(1);
+    assertThat(partition.appends).hasValue(2);
+    assertThat(partition.reads).hasValue(2);
+    assertThat(node.log.transactions.inits).hasValue(1);
+    assertThat(node.log.transactions.commits).hasValue(1);
     assertThat(node.log.producerIdsGiven).hasValue(1);
-    assertThat(node.log.groups.commits).hasSize(1);
+    assertThat(node.log.groups.commits).hasSize(2);
     StreamFixture.eventually(() -> node.server.requestMemoryUsed() == 0);
     node.awaitAudit("User:legacy", "write", TOPIC, "denied");
   }
@@ -135,7 +148,8 @@ final class NativeAccessTest {
   @Test
   void anOlderClientIsDeniedInRepliesThatItKnows() throws Exception {
     try (RawClient client = connect(2)) {
-      for (Request request : guarded()) {
+      for (Request request :
+          guarded().stream().filter(each -> !each.needsTransactions()).toList()) {
         assertThat(client.ask(request))
             .isNotInstanceOf(Reply.Denied.class)
             .asString()

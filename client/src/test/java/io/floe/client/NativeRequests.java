@@ -2,6 +2,7 @@ package io.floe.client;
 
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupHeartbeat;
+import io.floe.api.group.GroupMember;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
@@ -10,6 +11,8 @@ import io.floe.api.wire.Wire;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.Compression;
+import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +22,10 @@ import java.util.Set;
 final class NativeRequests {
   static final String TOPIC = "orders";
   static final String GROUP = "billing";
+  static final String TRANSACTIONAL_ID = "copier";
+
+  /// What the log in memory gives to its first transactional id.
+  private static final ProducerIdentity PRODUCER = new ProducerIdentity(5_000, (short) 1);
 
   private NativeRequests() {}
 
@@ -40,7 +47,26 @@ final class NativeRequests {
         new Request.Await(partition, 0),
         new Request.Commit(OffsetCommit.plain(GROUP, Map.of(inGroup, CommittedOffset.of(1)))),
         new Request.Committed(OffsetQuery.of(GROUP, List.of(inGroup))),
-        new Request.Heartbeat(GroupHeartbeat.join(GROUP, "member", Set.of(TOPIC), 60_000)));
+        new Request.Heartbeat(GroupHeartbeat.join(GROUP, "member", Set.of(TOPIC), 60_000)),
+        new Request.Locate(partition, Request.Position.LATEST, 0, Isolation.READ_COMMITTED),
+        new Request.Fetch(partition, 0, -1, 1 << 10, Isolation.READ_COMMITTED),
+        new Request.Await(partition, 0, Isolation.READ_UNCOMMITTED),
+        new Request.InitTransactions(TRANSACTIONAL_ID, 60_000),
+        new Request.Produce(
+            partition,
+            TRANSACTIONAL_ID,
+            new BatchBuilder(Compression.NONE, 1 << 20)
+                .begin(0)
+                .producer(PRODUCER.id(), PRODUCER.epoch(), 0)
+                .transactional()
+                .append(1, null, null)
+                .build()),
+        new Request.CommitInTransaction(
+            TRANSACTIONAL_ID,
+            PRODUCER,
+            OffsetCommit.by(
+                new GroupMember("member", 1, null), GROUP, Map.of(inGroup, CommittedOffset.of(1)))),
+        new Request.EndTransaction(TRANSACTIONAL_ID, PRODUCER, true));
   }
 
   static Request.Produce produce(PartitionId partition, int valueBytes) {

@@ -148,7 +148,7 @@ class SourceTest extends StreamFixture {
   void leavesMarkersOfTransactionsOut() {
     InMemoryPartition partition = oneOfOne();
     partition.fill(2, 2);
-    partition.fillWithMarker();
+    partition.endTransaction(5, true);
     partition.fill(2, 2);
     assertThat(read(consumer(), ALL, 4))
         .extracting(ConsumerRecord::offset)
@@ -342,7 +342,8 @@ class SourceTest extends StreamFixture {
   void deliversBatchesAsTheyLie() {
     InMemoryPartition partition = oneOfOne();
     partition.fill(100, 7, Compression.ZSTD, offset -> offset);
-    partition.fillWithMarker();
+    partition.endTransaction(5, true);
+    partition.fill(1, 1);
     List<ConsumerBatch> read =
         get(
             Consumer.batchSource(consumer(), Subscriptions.assignmentWithOffset(FIRST, 8))
@@ -353,13 +354,14 @@ class SourceTest extends StreamFixture {
         .isEqualTo(
             partition.stored().stream()
                 .skip(1)
+                .filter(stored -> stored.baseOffset() != 100)
                 .map(InMemoryPartition.Stored::bytes)
                 .map(ByteBuffer::asReadOnlyBuffer)
                 .toList());
     assertThat(read.getFirst().baseOffset()).isEqualTo(7);
     assertThat(read.getFirst().recordCount()).isEqualTo(7);
-    assertThat(read.getLast().isControl()).isTrue();
-    assertThat(read.getLast().nextOffset()).isEqualTo(101);
+    assertThat(read).noneMatch(ConsumerBatch::isControl);
+    assertThat(read.getLast().nextOffset()).isEqualTo(102);
   }
 
   @Test

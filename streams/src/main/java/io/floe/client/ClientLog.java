@@ -11,8 +11,16 @@ import io.floe.client.internal.connection.LogClient;
 public class ClientLog implements AutoCloseable {
   private final LogClient client;
 
+  /// Kept here for [ConsumerSettings], whose components are fixed.
+  private final IsolationLevel isolationLevel;
+
   ClientLog(LogClient client) {
+    this(client, IsolationLevel.READ_COMMITTED);
+  }
+
+  private ClientLog(LogClient client, IsolationLevel isolationLevel) {
     this.client = client;
+    this.isolationLevel = isolationLevel;
   }
 
   /// The log of a node in this process, such as `FloeNode.log()`. Partitions that the node itself
@@ -24,6 +32,15 @@ public class ClientLog implements AutoCloseable {
 
   LogClient client() {
     return client;
+  }
+
+  IsolationLevel isolationLevel() {
+    return isolationLevel;
+  }
+
+  /// A view that shares this log's connections.
+  ClientLog with(IsolationLevel level) {
+    return level == isolationLevel ? this : new ClientLog(client, level);
   }
 
   /// Closes the connections that this has opened. Streams that still use it fail.

@@ -44,4 +44,9 @@ final class CommittableDecoder<K, V> implements SourceStage.Decoder<CommittableM
               session, partition, record.offset(), record.epoch(), metadata.apply(record)));
     };
   }
+
+  @Override
+  public void skipped(TopicPartition name, long from, StartAt.Offset next) {
+    session.skipped(name, from, next);
+  }
 }

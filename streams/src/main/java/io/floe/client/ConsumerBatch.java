@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 /// A batch as it lies in the log: compressed as its producer sent it, with its checksum verified.
 ///
 /// The first batch of a partition holds the offset that was asked for and may begin before it.
-/// Control batches (markers of transactions) are delivered too.
+/// Markers of transactions are left out, so the offsets of two batches need not be adjacent.
 ///
 /// @param bytes the whole batch in record batch format v2, read-only; a copy that the receiver may
 ///   keep
@@ -40,6 +40,7 @@ public record ConsumerBatch(String topic, int partition, ByteBuffer bytes) {
     return BatchHeader.maxTimestamp(bytes, 0);
   }
 
+  /// False for every batch that a source emits.
   public boolean isControl() {
     return BatchHeader.isControl(bytes, 0);
   }

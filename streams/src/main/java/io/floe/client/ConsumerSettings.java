@@ -5,6 +5,7 @@ import io.floe.actors.log.LogService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 
 /// How a source reads. Made from `floe.client.consumer` in the configuration, changed by the
@@ -101,8 +102,13 @@ public record ConsumerSettings<K, V>(
       ClientLog log,
       Deserializer<K> keyDeserializer,
       Deserializer<V> valueDeserializer) {
+    // A section that an application wrote for an earlier release lacks this key.
+    IsolationLevel isolation =
+        config.hasPath("isolation-level")
+            ? Settings.choice(config, "isolation-level", IsolationLevel.class)
+            : IsolationLevel.READ_COMMITTED;
     return new ConsumerSettings<>(
-        log,
+        log.with(isolation),
         keyDeserializer,
         valueDeserializer,
         Settings.bytes(config, "fetch-bytes-max"),
@@ -120,6 +126,27 @@ public record ConsumerSettings<K, V>(
             config.getDuration("group.rebalance-timeout"),
             config.getDuration("group.stop-timeout"),
             config.getDuration("group.commit-timeout")));
+  }
+
+  public IsolationLevel isolationLevel() {
+    return log.isolationLevel();
+  }
+
+  /// The result's [#log()] is a view of this one's, with the same connections.
+  public ConsumerSettings<K, V> withIsolationLevel(IsolationLevel level) {
+    return new ConsumerSettings<>(
+        log.with(Objects.requireNonNull(level, "level")),
+        keyDeserializer,
+        valueDeserializer,
+        fetchBytesMax,
+        bufferBytesMax,
+        decompressedBytesMax,
+        outOfRange,
+        retryBackoff,
+        unavailableTimeout,
+        partitionRefreshInterval,
+        dispatcher,
+        group);
   }
 
   public ConsumerSettings<K, V> withFetchBytesMax(int fetchBytesMax) {

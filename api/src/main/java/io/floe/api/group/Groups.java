@@ -48,10 +48,8 @@ public interface Groups {
   /// Commits offsets inside the producer's transaction, to which this adds the group (KIP-890).
   /// They take effect when it commits. The member is checked as in [#commit], so a member that has
   /// lost its partitions cannot commit (KIP-447). Also fails with `TransactionException`.
-  default CompletionStage<CommitResult> commitInTransaction(
-      Caller caller, String transactionalId, ProducerIdentity producer, OffsetCommit commit) {
-    throw new UnsupportedOperationException("not implemented");
-  }
+  CompletionStage<CommitResult> commitInTransaction(
+      Caller caller, String transactionalId, ProducerIdentity producer, OffsetCommit commit);
 
   /// What was committed last. Partitions without a committed offset are not in the answer. Never
   /// older than any commit that was acknowledged before the call, by whichever node. While an open

@@ -75,6 +75,16 @@ public final class Admission {
       }
     }
 
+    /// As above, for a producer that uses KIP-890's protocol if it has a transactional id.
+    public void appendTo(
+        PartitionLog log, @Nullable String transactionalId, Consumer<AppendResult> onResult) {
+      if (transactionalId == null) {
+        appendTo(log, onResult);
+      } else {
+        appendTo(log, new TransactionalWrite(transactionalId, true), 0, () -> {}, onResult);
+      }
+    }
+
     /// Appends the batch, as [PartitionLog#append(ByteBuffer,BatchInfo,long,Runnable,Consumer)]
     /// does. The log refuses it as overload if grown batches take too much memory.
     public void appendTo(

@@ -2,6 +2,7 @@ package io.floe.api.wire;
 
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -75,6 +76,10 @@ final class Fields {
 
     Writer partition(PartitionId id) {
       return topicId(id.topic()).int32(id.index());
+    }
+
+    Writer producer(ProducerIdentity producer) {
+      return int64(producer.id()).int16(producer.epoch());
     }
 
     Writer raw(ByteBuffer value) {
@@ -170,6 +175,15 @@ final class Fields {
 
     PartitionId partition() {
       return new PartitionId(topicId(), notNegative("partition"));
+    }
+
+    ProducerIdentity producer() {
+      long id = notNegativeLong("producer id");
+      int epoch = int16();
+      if (epoch > Short.MAX_VALUE) {
+        throw new WireException("producer epoch is " + epoch + ", the limit is " + Short.MAX_VALUE);
+      }
+      return new ProducerIdentity(id, (short) epoch);
     }
 
     ByteBuffer rest() {

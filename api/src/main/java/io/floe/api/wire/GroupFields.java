@@ -110,7 +110,7 @@ final class GroupFields {
     return offsets;
   }
 
-  private static String needed(Fields.Reader in, String field) {
+  static String needed(Fields.Reader in, String field) {
     String value = in.text();
     if (value.isEmpty()) {
       throw new WireException(field + " is empty");

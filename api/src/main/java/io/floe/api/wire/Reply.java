@@ -7,6 +7,9 @@ import io.floe.api.group.GroupPartition;
 import io.floe.api.group.Membership;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
+import io.floe.model.transaction.AbortedTransaction;
+import io.floe.model.transaction.ProducerIdentity;
+import io.floe.model.transaction.TransactionError;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedMap;
@@ -105,19 +108,36 @@ public sealed interface Reply {
 
   /// What a fetch found.
   ///
+  /// @param endOffset the last stable offset for a committed read, else the high watermark
   /// @param nextOffset where the next fetch goes on
+  /// @param aborts the aborted transactions that overlap the batches; empty before
+  ///   [Wire#TRANSACTIONS_SINCE]
   /// @param bytes whole batches; the first may begin before the wanted offset
-  record Batches(long highWatermark, long nextOffset, ByteBuffer bytes) implements Reply {}
+  record Batches(long endOffset, long nextOffset, List<AbortedTransaction> aborts, ByteBuffer bytes)
+      implements Reply {
+    public Batches {
+      aborts = List.copyOf(aborts);
+    }
 
-  record AtEnd(long highWatermark) implements Reply {}
+    /// Without aborted transactions.
+    public Batches(long endOffset, long nextOffset, ByteBuffer bytes) {
+      this(endOffset, nextOffset, List.of(), bytes);
+    }
+  }
+
+  /// Nothing to read yet.
+  ///
+  /// @param endOffset as in [Batches]
+  record AtEnd(long endOffset) implements Reply {}
 
   /// Nothing can be read there.
   ///
   /// @param logStartOffset for [ReadError#OUT_OF_RANGE], as the next two, else 0
+  /// @param endOffset as in [Batches]
   /// @param logEndOffset for [ReadError#DAMAGED] the first offset behind the damage, for
   ///   [ReadError#EPOCH_ENDED] the end of the epoch
   record NotRead(
-      ReadError error, long logStartOffset, long highWatermark, long logEndOffset, String message)
+      ReadError error, long logStartOffset, long endOffset, long logEndOffset, String message)
       implements Reply {
     public static NotRead of(ReadError error, String message) {
       return new NotRead(error, 0, 0, 0, message);
@@ -135,6 +155,11 @@ public sealed interface Reply {
   record Member(Membership membership) implements Reply {}
 
   record GroupRefused(GroupError error, String message) implements Reply {}
+
+  /// The identity for the producer's next transaction, whose sequences start at 0.
+  record NextProducer(ProducerIdentity producer) implements Reply {}
+
+  record TransactionRefused(TransactionError error, String message) implements Reply {}
 
   /// The request could not be taken up.
   ///

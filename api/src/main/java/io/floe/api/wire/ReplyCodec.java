@@ -3,6 +3,8 @@ package io.floe.api.wire;
 import io.floe.model.Exhaustive;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
+import io.floe.model.transaction.AbortedTransaction;
+import io.floe.model.transaction.TransactionError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,7 @@ public final class ReplyCodec {
   private static final int WOKEN = 0x8b;
   private static final int PONG = 0x8c;
   private static final int APPENDED_AT = 0x8d;
+  private static final int BATCHES_WITH_ABORTS = 0x8e;
   private static final int COMMIT_DONE = 0x90;
   private static final int COMMITTED = 0x91;
   private static final int MEMBER = 0x92;
@@ -32,11 +35,14 @@ public final class ReplyCodec {
   private static final int CHALLENGE = 0xa1;
   private static final int AUTHENTICATED = 0xa2;
   private static final int DENIED = 0xa3;
+  private static final int NEXT_PRODUCER = 0xb0;
+  private static final int TRANSACTION_REFUSED = 0xb1;
   private static final int FAILED = 0xff;
 
   private static final int TOPIC_BYTES_MIN = 16 + 2 + 4 + 4;
   private static final int NODE_BYTES_MIN = 4 + 2 + 4;
   private static final int TOPIC_ID_BYTES = 16;
+  private static final int ABORT_BYTES = 3 * 8;
 
   private static final Reply.ReadError[] READ_ERRORS = Reply.ReadError.values();
   private static final Reply.Refusal[] REFUSALS = Reply.Refusal.values();
@@ -90,20 +96,24 @@ public final class ReplyCodec {
     } else if (reply instanceof Reply.Located located) {
       return Frame.of(LOCATED, correlation, body.int64(located.offset()).int32(located.epoch()));
     } else if (reply instanceof Reply.Batches batches) {
-      return Frame.of(
-          BATCHES,
-          correlation,
-          body.int64(batches.highWatermark()).int64(batches.nextOffset()),
-          batches.bytes());
+      ByteBuffer bytes = batches.bytes().duplicate();
+      return new Frame(
+          batchesHead(
+              correlation,
+              batches.endOffset(),
+              batches.nextOffset(),
+              batches.aborts(),
+              bytes.remaining()),
+          bytes);
     } else if (reply instanceof Reply.AtEnd atEnd) {
-      return Frame.of(AT_END, correlation, body.int64(atEnd.highWatermark()));
+      return Frame.of(AT_END, correlation, body.int64(atEnd.endOffset()));
     } else if (reply instanceof Reply.NotRead not) {
       return Frame.of(
           NOT_READ,
           correlation,
           body.choice(READ_ERRORS, not.error())
               .int64(not.logStartOffset())
-              .int64(not.highWatermark())
+              .int64(not.endOffset())
               .int64(not.logEndOffset())
               .text(not.message()));
     } else if (reply instanceof Reply.Woken) {
@@ -121,6 +131,13 @@ public final class ReplyCodec {
           GROUP_REFUSED,
           correlation,
           GroupFields.error(body, refused.error()).text(refused.message()));
+    } else if (reply instanceof Reply.NextProducer next) {
+      return Frame.of(NEXT_PRODUCER, correlation, body.producer(next.producer()));
+    } else if (reply instanceof Reply.TransactionRefused refused) {
+      return Frame.of(
+          TRANSACTION_REFUSED,
+          correlation,
+          body.text(refused.error().name()).text(refused.message()));
     } else if (reply instanceof Reply.Failed failed) {
       return Frame.of(FAILED, correlation, body.flag(failed.isFatal()).text(failed.message()));
     }
@@ -129,12 +146,38 @@ public final class ReplyCodec {
 
   /// Head of a [Reply.Batches] whose bytes are sent from where they lie.
   public static ByteBuffer batchesHead(
-      int correlation, long highWatermark, long nextOffset, int sizeBytes) {
-    return Frame.head(
-        BATCHES,
-        correlation,
-        new Fields.Writer().int64(highWatermark).int64(nextOffset),
-        sizeBytes);
+      int correlation,
+      long endOffset,
+      long nextOffset,
+      List<AbortedTransaction> aborts,
+      int sizeBytes) {
+    Fields.Writer body = new Fields.Writer().int64(endOffset).int64(nextOffset);
+    if (aborts.isEmpty()) {
+      return Frame.head(BATCHES, correlation, body, sizeBytes);
+    }
+    body.int32(aborts.size());
+    for (AbortedTransaction abort : aborts) {
+      body.int64(abort.producerId()).int64(abort.firstOffset()).int64(abort.lastOffset());
+    }
+    return Frame.head(BATCHES_WITH_ABORTS, correlation, body, sizeBytes);
+  }
+
+  private static List<AbortedTransaction> aborts(Fields.Reader in) {
+    List<AbortedTransaction> aborts = new ArrayList<>();
+    for (int left = in.count("aborts", ABORT_BYTES); left > 0; left--) {
+      aborts.add(new AbortedTransaction(in.int64(), in.int64(), in.int64()));
+    }
+    return aborts;
+  }
+
+  /// An error that this version does not know is not retried.
+  private static Reply transactionRefused(String name, String message) {
+    for (TransactionError error : TransactionError.values()) {
+      if (error.name().equals(name)) {
+        return new Reply.TransactionRefused(error, message);
+      }
+    }
+    return new Reply.TransactionRefused(TransactionError.INVALID_REQUEST, name + ": " + message);
   }
 
   private static Fields.Writer topics(Fields.Writer body, Reply.Topics topics) {
@@ -218,6 +261,8 @@ public final class ReplyCodec {
           case APPEND_UNKNOWN -> new Reply.AppendUnknown(in.text());
           case LOCATED -> new Reply.Located(in.notNegativeLong("offset"), in.int32());
           case BATCHES -> new Reply.Batches(in.int64(), in.int64(), in.rest());
+          case BATCHES_WITH_ABORTS ->
+              new Reply.Batches(in.int64(), in.int64(), aborts(in), in.rest());
           case AT_END -> new Reply.AtEnd(in.int64());
           case NOT_READ ->
               new Reply.NotRead(
@@ -228,6 +273,8 @@ public final class ReplyCodec {
           case COMMITTED -> new Reply.Committed(GroupFields.committed(in));
           case MEMBER -> new Reply.Member(GroupFields.membership(in));
           case GROUP_REFUSED -> new Reply.GroupRefused(GroupFields.error(in), in.text());
+          case NEXT_PRODUCER -> new Reply.NextProducer(in.producer());
+          case TRANSACTION_REFUSED -> transactionRefused(in.text(), in.text());
           case FAILED -> new Reply.Failed(in.flag(), in.text());
           default -> throw new WireException("unknown reply type " + type);
         };

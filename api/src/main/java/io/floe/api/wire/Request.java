@@ -4,10 +4,31 @@ import io.floe.api.group.GroupHeartbeat;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
 import io.floe.model.PartitionId;
+import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// What a client sends.
 public sealed interface Request {
+  /// Whether it needs [Wire#TRANSACTIONS_SINCE].
+  default boolean needsTransactions() {
+    return this instanceof InitTransactions
+        || this instanceof CommitInTransaction
+        || this instanceof EndTransaction
+        || (this instanceof Produce produce && produce.transactionalId() != null)
+        || (this instanceof Read read && read.isolation() != null);
+  }
+
+  /// A request whose answer depends on the isolation level.
+  sealed interface Read extends Request {
+    /// Null before [Wire#TRANSACTIONS_SINCE]. Such a client reads committed, and the node removes
+    /// aborted batches for it.
+    @Nullable Isolation isolation();
+
+    /// The form that older versions know.
+    Read withoutIsolation();
+  }
 
   /// The first frame of a connection, and no other. Answered by [Reply.Welcome], or by
   /// [Reply.Mechanisms] if a login must come first.
@@ -42,12 +63,31 @@ public sealed interface Request {
   /// [Reply.AppendUnknown].
   ///
   /// @param batch one whole record batch, format v2
-  record Produce(PartitionId partition, ByteBuffer batch) implements Request {}
+  /// @param transactionalId set for a transactional batch, which adds the partition to the
+  ///   transaction (KIP-890). The answer may then be [Reply.TransactionRefused]
+  record Produce(PartitionId partition, @Nullable String transactionalId, ByteBuffer batch)
+      implements Request {
+    /// Outside a transaction.
+    public Produce(PartitionId partition, ByteBuffer batch) {
+      this(partition, null, batch);
+    }
+  }
 
   /// Resolves a position to an offset. Answered by [Reply.Located] or [Reply.NotRead].
   ///
   /// @param timestamp milliseconds since the epoch, for [Position#TIMESTAMP]
-  record Locate(PartitionId partition, Position position, long timestamp) implements Request {}
+  record Locate(
+      PartitionId partition, Position position, long timestamp, @Nullable Isolation isolation)
+      implements Read {
+    public Locate(PartitionId partition, Position position, long timestamp) {
+      this(partition, position, timestamp, null);
+    }
+
+    @Override
+    public Locate withoutIsolation() {
+      return new Locate(partition, position, timestamp);
+    }
+  }
 
   /// Batches from the one that holds `offset`. Answered by [Reply.Batches], [Reply.AtEnd] or
   /// [Reply.NotRead].
@@ -55,10 +95,30 @@ public sealed interface Request {
   /// @param epoch of the record before `offset`, or -1 when unknown: if the log has lost that
   ///   record, the answer is [Reply.ReadError#EPOCH_ENDED]
   /// @param bytesMax the credit: how much may come back; one batch may be larger
-  record Fetch(PartitionId partition, long offset, int epoch, int bytesMax) implements Request {}
+  record Fetch(
+      PartitionId partition, long offset, int epoch, int bytesMax, @Nullable Isolation isolation)
+      implements Read {
+    public Fetch(PartitionId partition, long offset, int epoch, int bytesMax) {
+      this(partition, offset, epoch, bytesMax, null);
+    }
+
+    @Override
+    public Fetch withoutIsolation() {
+      return new Fetch(partition, offset, epoch, bytesMax);
+    }
+  }
 
   /// Answered by [Reply.Woken] when there is something behind `offset`, or the partition changed.
-  record Await(PartitionId partition, long offset) implements Request {}
+  record Await(PartitionId partition, long offset, @Nullable Isolation isolation) implements Read {
+    public Await(PartitionId partition, long offset) {
+      this(partition, offset, null);
+    }
+
+    @Override
+    public Await withoutIsolation() {
+      return new Await(partition, offset);
+    }
+  }
 
   /// Gives up an await. Its correlation is the await's; neither is answered.
   record Cancel() implements Request {}
@@ -74,6 +134,20 @@ public sealed interface Request {
 
   /// A group member's sign of life. Answered by [Reply.Member] or [Reply.GroupRefused].
   record Heartbeat(GroupHeartbeat heartbeat) implements Request {}
+
+  /// Fences the id's earlier producers and aborts their open transaction. Answered by
+  /// [Reply.NextProducer] or [Reply.TransactionRefused].
+  record InitTransactions(String transactionalId, int timeoutMillis) implements Request {}
+
+  /// Commits a group's offsets with the producer's transaction. Answered as [Commit], or by
+  /// [Reply.TransactionRefused].
+  record CommitInTransaction(String transactionalId, ProducerIdentity producer, OffsetCommit commit)
+      implements Request {}
+
+  /// Commits or aborts the producer's transaction, and may be repeated. Answered as
+  /// [InitTransactions].
+  record EndTransaction(String transactionalId, ProducerIdentity producer, boolean isCommit)
+      implements Request {}
 
   /// What [Locate] looks for.
   enum Position {

@@ -1,7 +1,9 @@
 package io.floe.api.wire;
 
 import io.floe.model.Exhaustive;
+import io.floe.model.transaction.Isolation;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// Requests as bytes. The layout of each is in its line of `encode`; `decode` mirrors it.
 ///
@@ -18,11 +20,21 @@ public final class RequestCodec {
   private static final int PING = 0x09;
   private static final int AUTHENTICATE = 0x0a;
   private static final int CHECK_TOPIC = 0x0b;
+  private static final int ISOLATED_LOCATE = 0x0c;
+  private static final int ISOLATED_FETCH = 0x0d;
+  private static final int ISOLATED_AWAIT = 0x0e;
   private static final int COMMIT = 0x10;
   private static final int COMMITTED = 0x11;
   private static final int HEARTBEAT = 0x12;
+  private static final int INIT_TRANSACTIONS = 0x30;
+  private static final int TRANSACTIONAL_PRODUCE = 0x31;
+  private static final int COMMIT_IN_TRANSACTION = 0x32;
+  private static final int END_TRANSACTION = 0x33;
 
   private static final Request.Position[] POSITIONS = Request.Position.values();
+  private static final Isolation[] ISOLATIONS = {
+    Isolation.READ_UNCOMMITTED, Isolation.READ_COMMITTED
+  };
 
   private RequestCodec() {}
 
@@ -48,24 +60,37 @@ public final class RequestCodec {
     } else if (request instanceof Request.ProducerId) {
       return Frame.of(PRODUCER_ID, correlation, body);
     } else if (request instanceof Request.Produce produce) {
-      return Frame.of(PRODUCE, correlation, body.partition(produce.partition()), produce.batch());
+      String id = produce.transactionalId();
+      body.partition(produce.partition());
+      return id == null
+          ? Frame.of(PRODUCE, correlation, body, produce.batch())
+          : Frame.of(TRANSACTIONAL_PRODUCE, correlation, body.text(id), produce.batch());
     } else if (request instanceof Request.Locate locate) {
-      return Frame.of(
+      return read(
+          locate,
           LOCATE,
+          ISOLATED_LOCATE,
           correlation,
           body.partition(locate.partition())
               .choice(POSITIONS, locate.position())
               .int64(locate.timestamp()));
     } else if (request instanceof Request.Fetch fetch) {
-      return Frame.of(
+      return read(
+          fetch,
           FETCH,
+          ISOLATED_FETCH,
           correlation,
           body.partition(fetch.partition())
               .int64(fetch.offset())
               .int32(fetch.epoch())
               .int32(fetch.bytesMax()));
     } else if (request instanceof Request.Await await) {
-      return Frame.of(AWAIT, correlation, body.partition(await.partition()).int64(await.offset()));
+      return read(
+          await,
+          AWAIT,
+          ISOLATED_AWAIT,
+          correlation,
+          body.partition(await.partition()).int64(await.offset()));
     } else if (request instanceof Request.Cancel) {
       return Frame.of(CANCEL, correlation, body);
     } else if (request instanceof Request.Ping) {
@@ -76,8 +101,37 @@ public final class RequestCodec {
       return Frame.of(COMMITTED, correlation, GroupFields.query(body, committed.query()));
     } else if (request instanceof Request.Heartbeat beat) {
       return Frame.of(HEARTBEAT, correlation, GroupFields.heartbeat(body, beat.heartbeat()));
+    } else if (request instanceof Request.InitTransactions init) {
+      return Frame.of(
+          INIT_TRANSACTIONS,
+          correlation,
+          body.text(init.transactionalId()).int32(init.timeoutMillis()));
+    } else if (request instanceof Request.CommitInTransaction commit) {
+      body.text(commit.transactionalId()).producer(commit.producer());
+      return Frame.of(
+          COMMIT_IN_TRANSACTION, correlation, GroupFields.commit(body, commit.commit()));
+    } else if (request instanceof Request.EndTransaction end) {
+      body.text(end.transactionalId()).producer(end.producer()).flag(end.isCommit());
+      return Frame.of(END_TRANSACTION, correlation, body);
     }
     throw Exhaustive.unhandled(Request.class, request);
+  }
+
+  /// A read with an isolation level has a type of its own, and the level as its last field.
+  private static Frame read(
+      Request.Read read, int type, int isolatedType, int correlation, Fields.Writer body) {
+    Isolation isolation = read.isolation();
+    return isolation == null
+        ? Frame.of(type, correlation, body)
+        : Frame.of(isolatedType, correlation, body.choice(ISOLATIONS, isolation));
+  }
+
+  private static @Nullable Isolation isolation(Fields.Reader in, boolean isPresent) {
+    return isPresent ? in.choice(ISOLATIONS, "isolation") : null;
+  }
+
+  private static String transactionalId(Fields.Reader in) {
+    return GroupFields.needed(in, "transactional id");
   }
 
   /// A request from its frame.
@@ -102,20 +156,37 @@ public final class RequestCodec {
           case TOPICS -> new Request.Topics(in.flag());
           case PRODUCER_ID -> new Request.ProducerId();
           case PRODUCE -> new Request.Produce(in.partition(), in.rest());
-          case LOCATE ->
-              new Request.Locate(in.partition(), in.choice(POSITIONS, "position"), in.int64());
-          case FETCH ->
+          case TRANSACTIONAL_PRODUCE ->
+              new Request.Produce(in.partition(), transactionalId(in), in.rest());
+          case LOCATE, ISOLATED_LOCATE ->
+              new Request.Locate(
+                  in.partition(),
+                  in.choice(POSITIONS, "position"),
+                  in.int64(),
+                  isolation(in, type == ISOLATED_LOCATE));
+          case FETCH, ISOLATED_FETCH ->
               new Request.Fetch(
                   in.partition(),
                   in.notNegativeLong("offset"),
                   in.int32(),
-                  in.notNegative("bytesMax"));
-          case AWAIT -> new Request.Await(in.partition(), in.notNegativeLong("offset"));
+                  in.notNegative("bytesMax"),
+                  isolation(in, type == ISOLATED_FETCH));
+          case AWAIT, ISOLATED_AWAIT ->
+              new Request.Await(
+                  in.partition(),
+                  in.notNegativeLong("offset"),
+                  isolation(in, type == ISOLATED_AWAIT));
           case CANCEL -> new Request.Cancel();
           case PING -> new Request.Ping();
           case COMMIT -> new Request.Commit(GroupFields.commit(in));
           case COMMITTED -> new Request.Committed(GroupFields.query(in));
           case HEARTBEAT -> new Request.Heartbeat(GroupFields.heartbeat(in));
+          case INIT_TRANSACTIONS -> new Request.InitTransactions(transactionalId(in), in.int32());
+          case COMMIT_IN_TRANSACTION ->
+              new Request.CommitInTransaction(
+                  transactionalId(in), in.producer(), GroupFields.commit(in));
+          case END_TRANSACTION ->
+              new Request.EndTransaction(transactionalId(in), in.producer(), in.flag());
           default -> throw new WireException("unknown request type " + type);
         };
     in.end();

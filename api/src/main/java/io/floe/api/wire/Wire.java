@@ -21,13 +21,16 @@ public final class Wire {
   /// Versions that this build speaks.
   public static final int VERSION_MIN = 2;
 
-  public static final int VERSION_MAX = 4;
+  public static final int VERSION_MAX = 5;
 
   /// The first version in which the reply to an append can carry the log append time.
   public static final int LOG_APPEND_TIME_SINCE = 3;
 
   /// The first version with logins, [Request.CheckTopic] and [Reply.Denied].
   public static final int SECURITY_SINCE = 4;
+
+  /// The first version with transactions, and with an isolation level in reads.
+  public static final int TRANSACTIONS_SINCE = 5;
 
   /// What a member of the cluster sends before its TLS handshake, so that the node uses the
   /// cluster's certificates instead of the listener's: `NODE`. No hello has this length.

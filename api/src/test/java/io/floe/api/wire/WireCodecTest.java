@@ -15,6 +15,10 @@ import io.floe.api.group.OffsetQuery;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.transaction.AbortedTransaction;
+import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.ProducerIdentity;
+import io.floe.model.transaction.TransactionError;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.nio.ByteBuffer;
@@ -33,6 +37,8 @@ final class WireCodecTest {
       new TopicId(new UUID(0x0102030405060708L, 0x090a0b0c0d0e0f10L));
   private static final PartitionId PARTITION = new PartitionId(TOPIC, 3);
   private static final GroupPartition IN_GROUP = new GroupPartition("t", 3);
+
+  private static final ProducerIdentity PRODUCER = new ProducerIdentity(9, (short) 2);
 
   private static final List<Request> REQUESTS =
       List.of(
@@ -58,7 +64,15 @@ final class WireCodecTest {
           new Request.Heartbeat(GroupHeartbeat.beat("g", "m", 5, null)),
           new Request.Heartbeat(GroupHeartbeat.leave("g", "m")),
           new Request.Authenticate("SCRAM-SHA-512", "n,,n=me,r=x"),
-          new Request.CheckTopic("t"));
+          new Request.CheckTopic("t"),
+          new Request.Locate(PARTITION, Request.Position.LATEST, 0, Isolation.READ_COMMITTED),
+          new Request.Fetch(PARTITION, 7, 4, 1 << 20, Isolation.READ_COMMITTED),
+          new Request.Await(PARTITION, 7, Isolation.READ_UNCOMMITTED),
+          new Request.InitTransactions("x", 60_000),
+          new Request.Produce(PARTITION, "x", ByteBuffer.wrap(new byte[] {1, 2, 3})),
+          new Request.CommitInTransaction(
+              "x", PRODUCER, OffsetCommit.plain("g", Map.of(IN_GROUP, CommittedOffset.of(9)))),
+          new Request.EndTransaction("x", PRODUCER, true));
 
   private static final List<Reply> REPLIES =
       List.of(
@@ -89,7 +103,11 @@ final class WireCodecTest {
           new Reply.Mechanisms(List.of("SCRAM-SHA-512", "OAUTHBEARER")),
           new Reply.Challenge("r=xy"),
           new Reply.Authenticated("v=z", 60_000),
-          new Reply.Denied(Reply.Denial.ACCESS, "no"));
+          new Reply.Denied(Reply.Denial.ACCESS, "no"),
+          new Reply.Batches(
+              9, 8, List.of(new AbortedTransaction(1, 2, 3)), ByteBuffer.wrap(new byte[] {4, 5})),
+          new Reply.NextProducer(PRODUCER),
+          new Reply.TransactionRefused(TransactionError.INVALID_TXN_STATE, "no"));
 
   private static byte[] bytes(Frame frame) {
     byte[] all = new byte[frame.sizeBytes()];
@@ -151,6 +169,49 @@ final class WireCodecTest {
                 + "00"
                 + "0000000000000063");
     assertThat(ReplyCodec.decode(body(frame)).reply()).isEqualTo(stamped);
+  }
+
+  @Test
+  void hasTheBytesOfVersionFive() {
+    HexFormat hex = HexFormat.of();
+    String partition = "0102030405060708090a0b0c0d0e0f1000000003";
+    String producer = "0000000000000009" + "0002";
+    assertThat(REQUESTS.stream().filter(Request::needsTransactions))
+        .map(request -> hex.formatHex(bytes(RequestCodec.encode(5, request))))
+        .containsExactly(
+            "000000230c00000005" + partition + "01" + "0000000000000000" + "01",
+            "0000002a0d00000005" + partition + "0000000000000007" + "00000004" + "00100000" + "01",
+            "000000220e00000005" + partition + "0000000000000007" + "00",
+            "0000000c3000000005" + "000178" + "0000ea60",
+            "0000001f3100000005" + partition + "000178" + "010203",
+            "0000002f3200000005"
+                + "000178"
+                + producer
+                + "000167"
+                + "00"
+                + "00000001"
+                + "00017400000003"
+                + "0000000000000009ffffffff0000",
+            "000000133300000005" + "000178" + producer + "01");
+    assertThat(REPLIES.subList(REPLIES.size() - 3, REPLIES.size()))
+        .map(reply -> hex.formatHex(bytes(ReplyCodec.encode(5, reply))))
+        .containsExactly(
+            "000000338e00000005"
+                + "00000000000000090000000000000008"
+                + "00000001"
+                + "000000000000000100000000000000020000000000000003"
+                + "0405",
+            "0000000fb000000005" + producer,
+            "0000001cb100000005" + "0011494e56414c49445f54584e5f5354415445" + "00026e6f");
+  }
+
+  @Test
+  void refusesAnEmptyTransactionalIdAndANegativeEpoch() {
+    ByteBuffer noId = body(bytes(RequestCodec.encode(1, new Request.InitTransactions("", 1))));
+    assertThatThrownBy(() -> RequestCodec.decode(noId)).hasMessage("transactional id is empty");
+    Request end = new Request.EndTransaction("x", new ProducerIdentity(1, (short) -1), true);
+    assertThatThrownBy(() -> RequestCodec.decode(body(bytes(RequestCodec.encode(1, end)))))
+        .hasMessage("producer epoch is 65535, the limit is 32767");
   }
 
   /// Version 2 as it is on the wire: a change here is another version.

@@ -9,7 +9,9 @@ import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
 import io.floe.api.wire.Wire;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.TopicRecord;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /// Checks what clients append and gives it to the log.
@@ -40,7 +42,8 @@ final class AppendHandler {
           new Reply.AppendRefused(Reply.Refusal.UNKNOWN_PARTITION, "there is no such partition"));
       return;
     }
-    switch (admission.check(topic, produce.batch())) {
+    FeatureLevel level = produce.transactionalId() == null ? null : log.metadata().featureLevel();
+    switch (admission.check(topic, produce.batch(), level)) {
       case Admission.Refused refused -> {
         PartitionLog partition = log.partition(caller, id);
         if (partition != null) {
@@ -61,7 +64,8 @@ final class AppendHandler {
               Reply.Refusal.NOT_WRITER, "node " + log.nodeId() + " does not serve the partition"));
       return;
     }
-    admitted.appendTo(partition, result -> answer.accept(reply(produce, result)));
+    admitted.appendTo(
+        partition, produce.transactionalId(), result -> answer.accept(reply(produce, result)));
   }
 
   private Reply reply(Request.Produce produce, AppendResult result) {
@@ -75,6 +79,10 @@ final class AppendHandler {
                   ? acked.logAppendTime()
                   : AppendResult.Acked.NO_TIME);
       case AppendResult.Unknown unknown -> new Reply.AppendUnknown(unknown.message());
+      case AppendResult.Refused refused
+          when refused.transactionError() != null && version >= Wire.TRANSACTIONS_SINCE ->
+          new Reply.TransactionRefused(
+              Objects.requireNonNull(refused.transactionError()), refused.message());
       case AppendResult.Refused refused -> {
         Reply.Refusal reason =
             switch (refused.reason()) {
@@ -85,7 +93,8 @@ final class AppendHandler {
               case OVERLOADED -> Reply.Refusal.OVERLOADED;
               case NO_SPACE -> Reply.Refusal.NO_SPACE;
               case STORE_FAILED -> Reply.Refusal.STORE_FAILED;
-              case NOT_AUTHORIZED, NOT_VERIFIED -> null;
+              case NOT_VERIFIED -> Reply.Refusal.INVALID;
+              case NOT_AUTHORIZED -> null;
             };
         yield reason == null
             ? access.denied(produce, refused.message())

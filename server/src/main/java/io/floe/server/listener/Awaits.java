@@ -57,7 +57,9 @@ final class Awaits {
         return false;
       }
     }
-    PartitionLog.Wait wait = partition.awaitBeyond(request.offset(), () -> wake(correlation, slot));
+    PartitionLog.Wait wait =
+        ReadHandler.isolated(partition, request)
+            .awaitBeyond(request.offset(), () -> wake(correlation, slot));
     boolean isOver;
     synchronized (slots) {
       isOver = slot.isWoken || isClosed;

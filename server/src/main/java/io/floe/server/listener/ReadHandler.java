@@ -1,6 +1,7 @@
 package io.floe.server.listener;
 
 import io.floe.api.Caller;
+import io.floe.api.log.IsolatedPartition;
 import io.floe.api.log.Log;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.LogReadException;
@@ -14,6 +15,7 @@ import io.floe.api.wire.ReplyCodec;
 import io.floe.api.wire.Request;
 import io.floe.model.LogSlice;
 import io.floe.model.PartitionId;
+import io.floe.model.transaction.Isolation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -97,8 +99,14 @@ final class ReadHandler {
       return;
     }
     int bytesMax = Math.max(1, Math.min(fetch.bytesMax(), fetchBytesMax));
-    CompletableFuture<LogRead> read = partition.read(fetch.offset(), bytesMax);
-    answerWhen(read, () -> answer(correlation, receivedNanos, fetch, partition, read));
+    IsolatedPartition isolated = isolated(partition, fetch);
+    CompletableFuture<LogRead> read = isolated.read(fetch.offset(), bytesMax);
+    answerWhen(read, () -> answer(correlation, receivedNanos, fetch, isolated, read));
+  }
+
+  static IsolatedPartition isolated(PartitionLog partition, Request.Read request) {
+    return new IsolatedPartition(
+        partition, Objects.requireNonNullElse(request.isolation(), Isolation.READ_COMMITTED));
   }
 
   private void answerWhen(CompletableFuture<?> result, Job answer) throws IOException {
@@ -138,7 +146,7 @@ final class ReadHandler {
       int correlation,
       long receivedNanos,
       Request.Fetch fetch,
-      PartitionLog partition,
+      IsolatedPartition partition,
       CompletableFuture<LogRead> result)
       throws IOException {
     Reply denial =
@@ -151,7 +159,7 @@ final class ReadHandler {
       return;
     }
     LogRead read = result.join();
-    long kept = partition.keptEnd(fetch.offset(), fetch.epoch());
+    long kept = partition.log().keptEnd(fetch.offset(), fetch.epoch());
     if (kept < fetch.offset()) {
       read.discard();
       reply(
@@ -165,7 +173,11 @@ final class ReadHandler {
         switch (read) {
           case LogRead.Batches found -> {
             metrics.record(RequestLabels.FETCH, RequestMetrics.NO_ERROR, receivedNanos);
-            send(correlation, partition, found);
+            if (fetch.isolation() == null && !found.aborts().isEmpty()) {
+              sendCommitted(correlation, partition, found);
+            } else {
+              send(correlation, partition, found);
+            }
             yield null;
           }
           case LogRead.AtEnd atEnd -> new Reply.AtEnd(atEnd.highWatermark());
@@ -173,7 +185,7 @@ final class ReadHandler {
               new Reply.NotRead(
                   Reply.ReadError.OUT_OF_RANGE,
                   outside.logStartOffset(),
-                  partition.highWatermark(),
+                  partition.endOffset(),
                   outside.logEndOffset(),
                   "");
           case LogRead.Damaged damaged ->
@@ -192,14 +204,30 @@ final class ReadHandler {
     out.put(ReplyCodec.encode(correlation, reply));
   }
 
-  private void send(int correlation, PartitionLog partition, LogRead.Batches found)
+  private void sendCommitted(int correlation, IsolatedPartition partition, LogRead.Batches found)
+      throws IOException {
+    ByteBuffer committed;
+    try (LogSlice slice = found.slice()) {
+      committed = CommittedBatches.of(slice.asBuffer(), found.aborts());
+      // The quota covers what the node has read, as for a client that filters by itself.
+      throttle.charge(slice.sizeBytes());
+    }
+    partition.log().countDelivered(committed.remaining());
+    onLarge.accept(committed.remaining());
+    out.put(
+        ReplyCodec.encode(
+            correlation, new Reply.Batches(partition.endOffset(), found.nextOffset(), committed)));
+  }
+
+  private void send(int correlation, IsolatedPartition partition, LogRead.Batches found)
       throws IOException {
     try (LogSlice slice = found.slice()) {
       int size = slice.sizeBytes();
-      partition.countDelivered(size);
+      partition.log().countDelivered(size);
       throttle.charge(size);
       out.put(
-          ReplyCodec.batchesHead(correlation, partition.highWatermark(), found.nextOffset(), size));
+          ReplyCodec.batchesHead(
+              correlation, partition.endOffset(), found.nextOffset(), found.aborts(), size));
       if (size <= COPIED_BYTES_MAX) {
         out.put(slice.asBuffer());
         return;
@@ -238,28 +266,29 @@ final class ReadHandler {
     return switch (locate.position()) {
       case EARLIEST ->
           CompletableFuture.completedFuture(new Reply.Located(partition.logStartOffset(), -1));
-      case LATEST -> CompletableFuture.completedFuture(latest(partition));
+      // The offset first: an epoch that is older than its record would make up a loss.
+      case LATEST ->
+          isolated(partition, locate)
+              .exactEndOffset()
+              .<Reply>thenApply(end -> new Reply.Located(end, partition.epoch()))
+              .exceptionally(ReadHandler::notLocated);
       case TIMESTAMP -> {
         // Taken before the search, so that a record committed during it is not skipped.
-        Reply end = latest(partition);
+        Reply end = new Reply.Located(partition.highWatermark(), partition.epoch());
         yield partition
             .firstAtOrAfter(locate.timestamp())
             .thenApply(
                 found ->
                     found.<Reply>map(at -> new Reply.Located(at.offset(), at.epoch())).orElse(end))
-            .exceptionally(
-                failure ->
-                    Reply.NotRead.of(
-                        Reply.ReadError.FAILED,
-                        "cannot look up the offset: "
-                            + LogReadException.from(failure).getMessage()));
+            .exceptionally(ReadHandler::notLocated);
       }
     };
   }
 
-  private static Reply.Located latest(PartitionLog partition) {
-    // The offset first: an epoch that is older than its record would make up a loss.
-    return new Reply.Located(partition.highWatermark(), partition.epoch());
+  private static Reply notLocated(Throwable failure) {
+    return Reply.NotRead.of(
+        Reply.ReadError.FAILED,
+        "cannot look up the offset: " + LogReadException.from(failure).getMessage());
   }
 
   static Reply.NotRead notServed(Log log, PartitionId partition) {

@@ -46,6 +46,7 @@ final class RequestAccess {
       return null;
     }
     return switch (request) {
+      // The partition checks the right to the transactional id.
       case Request.Produce produce -> need(AclOperation.WRITE, produce.partition());
       case Request.Fetch fetch -> need(AclOperation.READ, fetch.partition());
       case Request.Await await -> need(AclOperation.READ, await.partition());
@@ -53,7 +54,14 @@ final class RequestAccess {
       case Request.CheckTopic check ->
           new Need(AclOperation.DESCRIBE, Resource.topic(check.name()));
       // The node API decides these before it looks anything up or forwards it.
-      case Request.ProducerId _, Request.Commit _, Request.Committed _, Request.Heartbeat _ -> null;
+      case Request.ProducerId _,
+          Request.Commit _,
+          Request.Committed _,
+          Request.Heartbeat _,
+          Request.InitTransactions _,
+          Request.CommitInTransaction _,
+          Request.EndTransaction _ ->
+          null;
       // Filtered by isVisible.
       case Request.Topics _ -> null;
       // They concern only the connection.

@@ -33,6 +33,9 @@ final class RequestLabels {
       case Request.Commit _ -> "Commit";
       case Request.Committed _ -> "Committed";
       case Request.Heartbeat _ -> "Heartbeat";
+      case Request.InitTransactions _ -> "InitTransactions";
+      case Request.CommitInTransaction _ -> "CommitInTransaction";
+      case Request.EndTransaction _ -> "EndTransaction";
     };
   }
 
@@ -49,6 +52,7 @@ final class RequestLabels {
       case Reply.AppendUnknown _ -> "OUTCOME_UNKNOWN";
       case Reply.NotRead notRead -> notRead.error().name();
       case Reply.GroupRefused refused -> refused.error().name();
+      case Reply.TransactionRefused refused -> refused.error().name();
       case Reply.Denied denied -> denial(denied.reason());
       case Reply.Failed _ -> "FAILED";
       default -> RequestMetrics.NO_ERROR;

@@ -13,6 +13,7 @@ import io.floe.api.wire.Reply;
 import io.floe.api.wire.ReplyCodec;
 import io.floe.api.wire.Request;
 import io.floe.api.wire.RequestCodec;
+import io.floe.api.wire.Wire;
 import io.floe.api.wire.WireException;
 import io.floe.model.security.QuotaKind;
 import io.floe.security.listener.LoginAttempt;
@@ -25,6 +26,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +71,7 @@ final class ServerConnection {
   private final FrameWriter out;
   private final ReadHandler reads;
   private final Awaits awaits;
-  private final GroupHandler groups;
+  private final CoordinatorHandler coordinators;
   private final TopicRequests topics;
   private final Semaphore requests;
   private final LinkedBlockingQueue<Job> jobs = new LinkedBlockingQueue<>();
@@ -135,7 +137,7 @@ final class ServerConnection {
             requests::release);
     this.awaits = new Awaits(settings.awaitsMax(), metrics, this::woken);
     this.topics = new TopicRequests(new TopicUpdates(log, access), metrics, this::send);
-    this.groups = new GroupHandler(caller, access, node.groups());
+    this.coordinators = new CoordinatorHandler(caller, access, node);
     this.reading = thread(this::read, "floe-native-" + number + "-in");
     this.writing = thread(this::write, "floe-native-" + number + "-out");
   }
@@ -261,6 +263,15 @@ final class ServerConnection {
     int correlation = received.correlation();
     String api = RequestLabels.api(received.request());
     long startNanos = receivedNanos;
+    if (received.request().needsTransactions() && session.version() < Wire.TRANSACTIONS_SINCE) {
+      throw new WireException(
+          "this "
+              + api
+              + " request needs version "
+              + Wire.TRANSACTIONS_SINCE
+              + ", the connection has "
+              + session.version());
+    }
     Reply denial = access.check(received.request());
     if (denial != null) {
       reply(correlation, api, startNanos, denial);
@@ -309,18 +320,25 @@ final class ServerConnection {
       case Request.Locate locate -> locate(correlation, startNanos, locate);
       case Request.Fetch fetch -> jobs.add(() -> reads.fetch(correlation, startNanos, fetch));
       case Request.Await await -> await(correlation, await);
-      case Request.Commit commit ->
-          groups.commit(commit, answer -> reply(correlation, api, startNanos, answer));
-      case Request.Committed committed ->
-          groups.committed(committed, answer -> reply(correlation, api, startNanos, answer));
-      case Request.Heartbeat beat ->
-          groups.heartbeat(beat, answer -> reply(correlation, api, startNanos, answer));
+      case Request.Commit commit -> coordinators.commit(commit, replier(correlation, api));
+      case Request.Committed query -> coordinators.committed(query, replier(correlation, api));
+      case Request.Heartbeat beat -> coordinators.heartbeat(beat, replier(correlation, api));
+      case Request.InitTransactions init -> coordinators.init(init, replier(correlation, api));
+      case Request.CommitInTransaction commit ->
+          coordinators.commit(commit, replier(correlation, api));
+      case Request.EndTransaction end -> coordinators.end(end, replier(correlation, api));
       case Request.Cancel _ -> {
         awaits.cancel(correlation);
         metrics.record(api, RequestMetrics.NO_ERROR, startNanos);
         requests.release();
       }
     }
+  }
+
+  /// Replies to the request that is being handled, from any thread.
+  private Consumer<Reply> replier(int correlation, String api) {
+    long startNanos = receivedNanos;
+    return answer -> reply(correlation, api, startNanos, answer);
   }
 
   private Reply noProducerId(Request request, Throwable failure) {

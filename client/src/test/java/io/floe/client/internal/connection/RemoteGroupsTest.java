@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class RemoteGroupsTest {
   private static final GroupPartition PARTITION = new GroupPartition("orders", 0);
 
-  private final Logger logger = (Logger) LoggerFactory.getLogger(RemoteGroups.class);
+  private final Logger logger = (Logger) LoggerFactory.getLogger(CoordinatorRoute.class);
   private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
 
   @BeforeEach

@@ -5,17 +5,22 @@ import io.floe.actors.node.HostPort;
 import io.floe.api.group.Groups;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
+import io.floe.api.log.IsolatedPartition;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
+import io.floe.api.transaction.Transactions;
 import io.floe.client.StartAt;
 import io.floe.model.Exhaustive;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Objects;
@@ -101,16 +106,22 @@ public final class InNodeLog implements LogClient {
   }
 
   @Override
-  public void append(PartitionId id, ByteBuffer batch, Consumer<AppendOutcome> onAnswer) {
+  public void append(
+      PartitionId id,
+      @Nullable String transactionalId,
+      ByteBuffer batch,
+      Consumer<AppendOutcome> onAnswer) {
     TopicRecord topic = log.metadata().topic(id.topic());
     PartitionLog partition = log.partition(CALLER, id);
     if (partition != null && topic != null) {
-      Admission.Result checked = admission.checkRetained(topic, batch);
+      FeatureLevel level = transactionalId == null ? null : log.metadata().featureLevel();
+      Admission.Result checked = admission.checkRetained(topic, batch, level);
       if (checked instanceof Admission.Refused refused) {
         partition.countInvalid();
         onAnswer.accept(new AppendOutcome.Invalid(refused.message()));
       } else if (checked instanceof Admission.Admitted admitted) {
-        admitted.appendTo(partition, result -> onAnswer.accept(new AppendOutcome.Of(result)));
+        admitted.appendTo(
+            partition, transactionalId, result -> onAnswer.accept(new AppendOutcome.Of(result)));
       } else {
         throw Exhaustive.unhandled(Admission.Result.class, checked);
       }
@@ -118,7 +129,7 @@ public final class InNodeLog implements LogClient {
     }
     RemoteCalls elsewhere = elsewhere(id);
     if (elsewhere != null) {
-      elsewhere.append(id, batch, onAnswer);
+      elsewhere.append(id, transactionalId, batch, onAnswer);
       return;
     }
     AppendResult.Reason reason =
@@ -141,7 +152,7 @@ public final class InNodeLog implements LogClient {
   }
 
   @Override
-  public CompletionStage<StartAt> pinned(PartitionId id, StartAt start) {
+  public CompletionStage<StartAt> pinned(PartitionId id, StartAt start, Isolation isolation) {
     if (!(start instanceof StartAt.Latest)) {
       return CompletableFuture.completedStage(start);
     }
@@ -149,48 +160,57 @@ public final class InNodeLog implements LogClient {
     if (here == null) {
       RemoteCalls elsewhere = elsewhere(id);
       if (elsewhere != null) {
-        return elsewhere.pinned(id, start);
+        return elsewhere.pinned(id, start, isolation);
       }
       here = replica(id);
     }
-    return CompletableFuture.completedStage(here == null ? start : PartitionReader.latest(here));
+    return here == null
+        ? CompletableFuture.completedStage(start)
+        : PartitionReader.latest(new IsolatedPartition(here, isolation))
+            .handle((end, failure) -> end == null ? start : end);
   }
 
   @Override
   public CompletionStage<PartitionReader.Outcome> read(
-      AssignedPartition assigned, StartAt from, int bytesMax, Executor blocking) {
+      AssignedPartition assigned,
+      StartAt from,
+      Isolation isolation,
+      int bytesMax,
+      Executor blocking) {
     PartitionLog own = log.partition(CALLER, assigned.id());
     if (own != null) {
-      return read(own, assigned, from, bytesMax, blocking);
+      return read(own, assigned, from, isolation, bytesMax, blocking);
     }
     PartitionLog replica = replica(assigned.id());
     RemoteCalls elsewhere = elsewhere(assigned.id());
     if (elsewhere == null) {
-      return read(replica, assigned, from, bytesMax, blocking)
+      return read(replica, assigned, from, isolation, bytesMax, blocking)
           .thenApply(
               outcome -> replica == null ? explained(outcome, assigned) : notBeyond(outcome));
     }
     if (replica == null
         || !(from instanceof StartAt.Offset at)
-        || at.value() >= replica.highWatermark()) {
-      return elsewhere.read(assigned, from, bytesMax, blocking);
+        || at.value() >= new IsolatedPartition(replica, isolation).endOffset()) {
+      return elsewhere.read(assigned, from, isolation, bytesMax, blocking);
     }
-    return read(replica, assigned, from, bytesMax, blocking)
+    return read(replica, assigned, from, isolation, bytesMax, blocking)
         .thenCompose(
             outcome ->
                 outcome instanceof PartitionReader.Data data && data.failure() == null
                     ? CompletableFuture.completedStage(outcome)
-                    : elsewhere.read(assigned, from, bytesMax, blocking));
+                    : elsewhere.read(assigned, from, isolation, bytesMax, blocking));
   }
 
   private CompletionStage<PartitionReader.Outcome> read(
       @Nullable PartitionLog here,
       AssignedPartition assigned,
       StartAt from,
+      Isolation isolation,
       int bytesMax,
       Executor blocking) {
+    IsolatedPartition partition = here == null ? null : new IsolatedPartition(here, isolation);
     return NOW.thenComposeAsync(
-        now -> reader.read(here, assigned, from, bytesMax, blocking), blocking);
+        now -> reader.read(partition, assigned, from, bytesMax, blocking), blocking);
   }
 
   private PartitionReader.Outcome explained(
@@ -202,7 +222,7 @@ public final class InNodeLog implements LogClient {
 
   /// A replica may be behind what a reader has seen elsewhere: its position is not lost.
   private static PartitionReader.Outcome notBeyond(PartitionReader.Outcome outcome) {
-    return outcome instanceof PartitionReader.OutOfRange out && out.offset() > out.highWatermark()
+    return outcome instanceof PartitionReader.OutOfRange out && out.offset() > out.endOffset()
         ? new PartitionReader.TryAgain("the replica here does not reach offset " + out.offset())
         : outcome;
   }
@@ -213,18 +233,18 @@ public final class InNodeLog implements LogClient {
   }
 
   @Override
-  public Await awaitBeyond(PartitionId id, long offset, Runnable wake) {
+  public Await awaitBeyond(PartitionId id, long offset, Isolation isolation, Runnable wake) {
     PartitionLog partition = log.partition(CALLER, id);
     if (partition != null) {
-      return partition.awaitBeyond(offset, wake)::close;
+      return new IsolatedPartition(partition, isolation).awaitBeyond(offset, wake)::close;
     }
     RemoteCalls elsewhere = elsewhere(id);
     if (elsewhere != null) {
-      return elsewhere.awaitBeyond(id, offset, wake);
+      return elsewhere.awaitBeyond(id, offset, isolation, wake);
     }
     PartitionLog replica = replica(id);
     if (replica != null) {
-      return replica.awaitBeyond(offset, wake)::close;
+      return new IsolatedPartition(replica, isolation).awaitBeyond(offset, wake)::close;
     }
     wake.run();
     return () -> {};
@@ -271,6 +291,25 @@ public final class InNodeLog implements LogClient {
   @Override
   public Groups groups() {
     return node.groups();
+  }
+
+  @Override
+  public CompletionStage<ProducerIdentity> initTransactions(
+      String transactionalId, int timeoutMillis) {
+    return node.transactions().initProducer(CALLER, transactionalId, timeoutMillis, null);
+  }
+
+  @Override
+  public CompletionStage<ProducerIdentity> endTransaction(
+      String transactionalId, ProducerIdentity producer, boolean isCommit) {
+    return node.transactions()
+        .end(
+            CALLER,
+            transactionalId,
+            producer,
+            Transactions.NO_CONNECTION,
+            isCommit,
+            /* bumpsEpoch= */ true);
   }
 
   @Override

@@ -4,11 +4,14 @@ import io.floe.api.Caller;
 import io.floe.api.group.Groups;
 import io.floe.client.StartAt;
 import io.floe.model.PartitionId;
+import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The operations behind a `ClientLog`, which the stream stages call.
 ///
@@ -36,22 +39,31 @@ public sealed interface LogClient extends AutoCloseable permits InNodeLog, Remot
 
   /// Appends one batch. Batches from one caller to one partition keep their order.
   ///
+  /// @param transactionalId null unless the batch is transactional
   /// @param batch belongs to the log until `onOutcome` is called
   /// @param onOutcome called once, on any thread; must not block
-  void append(PartitionId id, ByteBuffer batch, Consumer<AppendOutcome> onOutcome);
+  void append(
+      PartitionId id,
+      @Nullable String transactionalId,
+      ByteBuffer batch,
+      Consumer<AppendOutcome> onOutcome);
 
   /// Resolves [StartAt.Latest] to an offset. Returns `start` if it is another position, or if the
   /// lookup is not possible now.
-  CompletionStage<StartAt> pinned(PartitionId id, StartAt start);
+  CompletionStage<StartAt> pinned(PartitionId id, StartAt start, Isolation isolation);
 
   /// One read. The stage fails only with an `Error`.
   ///
   /// @param blocking runs work that blocks or computes
   CompletionStage<PartitionReader.Outcome> read(
-      AssignedPartition assigned, StartAt from, int bytesMax, Executor blocking);
+      AssignedPartition assigned,
+      StartAt from,
+      Isolation isolation,
+      int bytesMax,
+      Executor blocking);
 
   /// Calls `wake` once when a record may exist at `offset`. `wake` must not block.
-  Await awaitBeyond(PartitionId id, long offset, Runnable wake);
+  Await awaitBeyond(PartitionId id, long offset, Isolation isolation, Runnable wake);
 
   /// A wait that can be cancelled.
   @FunctionalInterface
@@ -61,6 +73,14 @@ public sealed interface LogClient extends AutoCloseable permits InNodeLog, Remot
 
   /// The cluster's consumer groups.
   Groups groups();
+
+  /// Fences the id's earlier producers. Errors: the stage fails with `TransactionException` or
+  /// `ClientSecurityException`.
+  CompletionStage<ProducerIdentity> initTransactions(String transactionalId, int timeoutMillis);
+
+  /// Ends a transaction, and returns the identity for the next. Errors: as [#initTransactions].
+  CompletionStage<ProducerIdentity> endTransaction(
+      String transactionalId, ProducerIdentity producer, boolean isCommit);
 
   @Override
   void close();

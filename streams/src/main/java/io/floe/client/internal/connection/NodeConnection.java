@@ -11,6 +11,7 @@ import io.floe.api.wire.Wire;
 import io.floe.api.wire.WireException;
 import io.floe.client.ClientSecurityException;
 import io.floe.client.internal.ClientThreads;
+import io.floe.model.transaction.TransactionError;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -243,11 +244,19 @@ final class NodeConnection {
             continue;
           }
         }
-        Frame frame = RequestCodec.encode(next.correlation(), next.request());
+        Request request = next.request();
+        boolean hasTransactions = node.version() >= Wire.TRANSACTIONS_SINCE;
+        if (!hasTransactions && request instanceof Request.Read read) {
+          // A cluster with such a node has no transactions, so both levels read the same.
+          request = read.withoutIsolation();
+        }
+        Frame frame = RequestCodec.encode(next.correlation(), request);
         int bytes = frame.sizeBytes() - Wire.LENGTH_BYTES;
         if (next.request() instanceof Request.CheckTopic && node.version() < Wire.SECURITY_SINCE) {
           // An older node does not know the request, and hides nothing.
           received(new ReplyCodec.Received(next.correlation(), new Reply.Pong()));
+        } else if (!hasTransactions && request.needsTransactions()) {
+          received(new ReplyCodec.Received(next.correlation(), noTransactions(node)));
         } else if (bytes <= frameBytesMax) {
           out.put(frame);
         } else {
@@ -264,6 +273,13 @@ final class NodeConnection {
     } catch (InterruptedException e) {
       end("interrupted");
     }
+  }
+
+  private Reply noTransactions(Reply.Welcome node) {
+    return new Reply.TransactionRefused(
+        TransactionError.UNSUPPORTED_VERSION,
+        "the node at %s speaks version %d of the native protocol, and transactions need %d: upgrade the cluster"
+            .formatted(address, node.version(), Wire.TRANSACTIONS_SINCE));
   }
 
   private static Reply tooLarge(Request request, String message) {

@@ -1,5 +1,6 @@
 package io.floe.client.internal.connection;
 
+import io.floe.api.log.IsolatedPartition;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.LogReadException;
 import io.floe.api.log.MetadataView;
@@ -12,6 +13,8 @@ import io.floe.client.internal.ClientErrors;
 import io.floe.model.Exhaustive;
 import io.floe.model.LogSlice;
 import io.floe.model.batch.BatchHeader;
+import io.floe.model.transaction.AbortedTransaction;
+import io.floe.model.transaction.VisibleBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -46,17 +49,17 @@ public final class PartitionReader {
     }
   }
 
-  /// Verified batches.
+  /// Verified batches, without markers and aborted batches.
   ///
-  /// @param batches never empty
-  /// @param failure what lies behind them, or null when reading can go on at `nextOffset`
-  public record Data(List<Batch> batches, long nextOffset, @Nullable ConsumerException failure)
-      implements Outcome {
-    public StartAt next() {
-      return StartAt.offset(
-          nextOffset, BatchHeader.epoch(batches.get(batches.size() - 1).bytes(), 0));
-    }
-  }
+  /// @param batches empty if the read found only those
+  /// @param skippedFrom from here to `next` the log holds nothing for this reader
+  /// @param failure what follows, or null when reading can continue at `next`
+  public record Data(
+      List<Batch> batches,
+      long skippedFrom,
+      StartAt.Offset next,
+      @Nullable ConsumerException failure)
+      implements Outcome {}
 
   /// Nothing there yet.
   public record AtEnd(StartAt.Offset place) implements Outcome {}
@@ -65,7 +68,10 @@ public final class PartitionReader {
   /// other records have the offsets.
   public record EpochEnded(long offset, long endOffset) implements Outcome {}
 
-  public record OutOfRange(long offset, long logStartOffset, long highWatermark, long logEndOffset)
+  /// The offset is not in the log.
+  ///
+  /// @param endOffset where "latest" is for this reader
+  public record OutOfRange(long offset, long logStartOffset, long endOffset, long logEndOffset)
       implements Outcome {}
 
   /// Worth another try later.
@@ -82,7 +88,7 @@ public final class PartitionReader {
   ///
   /// @param partition null if this node has no replica to read
   CompletableFuture<Outcome> read(
-      @Nullable PartitionLog partition,
+      @Nullable IsolatedPartition partition,
       AssignedPartition assigned,
       StartAt from,
       int bytesMax,
@@ -94,26 +100,19 @@ public final class PartitionReader {
               ? new Failed(ClientErrors.FACTORY.topicDeleted(assigned.name(), offset))
               : new TryAgain("this node does not serve the partition now"));
     }
-    if (from instanceof StartAt.Timestamp time) {
-      // Taken before the search, so that a record committed during it is not skipped.
-      StartAt.Offset end = latest(partition);
-      return partition
-          .firstAtOrAfter(time.millis())
-          .thenComposeAsync(
-              found ->
-                  read(
-                      partition,
-                      assigned,
-                      found.map(at -> new StartAt.Offset(at.offset(), at.epoch())).orElse(end),
-                      bytesMax,
-                      blocking),
-              blocking)
+    if (from instanceof StartAt.Timestamp || from instanceof StartAt.Latest) {
+      CompletableFuture<StartAt.Offset> start =
+          from instanceof StartAt.Timestamp time
+              ? search(partition.log(), time)
+              : latest(partition);
+      return start
+          .thenComposeAsync(at -> read(partition, assigned, at, bytesMax, blocking), blocking)
           .exceptionally(
               failure ->
                   new TryAgain(
                       "cannot look up the start: " + LogReadException.from(failure).getMessage()));
     }
-    StartAt.Offset place = place(partition, from);
+    StartAt.Offset place = place(partition.log(), from);
     CompletableFuture<LogRead> read = partition.read(place.value(), bytesMax);
     return read.thenApplyAsync(
         result -> outcome(partition, assigned, place, result),
@@ -121,21 +120,21 @@ public final class PartitionReader {
   }
 
   private static Outcome outcome(
-      PartitionLog partition, AssignedPartition assigned, StartAt.Offset place, LogRead read) {
+      IsolatedPartition partition, AssignedPartition assigned, StartAt.Offset place, LogRead read) {
     long offset = place.value();
-    long kept = partition.keptEnd(offset, place.epoch());
+    long kept = partition.log().keptEnd(offset, place.epoch());
     if (kept < offset) {
       read.discard();
       return new EpochEnded(offset, kept);
     }
     if (read instanceof LogRead.Batches found) {
-      partition.countDelivered(found.slice().sizeBytes());
+      partition.log().countDelivered(found.slice().sizeBytes());
       return take(assigned.name(), offset, found);
     } else if (read instanceof LogRead.AtEnd) {
       return new AtEnd(place);
     } else if (read instanceof LogRead.OutOfRange outside) {
       return new OutOfRange(
-          offset, outside.logStartOffset(), partition.highWatermark(), outside.logEndOffset());
+          offset, outside.logStartOffset(), partition.endOffset(), outside.logEndOffset());
     } else if (read instanceof LogRead.Damaged damaged) {
       return new Failed(
           ClientErrors.FACTORY.damaged(
@@ -146,9 +145,21 @@ public final class PartitionReader {
     throw Exhaustive.unhandled(LogRead.class, read);
   }
 
-  static StartAt.Offset latest(PartitionLog partition) {
+  static CompletableFuture<StartAt.Offset> latest(IsolatedPartition partition) {
     // The offset first: an epoch that is older than its record would make up a loss.
-    return new StartAt.Offset(partition.highWatermark(), partition.epoch());
+    return partition
+        .exactEndOffset()
+        .thenApply(end -> new StartAt.Offset(end, partition.log().epoch()));
+  }
+
+  private static CompletableFuture<StartAt.Offset> search(
+      PartitionLog partition, StartAt.Timestamp time) {
+    // Taken before the search, so that a record committed during it is not skipped.
+    StartAt.Offset end = new StartAt.Offset(partition.highWatermark(), partition.epoch());
+    return partition
+        .firstAtOrAfter(time.millis())
+        .thenApply(
+            found -> found.map(at -> new StartAt.Offset(at.offset(), at.epoch())).orElse(end));
   }
 
   private static StartAt.Offset place(PartitionLog partition, StartAt from) {
@@ -156,30 +167,36 @@ public final class PartitionReader {
       return at;
     } else if (from instanceof StartAt.Earliest) {
       return new StartAt.Offset(partition.logStartOffset(), -1);
-    } else if (from instanceof StartAt.Latest) {
-      return latest(partition);
     }
     throw new IllegalStateException("must be resolved first: " + from);
   }
 
   private static Outcome take(TopicPartition name, long offset, LogRead.Batches found) {
     try (LogSlice slice = found.slice()) {
-      return take(name, offset, slice.asBuffer(), found.nextOffset(), true);
+      return take(name, offset, slice.asBuffer(), found.aborts(), found.nextOffset(), true);
     } catch (IOException e) {
       return new TryAgain("read failed: " + e.getMessage());
     }
   }
 
-  /// Cuts what a read brought into batches and checks each.
+  /// Cuts what a read brought into batches, checks each, and drops markers and aborted batches.
   ///
   /// @param bytes from 0 to the limit
   /// @param nextOffset after the last of the batches
   /// @param isBorrowed whether the bytes must be copied to be kept
   static Outcome take(
-      TopicPartition name, long offset, ByteBuffer bytes, long nextOffset, boolean isBorrowed) {
+      TopicPartition name,
+      long offset,
+      ByteBuffer bytes,
+      List<AbortedTransaction> aborts,
+      long nextOffset,
+      boolean isBorrowed) {
+    VisibleBatches visible = VisibleBatches.of(aborts);
     List<Batch> batches = new ArrayList<>();
     ConsumerException failure = null;
     long next = offset;
+    long skippedFrom = offset;
+    int epoch = -1;
     for (int at = 0; at < bytes.limit(); ) {
       String problem = problemOf(bytes, at);
       if (problem != null) {
@@ -188,17 +205,22 @@ public final class PartitionReader {
       }
       int size = BatchHeader.sizeBytes(bytes, at);
       if (BatchHeader.nextOffset(bytes, at) > next) {
-        ByteBuffer batch = bytes.slice(at, size);
-        if (isBorrowed) {
-          batch = ByteBuffer.allocate(size).put(0, batch, 0, size);
-        }
-        batches.add(new Batch(batch, offset));
         next = BatchHeader.nextOffset(bytes, at);
+        epoch = BatchHeader.epoch(bytes, at);
+        if (visible.contains(bytes, at)) {
+          ByteBuffer batch = bytes.slice(at, size);
+          if (isBorrowed) {
+            batch = ByteBuffer.allocate(size).put(0, batch, 0, size);
+          }
+          batches.add(new Batch(batch, offset));
+          skippedFrom = next;
+        }
       }
       at += size;
     }
-    if (!batches.isEmpty()) {
-      return new Data(batches, failure == null ? Math.max(next, nextOffset) : next, failure);
+    if (next > offset) {
+      long end = failure == null ? Math.max(next, nextOffset) : next;
+      return new Data(batches, skippedFrom, new StartAt.Offset(end, epoch), failure);
     }
     return failure == null
         ? new TryAgain("the read brought no batch at offset " + offset)

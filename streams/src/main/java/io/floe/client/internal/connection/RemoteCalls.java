@@ -9,6 +9,7 @@ import io.floe.client.StartAt;
 import io.floe.client.internal.ClientErrors;
 import io.floe.model.Exhaustive;
 import io.floe.model.PartitionId;
+import io.floe.model.transaction.Isolation;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,7 +49,11 @@ final class RemoteCalls {
 
   // ---- appends
 
-  void append(PartitionId id, ByteBuffer batch, Consumer<AppendOutcome> onOutcome) {
+  void append(
+      PartitionId id,
+      @Nullable String transactionalId,
+      ByteBuffer batch,
+      Consumer<AppendOutcome> onOutcome) {
     HostPort writer = writers.apply(id);
     if (writer == null) {
       misrouted.run();
@@ -60,7 +65,7 @@ final class RemoteCalls {
     }
     var unused =
         connections
-            .ask(writer, new Request.Produce(id, batch))
+            .ask(writer, new Request.Produce(id, transactionalId, batch))
             .whenComplete(
                 (reply, failure) ->
                     onOutcome.accept(reply == null ? lost(failure) : outcome(reply)));
@@ -89,6 +94,10 @@ final class RemoteCalls {
       return unknown(unknown.message());
     } else if (reply instanceof Reply.AppendRefused failed) {
       return refused(failed);
+    } else if (reply instanceof Reply.TransactionRefused failed) {
+      return new AppendOutcome.Of(
+          new AppendResult.Refused(
+              AppendResult.Reason.NOT_VERIFIED, failed.message(), failed.error()));
     }
     return unknown("unexpected reply to an append: " + reply);
   }
@@ -124,22 +133,26 @@ final class RemoteCalls {
 
   // ---- reads
 
-  CompletionStage<StartAt> pinned(PartitionId id, StartAt start) {
-    return locate(id, start)
+  CompletionStage<StartAt> pinned(PartitionId id, StartAt start, Isolation isolation) {
+    return locate(id, start, isolation)
         .thenApply(reply -> reply instanceof Reply.Located at ? position(at) : start)
         .exceptionally(failure -> start);
   }
 
   CompletionStage<PartitionReader.Outcome> read(
-      AssignedPartition assigned, StartAt from, int bytesMax, Executor computing) {
+      AssignedPartition assigned,
+      StartAt from,
+      Isolation isolation,
+      int bytesMax,
+      Executor computing) {
     CompletableFuture<PartitionReader.Outcome> outcome =
         from instanceof StartAt.Offset at
-            ? fetch(assigned, at, bytesMax, computing)
-            : locate(assigned.id(), from)
+            ? fetch(assigned, at, isolation, bytesMax, computing)
+            : locate(assigned.id(), from, isolation)
                 .thenCompose(
                     reply ->
                         reply instanceof Reply.Located located
-                            ? fetch(assigned, position(located), bytesMax, computing)
+                            ? fetch(assigned, position(located), isolation, bytesMax, computing)
                             : CompletableFuture.completedFuture(notRead(assigned, -1, reply)));
     return outcome.exceptionally(
         failure -> {
@@ -171,26 +184,32 @@ final class RemoteCalls {
         : connections.ask(writer, request);
   }
 
-  private CompletableFuture<Reply> locate(PartitionId id, StartAt start) {
+  private CompletableFuture<Reply> locate(PartitionId id, StartAt start, Isolation isolation) {
     if (start instanceof StartAt.Offset at) {
       return CompletableFuture.completedFuture(new Reply.Located(at.value(), at.epoch()));
     } else if (start instanceof StartAt.Committed committed) {
       throw new IllegalStateException(
           "a committed start must be resolved before reading: " + committed);
     } else if (start instanceof StartAt.Earliest) {
-      return ask(id, new Request.Locate(id, Request.Position.EARLIEST, 0));
+      return ask(id, new Request.Locate(id, Request.Position.EARLIEST, 0, isolation));
     } else if (start instanceof StartAt.Latest) {
-      return ask(id, new Request.Locate(id, Request.Position.LATEST, 0));
+      return ask(id, new Request.Locate(id, Request.Position.LATEST, 0, isolation));
     } else if (start instanceof StartAt.Timestamp time) {
-      return ask(id, new Request.Locate(id, Request.Position.TIMESTAMP, time.millis()));
+      return ask(id, new Request.Locate(id, Request.Position.TIMESTAMP, time.millis(), isolation));
     }
     throw Exhaustive.unhandled(StartAt.class, start);
   }
 
   private CompletableFuture<PartitionReader.Outcome> fetch(
-      AssignedPartition assigned, StartAt.Offset from, int bytesMax, Executor computing) {
+      AssignedPartition assigned,
+      StartAt.Offset from,
+      Isolation isolation,
+      int bytesMax,
+      Executor computing) {
     long offset = from.value();
-    return ask(assigned.id(), new Request.Fetch(assigned.id(), offset, from.epoch(), bytesMax))
+    return ask(
+            assigned.id(),
+            new Request.Fetch(assigned.id(), offset, from.epoch(), bytesMax, isolation))
         .thenCompose(
             reply -> {
               if (reply instanceof Reply.Batches found) {
@@ -198,7 +217,12 @@ final class RemoteCalls {
                 return CompletableFuture.supplyAsync(
                     () ->
                         PartitionReader.take(
-                            assigned.name(), offset, found.bytes(), found.nextOffset(), false),
+                            assigned.name(),
+                            offset,
+                            found.bytes(),
+                            found.aborts(),
+                            found.nextOffset(),
+                            false),
                     computing);
               }
               return CompletableFuture.completedFuture(
@@ -225,7 +249,7 @@ final class RemoteCalls {
         }
         case OUT_OF_RANGE ->
             new PartitionReader.OutOfRange(
-                offset, failed.logStartOffset(), failed.highWatermark(), failed.logEndOffset());
+                offset, failed.logStartOffset(), failed.endOffset(), failed.logEndOffset());
         case DAMAGED ->
             new PartitionReader.Failed(
                 ClientErrors.FACTORY.damaged(
@@ -237,12 +261,12 @@ final class RemoteCalls {
     return new PartitionReader.TryAgain("unexpected reply to a read: " + reply);
   }
 
-  LogClient.Await awaitBeyond(PartitionId id, long offset, Runnable wake) {
+  LogClient.Await awaitBeyond(PartitionId id, long offset, Isolation isolation, Runnable wake) {
     HostPort writer = writers.apply(id);
     if (writer == null) {
       wake.run();
       return () -> {};
     }
-    return connections.await(writer, new Request.Await(id, offset), wake);
+    return connections.await(writer, new Request.Await(id, offset, isolation), wake);
   }
 }

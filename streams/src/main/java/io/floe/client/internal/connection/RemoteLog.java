@@ -10,6 +10,8 @@ import io.floe.client.internal.ClientErrors;
 import io.floe.client.internal.ClientThreads;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
@@ -35,6 +37,7 @@ public final class RemoteLog implements LogClient {
   private final Duration answerTimeout;
   private final RemoteCalls calls;
   private final Groups groups;
+  private final RemoteTransactions transactions;
   private final AtomicBoolean isRefreshing = new AtomicBoolean();
   private volatile Snapshot snapshot = new Snapshot(TopicsView.EMPTY);
 
@@ -44,6 +47,7 @@ public final class RemoteLog implements LogClient {
     this.cluster = new RemoteCluster(settings, bootstrap);
     this.answerTimeout = answerTimeout;
     this.groups = new RemoteGroups(cluster, COORDINATOR_TIMEOUT);
+    this.transactions = new RemoteTransactions(cluster, COORDINATOR_TIMEOUT);
     this.calls =
         new RemoteCalls(
             cluster.connections(), this::writer, id -> cluster.view().has(id), this::refreshSoon);
@@ -194,31 +198,53 @@ public final class RemoteLog implements LogClient {
   }
 
   @Override
-  public void append(PartitionId id, ByteBuffer batch, Consumer<AppendOutcome> onAnswer) {
-    calls.append(id, batch, onAnswer);
+  public void append(
+      PartitionId id,
+      @Nullable String transactionalId,
+      ByteBuffer batch,
+      Consumer<AppendOutcome> onAnswer) {
+    calls.append(id, transactionalId, batch, onAnswer);
   }
 
   @Override
-  public CompletionStage<StartAt> pinned(PartitionId id, StartAt start) {
+  public CompletionStage<StartAt> pinned(PartitionId id, StartAt start, Isolation isolation) {
     return start instanceof StartAt.Latest
-        ? calls.pinned(id, start)
+        ? calls.pinned(id, start, isolation)
         : CompletableFuture.completedStage(start);
   }
 
   @Override
   public CompletionStage<PartitionReader.Outcome> read(
-      AssignedPartition assigned, StartAt from, int bytesMax, Executor blocking) {
-    return calls.read(assigned, from, bytesMax, blocking);
+      AssignedPartition assigned,
+      StartAt from,
+      Isolation isolation,
+      int bytesMax,
+      Executor blocking) {
+    return calls.read(assigned, from, isolation, bytesMax, blocking);
   }
 
   @Override
-  public Await awaitBeyond(PartitionId id, long offset, Runnable wake) {
-    return calls.awaitBeyond(id, offset, wake);
+  public Await awaitBeyond(PartitionId id, long offset, Isolation isolation, Runnable wake) {
+    return calls.awaitBeyond(id, offset, isolation, wake);
   }
 
   @Override
   public Groups groups() {
     return groups;
+  }
+
+  @Override
+  public CompletionStage<ProducerIdentity> initTransactions(
+      String transactionalId, int timeoutMillis) {
+    return transactions.ask(
+        transactionalId, new Request.InitTransactions(transactionalId, timeoutMillis));
+  }
+
+  @Override
+  public CompletionStage<ProducerIdentity> endTransaction(
+      String transactionalId, ProducerIdentity producer, boolean isCommit) {
+    return transactions.ask(
+        transactionalId, new Request.EndTransaction(transactionalId, producer, isCommit));
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.floe.client.internal.connection.TopicsSnapshot;
 import io.floe.model.Exhaustive;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.transaction.Isolation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -68,7 +69,8 @@ final class Partitions {
   /// written before the first read are not skipped.
   ///
   /// Errors: the stage fails with a [ConsumerException] or a [ClientSecurityException].
-  static CompletionStage<Partitions> lookUp(LogClient log, Subscription subscription) {
+  static CompletionStage<Partitions> lookUp(
+      LogClient log, Subscription subscription, Isolation isolation) {
     return log.refreshed(namedTopics(subscription))
         .<Partitions>handle(
             (done, failure) -> {
@@ -86,7 +88,7 @@ final class Partitions {
               return of(log, subscription);
             })
         .thenCompose(Partitions::withCommitted)
-        .thenCompose(Partitions::pinned);
+        .thenCompose(partitions -> partitions.pinned(isolation));
   }
 
   private static Set<String> namedTopics(Subscription subscription) {
@@ -142,13 +144,13 @@ final class Partitions {
     return new GroupPartition(name.topic(), name.partition());
   }
 
-  private CompletionStage<Partitions> pinned() {
+  private CompletionStage<Partitions> pinned(Isolation isolation) {
     CompletableFuture<?>[] positions = new CompletableFuture<?>[atStart.size()];
     for (int i = 0; i < positions.length; i++) {
       int at = i;
       AssignedPartition assigned = atStart.get(i);
       positions[i] =
-          log.pinned(assigned.id(), assigned.start())
+          log.pinned(assigned.id(), assigned.start(), isolation)
               .thenAccept(
                   start -> {
                     synchronized (atStart) {

@@ -33,10 +33,7 @@ public final class RecordDecoder<K, V> implements SourceStage.Decoder<ConsumerRe
   @Override
   public SourceStage.Elements<ConsumerRecord<K, V>> open(
       TopicPartition partition, ByteBuffer batch, long fromOffset) {
-    // Control batches hold transaction markers, not records.
-    if (BatchHeader.isControl(batch, 0)) {
-      return () -> null;
-    }
+
     long firstOffset = Math.max(fromOffset, BatchHeader.baseOffset(batch, 0));
     RecordCursor cursor;
     try {

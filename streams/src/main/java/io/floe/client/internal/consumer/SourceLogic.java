@@ -11,13 +11,14 @@ import io.floe.client.internal.connection.LogClient;
 import io.floe.client.internal.connection.PartitionReader;
 import io.floe.client.internal.group.GroupSession;
 import io.floe.model.Exhaustive;
+import io.floe.model.transaction.Isolation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.pekko.stream.Outlet;
 import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.stage.AbstractOutHandler;
@@ -78,6 +79,7 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
 
   private final Outlet<T> out;
   private final ConsumerSettings<?, ?> settings;
+  private final Isolation isolation;
   private final SourceRun<T> run;
   private final AsyncCallback<Lookup> lookedUp;
   private final AsyncCallback<GroupSession.Event> groupEvents;
@@ -104,6 +106,7 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
     super(shape);
     this.out = shape.out();
     this.settings = settings;
+    this.isolation = SourceRun.isolation(settings);
     this.run = run;
     this.lookedUp = createAsyncCallback(this::onLookup);
     this.groupEvents = createAsyncCallback(this::onGroup);
@@ -130,10 +133,10 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
   @Override
   public void preStart() {
     executor = materializer().system().dispatchers().lookup(settings.dispatcher());
-    Supplier<CompletionStage<Partitions>> subscription = run.partitions();
+    Function<Isolation, CompletionStage<Partitions>> subscription = run.partitions();
     if (subscription != null) {
       subscription
-          .get()
+          .apply(isolation)
           .whenComplete((partitions, failure) -> lookedUp.invoke(new Lookup(partitions, failure)));
     } else if (run.session() != null) {
       run.session().start(groupEvents::invoke);
@@ -237,7 +240,7 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
       StartAt from = cursor.readAt;
       cursor.read =
           run.log()
-              .read(assigned, from, settings.fetchBytesMax(), executor)
+              .read(assigned, from, isolation, settings.fetchBytesMax(), executor)
               .<Void>handle(
                   (outcome, failure) -> {
                     readCompleted(cursor, outcome, failure);
@@ -280,11 +283,16 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
         cursor.batches.add(batch);
         bufferedBytes += batch.sizeBytes();
       }
-      enqueue(cursor);
+      if (!data.batches().isEmpty()) {
+        enqueue(cursor);
+      }
+      if (data.skippedFrom() < data.next().value()) {
+        run.decoder().skipped(cursor.assigned.name(), data.skippedFrom(), data.next());
+      }
       if (data.failure() == null) {
         readQueue.add(cursor);
       } else {
-        cursor.failure = data.failure();
+        fail(cursor, data.failure());
       }
     } else if (outcome instanceof PartitionReader.AtEnd atEnd) {
       cursor.failingSinceNanos = -1;
@@ -334,7 +342,9 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
       cursor.wasWokenWithoutData = false;
       scheduleOnce(cursor, settings.retryBackoff());
     } else {
-      cursor.wait = run.log().awaitBeyond(cursor.assigned.id(), offset, () -> woken.invoke(cursor));
+      cursor.wait =
+          run.log()
+              .awaitBeyond(cursor.assigned.id(), offset, isolation, () -> woken.invoke(cursor));
     }
   }
 
@@ -363,7 +373,7 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
       cursor.readAt = StartAt.offset(outside.logStartOffset());
       readQueue.add(cursor);
     } else if (settings.outOfRange() == OutOfRangePolicy.LATEST) {
-      cursor.readAt = StartAt.offset(outside.highWatermark());
+      cursor.readAt = StartAt.offset(outside.endOffset());
       readQueue.add(cursor);
     } else {
       fail(

@@ -1,5 +1,6 @@
 package io.floe.client.internal.consumer;
 
+import io.floe.client.ConsumerSettings;
 import io.floe.client.GroupOptions;
 import io.floe.client.RebalanceHandler;
 import io.floe.client.Subscription;
@@ -8,11 +9,11 @@ import io.floe.client.internal.connection.AssignedPartition;
 import io.floe.client.internal.connection.LogClient;
 import io.floe.client.internal.group.GroupSession;
 import io.floe.model.Exhaustive;
+import io.floe.model.transaction.Isolation;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param session null without a group
 public record SourceRun<T>(
     LogClient log,
-    @Nullable Supplier<CompletionStage<Partitions>> partitions,
+    @Nullable Function<Isolation, CompletionStage<Partitions>> partitions,
     @Nullable GroupSession session,
     @Nullable RebalanceHandler handler,
     SourceStage.Decoder<T> decoder) {
@@ -30,7 +31,7 @@ public record SourceRun<T>(
   /// Reads fixed partitions, without a group.
   static <T> SourceRun<T> of(
       LogClient log,
-      Supplier<CompletionStage<Partitions>> partitions,
+      Function<Isolation, CompletionStage<Partitions>> partitions,
       SourceStage.Decoder<T> decoder) {
     return new SourceRun<>(log, partitions, null, null, decoder);
   }
@@ -43,7 +44,7 @@ public record SourceRun<T>(
       SourceStage.Decoder<T> decoder) {
     return subscription instanceof Subscription.Topics topics && !group.groupId().isEmpty()
         ? member(log, group, topics, null, any -> decoder)
-        : of(log, () -> Partitions.lookUp(log, subscription), decoder);
+        : of(log, isolation -> Partitions.lookUp(log, subscription, isolation), decoder);
   }
 
   /// Commits to the group.
@@ -57,7 +58,11 @@ public record SourceRun<T>(
     } else if (subscription instanceof Subscription.Assignment assignment) {
       GroupSession session = new GroupSession(log, required(group), null, null);
       return new SourceRun<>(
-          log, () -> Partitions.lookUp(log, assignment), session, null, decoder.apply(session));
+          log,
+          isolation -> Partitions.lookUp(log, assignment, isolation),
+          session,
+          null,
+          decoder.apply(session));
     }
     throw Exhaustive.unhandled(Subscription.class, subscription);
   }
@@ -73,6 +78,13 @@ public record SourceRun<T>(
       Function<GroupSession, SourceStage.Decoder<T>> decoder) {
     GroupSession session = new GroupSession(log, required(group), topics, applicationOffsets);
     return new SourceRun<>(log, null, session, topics.handler(), decoder.apply(session));
+  }
+
+  static Isolation isolation(ConsumerSettings<?, ?> settings) {
+    return switch (settings.isolationLevel()) {
+      case READ_COMMITTED -> Isolation.READ_COMMITTED;
+      case READ_UNCOMMITTED -> Isolation.READ_UNCOMMITTED;
+    };
   }
 
   private static GroupOptions required(GroupOptions group) {

@@ -3,6 +3,7 @@ package io.floe.client.internal.consumer;
 import io.floe.client.Consumer;
 import io.floe.client.ConsumerBatch;
 import io.floe.client.ConsumerSettings;
+import io.floe.client.StartAt;
 import io.floe.client.TopicPartition;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
@@ -45,6 +46,10 @@ public final class SourceStage<T>
     ///
     /// @param fromOffset records before it are left out
     Elements<T> open(TopicPartition partition, ByteBuffer batch, long fromOffset);
+
+    /// The log holds only markers and aborted records from `from` to `next`. Earlier batches may
+    /// still be waiting to be opened.
+    default void skipped(TopicPartition partition, long from, StartAt.Offset next) {}
   }
 
   /// The elements of one batch, in order.

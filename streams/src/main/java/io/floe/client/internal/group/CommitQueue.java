@@ -68,6 +68,15 @@ final class CommitQueue {
     return done;
   }
 
+  /// Commits past markers and aborted records that directly follow the committed offset. A failure
+  /// loses nothing, so nobody waits for the result.
+  void advance(OwnedPartition partition) {
+    CommittedOffset advanced = partition.advancedCommit();
+    if (advanced != null) {
+      var unused = commit(Map.of(partition, advanced));
+    }
+  }
+
   /// The caller holds the lock.
   boolean isIdle() {
     return queued.isEmpty() && inFlight.isEmpty();
@@ -131,7 +140,8 @@ final class CommitQueue {
       commit
           .offsets()
           .forEach(
-              (partition, offset) -> {
+              (partition, requested) -> {
+                CommittedOffset offset = partition.pastSkipped(requested);
                 if (partition.shouldCommit(offset.offset()) && !commit.done().isDone()) {
                   latest.merge(partition, offset, (a, b) -> a.offset() > b.offset() ? a : b);
                 }
@@ -151,7 +161,7 @@ final class CommitQueue {
     synchronized (lock) {
       inFlight = List.of();
       if (refusal == null) {
-        offsets.forEach((partition, offset) -> partition.committed(offset.offset()));
+        offsets.forEach(OwnedPartition::committed);
       } else if (membership.isFencedBy(refusal.error())) {
         effects = membership.fenced();
         isRetried = true;
@@ -168,6 +178,7 @@ final class CommitQueue {
       return;
     }
     if (refusal == null) {
+      offsets.keySet().forEach(this::advance);
       succeed(commits);
     } else {
       fail(

@@ -113,6 +113,13 @@ public final class GroupSession {
     return commits.commit(nextOffsets);
   }
 
+  /// The source has read past markers and aborted records, which need no processing.
+  public void skipped(TopicPartition name, long from, StartAt.Offset next) {
+    OwnedPartition partition = partition(name);
+    partition.skipped(from, next);
+    commits.advance(partition);
+  }
+
   /// The stage has stopped reading these partitions. They return to the group after the pending
   /// commits; later commits skip them.
   public void released(Set<TopicPartition> names) {

@@ -143,7 +143,7 @@ final class OffsetResolver {
         CommittedOffset start = starts.get(id);
         if (start != null) {
           partition.emitted(start.offset());
-          partition.committed(start.offset());
+          partition.committed(start);
         }
         assigned.add(
             new AssignedPartition(

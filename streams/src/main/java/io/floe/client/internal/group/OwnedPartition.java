@@ -1,19 +1,27 @@
 package io.floe.client.internal.group;
 
+import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupPartition;
+import io.floe.client.StartAt;
 import io.floe.client.TopicPartition;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// One period of a source's ownership of a partition. A later assignment gets a new object, so
 /// offsets from an earlier period are never committed.
 ///
 /// Thread-safety: any thread.
 public final class OwnedPartition {
+  /// Offsets that hold only markers and aborted records.
+  private record Skipped(long from, StartAt.Offset next) {}
+
   public final TopicPartition name;
   final GroupPartition id;
   private volatile boolean isOwned = true;
   private volatile boolean isRevoked;
   private volatile long emittedEnd = -1;
-  private volatile long committedEnd = -1;
+  private volatile @Nullable CommittedOffset committed;
+  private volatile @Nullable Skipped skipped;
 
   OwnedPartition(TopicPartition name) {
     this.name = name;
@@ -46,25 +54,52 @@ public final class OwnedPartition {
   public void emitted(long end) {
     if (end <= emittedEnd) {
       // The committed offset is no longer in the log, and reading restarted below it.
-      committedEnd = -1;
+      committed = null;
     }
     emittedEnd = end;
   }
 
-  void committed(long end) {
-    committedEnd = end;
+  void committed(CommittedOffset offset) {
+    committed = offset;
+  }
+
+  private long committedEnd() {
+    CommittedOffset last = committed;
+    return last == null ? -1 : last.offset();
+  }
+
+  /// Remembers the latest run of markers and aborted records. Called by the stage that reads.
+  public void skipped(long from, StartAt.Offset next) {
+    Skipped before = skipped;
+    skipped =
+        new Skipped(before != null && before.next().value() == from ? before.from() : from, next);
+  }
+
+  /// Moves an offset past the markers and aborted records that follow it directly.
+  CommittedOffset pastSkipped(CommittedOffset offset) {
+    Skipped run = skipped;
+    return run == null || offset.offset() < run.from() || offset.offset() >= run.next().value()
+        ? offset
+        : new CommittedOffset(run.next().value(), run.next().epoch(), offset.metadata());
+  }
+
+  /// The committed offset after [#pastSkipped]; null if that does not move it.
+  @Nullable CommittedOffset advancedCommit() {
+    CommittedOffset last = committed;
+    CommittedOffset advanced = last == null ? null : pastSkipped(last);
+    return Objects.equals(advanced, last) ? null : advanced;
   }
 
   public boolean isCommitted(long offset) {
-    return committedEnd > offset;
+    return committedEnd() > offset;
   }
 
   /// Whether to commit `end`. With several committers, one may lag behind the others.
   boolean shouldCommit(long end) {
-    return isOwned && end >= committedEnd;
+    return isOwned && end >= committedEnd();
   }
 
   boolean hasUncommitted() {
-    return isOwned && emittedEnd > committedEnd;
+    return isOwned && emittedEnd > committedEnd();
   }
 }

@@ -438,6 +438,7 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     queue.inFlight++;
     log.append(
         queue.id,
+        null,
         batch.bytes.duplicate(),
         outcome -> responses.invoke(new Response(queue, batch, outcome)));
   }

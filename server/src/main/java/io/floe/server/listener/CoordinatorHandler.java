@@ -1,9 +1,12 @@
 package io.floe.server.listener;
 
+import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.group.GroupError;
 import io.floe.api.group.GroupException;
 import io.floe.api.group.Groups;
+import io.floe.api.transaction.TransactionException;
+import io.floe.api.transaction.Transactions;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
 import java.util.TreeMap;
@@ -13,18 +16,20 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Hands what clients ask of groups to the node's groups.
+/// Passes requests on to the group and transaction coordinators.
 ///
 /// Thread-safety: stateless.
-final class GroupHandler {
+final class CoordinatorHandler {
   private final Caller caller;
   private final RequestAccess access;
   private final Groups groups;
+  private final LogService node;
 
-  GroupHandler(Caller caller, RequestAccess access, Groups groups) {
+  CoordinatorHandler(Caller caller, RequestAccess access, LogService node) {
     this.access = access;
     this.caller = caller;
-    this.groups = groups;
+    this.groups = node.groups();
+    this.node = node;
   }
 
   void commit(Request.Commit commit, Consumer<Reply> answer) {
@@ -43,6 +48,39 @@ final class GroupHandler {
     answer(beat, groups.heartbeat(caller, beat.heartbeat()), Reply.Member::new, answer);
   }
 
+  void init(Request.InitTransactions init, Consumer<Reply> answer) {
+    answer(
+        init,
+        node.transactions()
+            .initProducer(caller, init.transactionalId(), init.timeoutMillis(), null),
+        Reply.NextProducer::new,
+        answer);
+  }
+
+  void commit(Request.CommitInTransaction commit, Consumer<Reply> answer) {
+    answer(
+        commit,
+        groups.commitInTransaction(
+            caller, commit.transactionalId(), commit.producer(), commit.commit()),
+        Reply.CommitDone::new,
+        answer);
+  }
+
+  void end(Request.EndTransaction end, Consumer<Reply> answer) {
+    answer(
+        end,
+        node.transactions()
+            .end(
+                caller,
+                end.transactionalId(),
+                end.producer(),
+                Transactions.NO_CONNECTION,
+                end.isCommit(),
+                /* bumpsEpoch= */ true),
+        Reply.NextProducer::new,
+        answer);
+  }
+
   private <T> void answer(
       Request request, CompletionStage<T> stage, Function<T, Reply> reply, Consumer<Reply> answer) {
     stage.thenApply(reply).exceptionally(failure -> refusal(request, failure)).thenAccept(answer);
@@ -57,6 +95,9 @@ final class GroupHandler {
         failure instanceof CompletionException wrapped && wrapped.getCause() != null
             ? wrapped.getCause()
             : failure;
+    if (cause instanceof TransactionException refused) {
+      return new Reply.TransactionRefused(refused.error(), String.valueOf(refused.getMessage()));
+    }
     return cause instanceof GroupException refused
         ? new Reply.GroupRefused(refused.error(), refused.reason())
         : new Reply.GroupRefused(GroupError.INTERNAL, String.valueOf(cause));
