@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.adminclient.RemoteException;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.cli.process.Launcher;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.multijvm.check.LogCheck;
 import io.floe.multijvm.check.Operation;
 import io.floe.multijvm.cluster.ClusterOptions;
@@ -35,8 +36,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("full")
 final class RollingUpgradeMultiJvmTest {
   private static final String LEVEL_2_SETTING = "message.timestamp.type=LogAppendTime";
+  private static final int HIGHEST = FeatureLevel.HIGHEST.number();
   private static final String TOO_OLD =
-      "the cluster is at feature level 3, but this release of Floe supports only level 1";
+      "the cluster is at feature level "
+          + HIGHEST
+          + ", but this release of Floe supports only level 1";
   private static final int PROGRESS = 60;
 
   /// Frequent snapshots, so that a node that is rolled back reads one of today's code.
@@ -83,13 +87,13 @@ final class RollingUpgradeMultiJvmTest {
       assertThat(refusalOfTheNodes(cluster)).contains("node 2 supports only feature level 1");
       replace(cluster, load, 2, today);
 
-      assertThat(floe(cluster, "doctor").out()).contains("every node supports level 3");
+      assertThat(floe(cluster, "doctor").out()).contains("every node supports level " + HIGHEST);
       Commands.Result finalized = floe(cluster, "cluster", "upgrade", "finalize", "--yes").ok();
       assertThat(finalized.err()).contains("LogAppendTime", "cannot be undone");
-      assertThat(finalized.out()).contains("now at feature level 3");
+      assertThat(finalized.out()).contains("now at feature level " + HIGHEST);
       createLevel2Topic(cluster).ok();
       assertThat(floe(cluster, "cluster", "upgrade", "finalize", "--json").ok().out())
-          .contains("\"previousLevel\":3,\"level\":3");
+          .contains("\"previousLevel\":" + HIGHEST + ",\"level\":" + HIGHEST);
       floe(cluster, "topic", "delete", "stamped").ok();
       load.awaitAcknowledged(PROGRESS, READY_LIMIT);
 
@@ -125,7 +129,7 @@ final class RollingUpgradeMultiJvmTest {
     cluster.form(2);
     floe(cluster, "topic", "create", "plain").ok();
     assertThat(floe(cluster, "cluster", "upgrade", "status", "--json").ok().out())
-        .contains("\"level\":1,\"targetLevel\":3,\"canFinalize\":false");
+        .contains("\"level\":1,\"targetLevel\":" + HIGHEST + ",\"canFinalize\":false");
 
     // The old node refuses forwarded requests, which must harm neither node.
     String http = cluster.node(1).awaitReady(READY_LIMIT).http();

@@ -3,6 +3,7 @@ package io.floe.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.cli.process.NodeProcess;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.multijvm.Commands.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,8 @@ final class SecurityToolsMultiJvmTest {
     NodeProcess first =
         nodes.start(data, "--secure", "--set", "floe.metadata.initial-feature-level=1");
     assertThat(Files.readString(first.log())).contains("cannot store users below feature level 3");
-    assertThat(floe("cluster upgrade finalize --yes").ok().out()).contains("feature level 3");
+    assertThat(floe("cluster upgrade finalize --yes").ok().out())
+        .contains("feature level " + FeatureLevel.HIGHEST.number());
 
     String credentials =
         "SCRAM-SHA-256=[password=%s],SCRAM-SHA-512=[iterations=8192,password=%1$s]"

@@ -13,6 +13,7 @@ public enum UpgradeBug {
   TAKES_SILENCE_FOR_SUPPORT,
   IGNORES_THE_PROCESS_INCARNATION,
   APPENDS_BEHIND_A_REGISTRATION,
+  APPENDS_BEHIND_A_RESERVED_TOPIC,
   PROPOSES_ABOVE_THE_LEVEL;
 
   static QuorumRules rules(@Nullable UpgradeBug bug) {
@@ -47,8 +48,11 @@ public enum UpgradeBug {
       }
 
       @Override
-      protected boolean mayAppendRaise(boolean isRegistrationPending) {
-        return bug == APPENDS_BEHIND_A_REGISTRATION || super.mayAppendRaise(isRegistrationPending);
+      protected boolean mayAppendRaise(
+          boolean isRegistrationPending, boolean isReservedTopicPending) {
+        return super.mayAppendRaise(
+            isRegistrationPending && bug != APPENDS_BEHIND_A_REGISTRATION,
+            isReservedTopicPending && bug != APPENDS_BEHIND_A_RESERVED_TOPIC);
       }
     };
   }

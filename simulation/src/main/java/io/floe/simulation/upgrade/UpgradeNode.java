@@ -32,13 +32,17 @@ import io.floe.consensus.raft.core.Snapshot;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.TopicId;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.TopicNames;
+import io.floe.model.metadata.TopicRecord;
 import io.floe.simulation.MemoryIdentity;
 import io.floe.simulation.World;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +139,29 @@ final class UpgradeNode {
                   .member
                   .levels()
                   .raise(FeatureLevel.HIGHEST.number(), onDone, world.nowNanos()));
+    }
+  }
+
+  void createReservedTopic() {
+    TopicId topic = new TopicId(new UUID(1, cluster.workload.nextLong()));
+    submit(
+        new MetadataCommand.CreateTopic(
+            topic, TopicNames.TRANSACTION_STATE, 1, 1, new TreeMap<>()));
+  }
+
+  void deleteReservedTopic() {
+    MetadataState state = servedMetadata();
+    TopicRecord topic = state == null ? null : state.topic(TopicNames.TRANSACTION_STATE);
+    if (topic != null) {
+      world.count(UpgradeEvent.RESERVED_TOPIC_DELETED);
+      submit(new MetadataCommand.DeleteTopic(topic.id()));
+    }
+  }
+
+  private void submit(MetadataCommand command) {
+    Running running = process;
+    if (running != null && running.isServing) {
+      running.run(() -> running.submit(command, () -> {}));
     }
   }
 

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A cluster of three seeds and a node that joins later, with a careless operator: nodes are
 /// upgraded, rolled back, killed, paused and cut off while the level is being finalized. Messages
-/// are lost, late and duplicated. The old release supports level 1 or 2, by the seed.
-/// [UpgradeInvariants] lists what must hold.
+/// are lost, late and duplicated. The old release supports level 1, 2 or 3, by the seed. In some
+/// seeds a user creates and deletes a topic whose name the new level reserves. [UpgradeInvariants]
+/// lists what must hold.
 ///
 /// Thread-safety: none. Errors: `BrokenInvariant`.
 public final class UpgradeSimulation {
@@ -42,13 +43,20 @@ public final class UpgradeSimulation {
   private final List<UpgradeNode> nodes = new ArrayList<>();
   private final long[] cutOffUntilNanos = new long[NODES + 1];
   private final int dropOneIn;
+  private final boolean usesReservedName;
 
   private UpgradeSimulation(long seed, @Nullable UpgradeBug bug, @Nullable Consumer<String> story) {
     // The first draws of neighbouring seeds are alike.
     world = new World<>(new SplittableRandom(seed).nextLong(), UpgradeEvent.class, story);
     this.bug = bug;
     workload = new SplittableRandom(~seed);
-    oldLevel = seed % 5 == 0 ? FeatureLevel.TOPIC_SETTINGS : FeatureLevel.INITIAL;
+    oldLevel =
+        switch (Math.floorMod(seed, 10)) {
+          case 0 -> FeatureLevel.TOPIC_SETTINGS;
+          case 5 -> FeatureLevel.SECURITY;
+          default -> FeatureLevel.INITIAL;
+        };
+    usesReservedName = seed % 4 == 3;
     invariants = new UpgradeInvariants(world, nodes, oldLevel);
     rules = UpgradeBug.rules(bug);
     foundingLevel = world.below(3) == 0 ? oldLevel : FeatureLevel.HIGHEST;
@@ -100,6 +108,10 @@ public final class UpgradeSimulation {
       }
       case 4, 5 -> {
         node.finalizeUpgrade(this::count);
+        if (usesReservedName) {
+          world.soon(syncNanosMax, () -> anyNode().createReservedTopic());
+          world.after(2 * SECOND, () -> anyNode().deleteReservedTopic());
+        }
         if (world.below(8) == 0) {
           world.soon(syncNanosMax, this::pauseLeaderAndRollBack);
         }
@@ -174,6 +186,7 @@ public final class UpgradeSimulation {
           world.nowNanos() < FAULTY_NANOS + CALM_NANOS_MAX, "U5", () -> "the upgrade does not end");
       if (world.nowNanos() > nextTryNanos) {
         nextTryNanos = world.nowNanos() + SECOND;
+        nodes.getFirst().deleteReservedTopic();
         anyNode().finalizeUpgrade(_ -> {});
       }
       world.step();

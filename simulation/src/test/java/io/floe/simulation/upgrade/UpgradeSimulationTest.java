@@ -52,7 +52,10 @@ class UpgradeSimulationTest {
     String invariant =
         switch (bug) {
           case FOUNDS_ABOVE_A_SEED, TAKES_SILENCE_FOR_SUPPORT, PROPOSES_ABOVE_THE_LEVEL -> "U1";
-          case IGNORES_THE_PROCESS_INCARNATION, APPENDS_BEHIND_A_REGISTRATION -> "U2";
+          case IGNORES_THE_PROCESS_INCARNATION,
+              APPENDS_BEHIND_A_REGISTRATION,
+              APPENDS_BEHIND_A_RESERVED_TOPIC ->
+              "U2";
           case ADMITS_AN_OLD_NODE, ADMITS_WHILE_A_RAISE_IS_PENDING -> "U3";
         };
     for (long seed = 1; seed <= SEEDS_MAX; seed++) {

@@ -126,17 +126,18 @@ final class LevelRaiser {
       openSession(attempt);
       return false;
     }
-    if (!rules.mayAppendRaise(isPending(core, LevelRaiser::mayObstruct))) {
+    if (!rules.mayAppendRaise(
+        isPending(core, MetadataCommand.RegisterNode.class),
+        isPending(core, LevelRaiser::createsReservedTopic))) {
       return false;
     }
     append(attempt, answers);
     return true;
   }
 
-  private static boolean mayObstruct(@Nullable MetadataCommand command) {
-    return command instanceof MetadataCommand.RegisterNode
-        || (command instanceof MetadataCommand.CreateTopic create
-            && TopicNames.blocksTransactionState(create.name()));
+  private static boolean createsReservedTopic(@Nullable MetadataCommand command) {
+    return command instanceof MetadataCommand.CreateTopic create
+        && TopicNames.blocksTransactionState(create.name());
   }
 
   private static boolean refuse(Attempt attempt, String reason) {

@@ -52,9 +52,10 @@ public class QuorumRules {
     return !node.obstacle(level).isEmpty();
   }
 
-  /// A registration that is applied before the raise makes the state machine refuse it.
-  protected boolean mayAppendRaise(boolean isRegistrationPending) {
-    return !isRegistrationPending;
+  /// A registration, or a topic with a reserved name, that is applied before the raise makes the
+  /// state machine refuse it.
+  protected boolean mayAppendRaise(boolean isRegistrationPending, boolean isReservedTopicPending) {
+    return !isRegistrationPending && !isReservedTopicPending;
   }
 
   /// The previous incarnation of a wiped node stays a member while there is a reason to wait.

@@ -82,6 +82,10 @@ final class CommandLogs {
     add(
         new AlterTopicConfigs(
             topicId(1), -1, List.of(new ConfigChange("floe.durability", "written"))));
+    add(new CreateTopic(topicId(4), "__transaction_state", 1, 3, new TreeMap<>()));
+    add(
+        new AlterTopicConfigs(
+            topicId(4), -1, List.of(new ConfigChange("floe.durability", "written"))));
     add(new CreateTopic(topicId(2), "altered", 1, 3, new TreeMap<>()));
     for (String name : names) {
       for (String value : VALUES) {
