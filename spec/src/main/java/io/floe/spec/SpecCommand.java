@@ -34,7 +34,9 @@ public final class SpecCommand {
           "segments/large/Tenure.cfg",
           "segments/large/Repair.cfg",
           "segments/large/LiveSeal.cfg",
-          "segments/large/LiveRepair.cfg");
+          "segments/large/LiveRepair.cfg",
+          "transactions/large/TwoPartitions.cfg",
+          "transactions/large/Zombie.cfg");
 
   private static final int HEAP_MEGABYTES = 4096;
 

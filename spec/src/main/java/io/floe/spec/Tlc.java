@@ -31,7 +31,9 @@ public final class Tlc implements AutoCloseable {
           "MCSegments.tla",
           "SegmentsTrace.tla",
           "SegmentsTrace.cfg",
-          "Groups.tla");
+          "Groups.tla",
+          "Transactions.tla",
+          "TransactionalOffsets.tla");
 
   private static final int SHORT_RUN_MEGABYTES = 2048;
 
@@ -71,8 +73,17 @@ public final class Tlc implements AutoCloseable {
     return check("Groups", configuration);
   }
 
+  /// Checks a configuration of transactions, e.g. `transactions/small/Zombie.cfg`.
+  public TlcResult checkTransactions(String configuration) {
+    boolean isOffsets = configuration.startsWith("transactions/offsets/");
+    return check(isOffsets ? "TransactionalOffsets" : "Transactions", configuration);
+  }
+
   /// Checks a configuration, of whichever module its directory says.
   TlcResult checkAny(String configuration) {
+    if (configuration.startsWith("transactions/")) {
+      return checkTransactions(configuration);
+    }
     return configuration.startsWith("segments/")
         ? checkSegments(configuration)
         : configuration.startsWith("groups/")
