@@ -17,6 +17,7 @@ import io.floe.bench.node.NodeBenchmark;
 import io.floe.bench.node.SecurityBenchmark;
 import io.floe.bench.node.StartBenchmark;
 import io.floe.bench.node.StreamBenchmark;
+import io.floe.bench.node.TransactionBenchmark;
 import io.floe.bench.report.Machine;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.Table;
@@ -75,6 +76,7 @@ public final class BenchMain implements Runnable {
             .addSubcommand(new Metadata())
             .addSubcommand(new Groups())
             .addSubcommand(new Commits())
+            .addSubcommand(new Transactions())
             .addSubcommand(new Failover())
             .addSubcommand(new Streams())
             .addSubcommand(new Validation())
@@ -180,6 +182,16 @@ public final class BenchMain implements Runnable {
   static final class Commits extends Subcommand {
     Commits() {
       super("commits", CommitBenchmark::run);
+    }
+  }
+
+  @Command(
+      name = "transactions",
+      mixinStandardHelpOptions = true,
+      description = "Transactions and committed reads on three nodes. Floe and Kafka 4.3.")
+  static final class Transactions extends Subcommand {
+    Transactions() {
+      super("transactions", TransactionBenchmark::run);
     }
   }
 

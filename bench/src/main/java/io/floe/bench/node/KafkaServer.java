@@ -171,8 +171,8 @@ final class KafkaServer implements Server {
         default.replication.factor=%6$d
         min.insync.replicas=%7$d
         offsets.topic.replication.factor=%6$d
-        transaction.state.log.replication.factor=1
-        transaction.state.log.min.isr=1
+        transaction.state.log.replication.factor=%6$d
+        transaction.state.log.min.isr=%7$d
         share.coordinator.state.topic.replication.factor=1
         share.coordinator.state.topic.min.isr=1
         auto.create.topics.enable=false
