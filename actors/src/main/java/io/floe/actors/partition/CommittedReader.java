@@ -144,7 +144,7 @@ final class CommittedReader {
 
     private CompletableFuture<Void> takeOpenList(List<SegmentRecord> chain) {
       SegmentRecord segment = chain.getLast();
-      AbortSearch begun = search == null ? begin(new HashMap<>()) : search;
+      AbortSearch begun = search == null ? begin(Long.MAX_VALUE, new HashMap<>()) : search;
       if (state.transactions().offer(segment.id(), begun)) {
         search = begun;
         return expectDone(begun);
@@ -169,13 +169,14 @@ final class CommittedReader {
     private void accept(OutcomeLists.Entry entry) {
       if (search == null) {
         own = entry;
-        search = begin(entry.resolved());
+        search = begin(next, entry.resolved());
       }
       search.accept(entry.list());
     }
 
-    private AbortSearch begin(Map<Long, Outcome> resolved) {
-      return new AbortSearch(offset, batches.nextOffset(), resolved, IsolationRules.SAFE);
+    private AbortSearch begin(long segmentEnd, Map<Long, Outcome> resolved) {
+      return new AbortSearch(
+          offset, batches.nextOffset(), segmentEnd, resolved, IsolationRules.SAFE);
     }
 
     private CompletableFuture<Void> missing(String problem) {

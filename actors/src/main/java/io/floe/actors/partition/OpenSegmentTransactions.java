@@ -6,7 +6,6 @@ import io.floe.consensus.isolation.StableOffset;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.metadata.SegmentRecord;
 import org.jspecify.annotations.Nullable;
 
 /// The transactions in a partition's open segment, and the last stable offset that follows from
@@ -59,22 +58,24 @@ final class OpenSegmentTransactions {
     if (isSame) {
       return;
     }
-    previous = null;
-    if (isWrittenHere && stable != null) {
-      for (SegmentRecord segment : changed.chain().reversed()) {
-        if (segment.id().equals(before)) {
-          // A seal by another node may have cut off batches that were replayed here.
-          if (replayedEnd <= SegmentChain.endOf(segment, -1)) {
-            previous = new Sealed(before, stable.list());
-          }
-          break;
-        }
-      }
-    }
+    OutcomeList written = isWrittenHere && stable != null ? stable.list() : null;
     stable = null;
+    previous = null;
     isWrittenHere = false;
     transactionalEnd = 0;
     recoveredEnd = 0;
+    int count = changed.chain().size();
+    if (written == null || count < 2 || !changed.chain().get(count - 2).id().equals(before)) {
+      return;
+    }
+    long end = SegmentChain.endOf(changed.chain().get(count - 2), -1);
+    // A seal by another node may have cut off batches that were replayed here.
+    if (replayedEnd <= end) {
+      previous = new Sealed(before, written);
+      if (end == SegmentChain.sealedEnd(changed)) {
+        begin(written.next(end));
+      }
+    }
   }
 
   private boolean hasSameEnd(PartitionRecord other) {

@@ -18,6 +18,7 @@ import java.util.Map;
 public final class AbortSearch {
   private final long from;
   private final long to;
+  private final long segmentEnd;
   private final Map<Long, Outcome> resolved;
   private final IsolationRules rules;
   private final List<Outcome> aborted = new ArrayList<>();
@@ -30,11 +31,14 @@ public final class AbortSearch {
 
   /// @param from the offset that was asked for
   /// @param to the offset after the last batch read
+  /// @param segmentEnd the end of the read's segment; any offset from `to` on if that is open
   /// @param resolved by producer id, how the transactions that are open at the segment's end ended.
   ///   The search adds to it, so a host that keeps it with the segment saves later searches
-  public AbortSearch(long from, long to, Map<Long, Outcome> resolved, IsolationRules rules) {
+  public AbortSearch(
+      long from, long to, long segmentEnd, Map<Long, Outcome> resolved, IsolationRules rules) {
     this.from = from;
     this.to = to;
+    this.segmentEnd = segmentEnd;
     this.resolved = resolved;
     this.rules = rules;
   }
@@ -66,15 +70,14 @@ public final class AbortSearch {
   private boolean endsIn(OutcomeList later, long producerId, long firstOffset) {
     Outcome ended = later.inherited(producerId);
     long openSince = later.firstOffsetOf(producerId);
-    if (ended == null && openSince >= 0 && openSince < later.baseOffset()) {
+    if (ended == null && openSince >= 0 && openSince < segmentEnd) {
       return false;
     }
-    // The first offset is this segment's: a list that was rebuilt after retention knows a later
-    // one.
+    // One that began after this segment is the producer's next: a segment between was given up.
     Outcome outcome =
-        ended == null
-            ? new Outcome(producerId, firstOffset, later.baseOffset() - 1, Outcome.Kind.LOST)
-            : new Outcome(producerId, firstOffset, ended.lastOffset(), ended.kind());
+        ended != null && ended.firstOffset() < segmentEnd
+            ? new Outcome(producerId, firstOffset, ended.lastOffset(), ended.kind())
+            : new Outcome(producerId, firstOffset, segmentEnd - 1, Outcome.Kind.LOST);
     resolved.put(producerId, outcome);
     found(outcome);
     return true;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
+import io.floe.model.batch.BatchKind;
+import io.floe.model.batch.MarkerBatch;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
@@ -91,6 +93,44 @@ class HeaderVisitTest {
       assertThat(visit(store, 100, end + 5)).as("beyond").isEqualTo(new Visit(end, all()));
       assertThatThrownBy(() -> visit(store, 99, end)).isInstanceOf(IllegalArgumentException.class);
     }
+  }
+
+  /// Markers of 78 bytes lie across the ends of the windows in which headers are read.
+  @Test
+  void showsMarkersWholeAndRefusesADamagedOne() throws Exception {
+    List<BatchKind> written = new ArrayList<>();
+    try (SegmentStore store = open()) {
+      TestLog log = TestLog.open(store, TestLog.spec(1));
+      for (int i = 0; i < 1_000; i++) {
+        log.append(MarkerBatch.build(7, (short) 0, i % 3 == 0, 1, 0));
+        written.add(i % 3 == 0 ? BatchKind.COMMIT : BatchKind.ABORT);
+      }
+      log.awaitDurable();
+      assertThat(kinds(store, 100)).as("in memory").isEqualTo(written);
+      store.seal(SEGMENT, log.segment().endOffset(), new byte[0]).toCompletableFuture().join();
+    }
+    try (SegmentStore store = open()) {
+      assertThat(kinds(store, 100)).as("in the file").isEqualTo(written);
+    }
+    Path file = directory.resolve("segments/00/1.log");
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      // Makes the second marker a commit.
+      channel.write(ByteBuffer.wrap(new byte[] {1}), MarkerBatch.SIZE_BYTES + 69);
+    }
+    try (SegmentStore store = open()) {
+      assertThat(kinds(store, 100)).containsExactly(BatchKind.COMMIT);
+      assertThatThrownBy(() -> kinds(store, 101))
+          .isInstanceOfSatisfying(
+              StoreException.class, e -> assertThat(e.readableFrom()).hasValue(102));
+    }
+  }
+
+  private static List<BatchKind> kinds(SegmentStore store, long from) throws StoreException {
+    List<BatchKind> kinds = new ArrayList<>();
+    store
+        .reads()
+        .visitHeaders(SEGMENT, from, 1_100, batch -> kinds.add(MarkerBatch.kind(batch, 0)));
+    return kinds;
   }
 
   @Test
