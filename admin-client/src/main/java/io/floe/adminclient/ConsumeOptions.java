@@ -1,5 +1,7 @@
 package io.floe.adminclient;
 
+import java.util.Locale;
+import io.floe.model.transaction.Isolation;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -9,13 +11,27 @@ import org.jspecify.annotations.Nullable;
 /// @param count after how many records to stop, -1 for never
 /// @param group whose committed offsets to go on from and to move on; null to read alone
 /// @param isUntilEnd whether to stop at what was the end of each partition when consuming began
+/// @param isolation with `READ_COMMITTED`, the end of a partition is its last stable offset
 public record ConsumeOptions(
     String topic,
     @Nullable String group,
     Set<Integer> partitions,
     Start from,
     long count,
-    boolean isUntilEnd) {
+    boolean isUntilEnd,
+    Isolation isolation) {
+
+  /// For committed records.
+  public ConsumeOptions(
+      String topic,
+      @Nullable String group,
+      Set<Integer> partitions,
+      Start from,
+      long count,
+      boolean isUntilEnd) {
+    this(topic, group, partitions, from, count, isUntilEnd, Isolation.READ_COMMITTED);
+  }
+
   public ConsumeOptions {
     if (group != null
         && (!partitions.isEmpty()
@@ -54,18 +70,23 @@ public record ConsumeOptions(
   }
 
   public ConsumeOptions withPartitions(Set<Integer> newPartitions) {
-    return new ConsumeOptions(topic, group, newPartitions, from, count, isUntilEnd);
+    return new ConsumeOptions(topic, group, newPartitions, from, count, isUntilEnd, isolation);
   }
 
   public ConsumeOptions withFrom(Start newFrom) {
-    return new ConsumeOptions(topic, group, partitions, newFrom, count, isUntilEnd);
+    return new ConsumeOptions(topic, group, partitions, newFrom, count, isUntilEnd, isolation);
   }
 
   public ConsumeOptions withCount(long newCount) {
-    return new ConsumeOptions(topic, group, partitions, from, newCount, isUntilEnd);
+    return new ConsumeOptions(topic, group, partitions, from, newCount, isUntilEnd, isolation);
   }
 
   public ConsumeOptions withUntilEnd(boolean newUntilEnd) {
-    return new ConsumeOptions(topic, group, partitions, from, count, newUntilEnd);
+    return new ConsumeOptions(topic, group, partitions, from, count, newUntilEnd, isolation);
+  }
+
+  /// The value of Kafka's `isolation.level`.
+  static String settingOf(Isolation isolation) {
+    return isolation.name().toLowerCase(Locale.ROOT);
   }
 }

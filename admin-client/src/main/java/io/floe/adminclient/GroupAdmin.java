@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread. Errors: every method throws [RemoteException] and nothing else.
 public final class GroupAdmin {
-  private static final Duration AGES_TIMEOUT = Duration.ofSeconds(8);
   private static final Comparator<TopicPartition> ORDER =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
@@ -220,7 +219,11 @@ public final class GroupAdmin {
             unread.put(partition, next);
           }
         });
-    Map<TopicPartition, Long> times = timesAt(unread);
+    Map<TopicPartition, Long> endOffsets = new HashMap<>();
+    ends.forEach((partition, end) -> endOffsets.put(partition, end.offset()));
+    UnreadRecords records = UnreadRecords.find(common, unread, endOffsets);
+    unread.keySet().removeAll(records.finished());
+    Map<TopicPartition, Long> times = records.timestamps();
     long now = System.currentTimeMillis();
     List<GroupDescription.Progress> progress = new ArrayList<>();
     for (TopicPartition partition : partitions.stream().sorted(ORDER).toList()) {
@@ -252,38 +255,6 @@ public final class GroupAdmin {
       offsets.put(entry.getKey(), entry.getValue().offset());
     }
     return offsets;
-  }
-
-  /// The times of the records at these offsets: one batch of each partition is read, exact and
-  /// independent of how coarse an index is. What does not come within some seconds is left out.
-  private Map<TopicPartition, Long> timesAt(Map<TopicPartition, Long> offsets) {
-    Map<TopicPartition, Long> times = new HashMap<>();
-    if (offsets.isEmpty()) {
-      return times;
-    }
-    Map<String, Object> settings = new HashMap<>(common);
-    settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
-    settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
-    settings.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 1);
-    try (KafkaConsumer<byte[], byte[]> consumer =
-        new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-      Set<TopicPartition> left = new HashSet<>(offsets.keySet());
-      consumer.assign(left);
-      offsets.forEach(consumer::seek);
-      long deadline = System.nanoTime() + AGES_TIMEOUT.toNanos();
-      while (!left.isEmpty() && System.nanoTime() < deadline) {
-        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(500))) {
-          TopicPartition partition = new TopicPartition(record.topic(), record.partition());
-          times.putIfAbsent(partition, record.timestamp());
-          if (left.remove(partition)) {
-            consumer.pause(List.of(partition));
-          }
-        }
-      }
-    } catch (AuthorizationException _) {
-      // Describing a group does not need the right to read its topics.
-    }
-    return times;
   }
 
   /// Moves the committed offsets of a group without members.

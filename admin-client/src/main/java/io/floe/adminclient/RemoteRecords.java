@@ -1,5 +1,7 @@
 package io.floe.adminclient;
 
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import io.floe.model.transaction.Isolation;
 import io.floe.adminclient.ConsumeOptions.Start;
 import io.floe.adminclient.RemoteException.Kind;
 import java.time.Duration;
@@ -46,8 +48,13 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
   /// The same in a group: one that dies keeps its partitions for 45 s, by Kafka's default.
   private static final Duration GROUP_TIMEOUT = Duration.ofSeconds(60);
 
+  private static final int API_TIMEOUT_MILLIS = 15_000;
   private static final Duration ACCESS_TIMEOUT = Duration.ofSeconds(3);
 
+  /// How long a member without partitions sees no commit before it looks at what is left.
+  private static final Duration STALL = Duration.ofSeconds(2);
+
+  private final Map<String, Object> common;
   private final KafkaConsumer<byte[], byte[]> consumer;
   private final ReentrantLock consuming = new ReentrantLock();
   private final String action;
@@ -70,13 +77,17 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
   /// What the group had committed when this member, which has no partition, looked last.
   private long committedByOthers;
 
+  /// Whether the rest was examined since the group last committed.
+  private boolean isRestExamined;
+
   private long remaining;
   private Iterator<ConsumerRecord<byte[], byte[]>> polled = Collections.emptyIterator();
   private @Nullable ConsumerRecord<byte[], byte[]> upcoming;
   private volatile boolean isClosed;
 
   private RemoteRecords(
-      KafkaConsumer<byte[], byte[]> consumer, ConsumeOptions options, Duration timeout) {
+      Map<String, Object> common, KafkaConsumer<byte[], byte[]> consumer, ConsumeOptions options, Duration timeout) {
+    this.common = common;
     this.consumer = consumer;
     this.timeout = timeout;
     this.action = "consume " + options.topic();
@@ -102,8 +113,10 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
           ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
           options.from() instanceof Start.Latest ? "latest" : "earliest");
     }
+    settings.put(
+        ConsumerConfig.ISOLATION_LEVEL_CONFIG, ConsumeOptions.settingOf(options.isolation()));
     settings.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
-    settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 15_000);
+    settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, API_TIMEOUT_MILLIS);
     String action = "consume " + options.topic();
     KafkaConsumer<byte[], byte[]> consumer =
         RemoteFailures.translating(
@@ -111,7 +124,7 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
             () ->
                 new KafkaConsumer<>(
                     settings, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
-    RemoteRecords records = new RemoteRecords(consumer, options, timeout);
+    RemoteRecords records = new RemoteRecords(common, consumer, options, timeout);
     try {
       RemoteFailures.translating(
           action,
@@ -150,8 +163,12 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
       case Start.Latest ignored -> seek(latest);
       case Start.Offset(long offset) -> {
         Map<TopicPartition, Long> earliest = consumer.beginningOffsets(partitions);
+        boolean mayBeUnstable =
+            options.isolation() == Isolation.READ_COMMITTED
+                && latest.values().stream().anyMatch(end -> offset > end);
+        Map<TopicPartition, Long> limits = mayBeUnstable ? highWatermarks(partitions) : latest;
         for (TopicPartition partition : partitions) {
-          requireInRange(partition, offset, earliest, latest);
+          requireInRange(partition, offset, earliest, limits);
           consumer.seek(partition, offset);
         }
       }
@@ -172,6 +189,16 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
     if (isUntilEnd) {
       ends.putAll(latest);
       dropFinished();
+    }
+  }
+
+  /// A consumer that reads committed learns only the last stable offsets.
+  private Map<TopicPartition, Long> highWatermarks(List<TopicPartition> partitions) {
+    Map<String, Object> settings = new HashMap<>(common);
+    settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, API_TIMEOUT_MILLIS);
+    try (KafkaConsumer<byte[], byte[]> uncommitted =
+        new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+      return uncommitted.endOffsets(partitions);
     }
   }
 
@@ -257,7 +284,11 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
           }
         }
         commit();
-        polled = consumer.poll(Duration.ofSeconds(1)).iterator();
+        ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofSeconds(1));
+        polled = records.iterator();
+        if (isUntilEnd && hasAdvanced(records)) {
+          quietSinceNanos = System.nanoTime();
+        }
       }
       return false;
     } catch (WakeupException e) {
@@ -267,6 +298,12 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
     } finally {
       consuming.unlock();
     }
+  }
+
+  /// Towards an end. Aborted records advance the position, though nothing is returned.
+  private boolean hasAdvanced(ConsumerRecords<byte[], byte[]> records) {
+    return records.nextOffsets().entrySet().stream()
+        .anyMatch(next -> next.getValue().offset() <= ends.getOrDefault(next.getKey(), -1L));
   }
 
   private boolean takeFromPolled() {
@@ -366,17 +403,25 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
       return false; // No coordinator now; the timeout with the whole group decides.
     }
     long sum = 0;
-    boolean isFinished = true;
+    Map<TopicPartition, Long> rest = new HashMap<>();
     for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
       OffsetAndMetadata reached = committed.get(end.getKey());
       sum += reached == null ? 0 : reached.offset();
-      isFinished &= reached != null && reached.offset() >= end.getValue();
+      if (reached == null || reached.offset() < end.getValue()) {
+        rest.put(end.getKey(), reached == null ? 0 : reached.offset());
+      }
     }
     if (sum != committedByOthers) {
       committedByOthers = sum;
       quietSinceNanos = System.nanoTime();
+      isRestExamined = false;
     }
-    return isFinished;
+    if (!isRestExamined && System.nanoTime() - quietSinceNanos > STALL.toNanos()) {
+      // The others commit no offset beyond their last record, which a marker may follow.
+      isRestExamined = true;
+      rest.keySet().removeAll(UnreadRecords.find(common, rest, ends).finished());
+    }
+    return rest.isEmpty();
   }
 
   private void commitAtClose() {

@@ -6,10 +6,11 @@ import org.jspecify.annotations.Nullable;
 /// if it is unknown for any of the partitions.
 ///
 /// A group's position is its committed offset, or the log start offset if that is higher or nothing
-/// is committed.
+/// is committed. There is no lag in a partition if only markers and aborted records follow the
+/// position.
 ///
 /// @param records the offsets from the position to the high watermark, added up
-/// @param millis the age of the record at the position, where that is greatest; 0 without lag
+/// @param millis the age of the next record to read, where that is greatest; 0 without lag
 public record Lag(@Nullable Long records, @Nullable Long millis) {
   public static final Lag NONE = new Lag(0L, 0L);
   public static final Lag UNKNOWN = new Lag(null, null);

@@ -1,5 +1,6 @@
 package io.floe.cli.records;
 
+import io.floe.model.transaction.Isolation;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
 import io.floe.adminclient.RemoteRecords;
@@ -83,6 +84,16 @@ public final class ConsumeCommand implements Runnable {
   Set<Integer> partitions = Set.of();
 
   @Option(
+      names = "--isolation-level",
+      paramLabel = "LEVEL",
+      showDefaultValue = picocli.CommandLine.Help.Visibility.NEVER,
+      description =
+          "read_committed (default) skips aborted records and waits at an open transaction, which"
+              + " is also the end for --until-end and --from latest. read_uncommitted prints all"
+              + " records.")
+  Isolation isolation = Isolation.READ_COMMITTED;
+
+  @Option(
       names = "--print",
       paramLabel = "FIELD",
       split = ",",
@@ -106,7 +117,7 @@ public final class ConsumeCommand implements Runnable {
       throw CommandFailure.usage("--from-beginning contradicts --from " + where.text());
     }
     ConsumeOptions options =
-        new ConsumeOptions(topic, group, partitions, where.start(), count, isUntilEnd);
+        new ConsumeOptions(topic, group, partitions, where.start(), count, isUntilEnd, isolation);
     where.echo("--from", Terminal.standardError());
     try (NormalEnd end = NormalEnd.install();
         StandardOutput out = StandardOutput.open();

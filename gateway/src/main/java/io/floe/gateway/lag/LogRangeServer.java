@@ -131,11 +131,11 @@ public final class LogRangeServer implements AutoCloseable {
       if (offset == range.endOffset()) {
         return;
       }
-      Long cached = timestamps.cached(partition, offset);
+      Long cached = timestamps.cached(partition, offset, range.endOffset());
       if (cached != null) {
         range.found().put(key, cached);
       } else {
-        read(range, key, () -> timestamps.read(partition, offset));
+        read(range, key, () -> timestamps.read(partition, offset, range.endOffset()));
       }
     }
 

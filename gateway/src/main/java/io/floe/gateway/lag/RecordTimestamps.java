@@ -1,5 +1,7 @@
 package io.floe.gateway.lag;
 
+import io.floe.model.transaction.VisibleBatches;
+import io.floe.model.transaction.Isolation;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.model.LogSlice;
@@ -16,8 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the timestamp of the record at an offset, and caches it, so that a group that does not
-/// move costs no read.
+/// Reads the timestamp of the next record from an offset on, and caches it, so that a group that
+/// does not move costs no read. It passes markers and aborted records, a bounded number in one
+/// call; the next call continues there.
 ///
 /// Thread-safety: any thread.
 final class RecordTimestamps {
@@ -27,50 +30,101 @@ final class RecordTimestamps {
   /// For a segment that only other nodes have.
   private static final long REMOTE_READ_SECONDS = 2;
 
+  /// The steps of one call. Each passes one marker, or up to [#SCAN_BYTES] of aborted records.
+  private static final int STEPS_MAX = 32;
+
+  private static final int SCAN_BYTES = 1 << 20;
+  private static final int ONE_BATCH = 1;
+  private static final long UNKNOWN = -1;
+
+  /// @param position no record to read lies between the key's offset and this one
+  /// @param timestamp of the record at the position, once that is known to be committed
+  private record Progress(long position, long timestamp) {}
+
   /// With `floe.durability=written`, a later epoch may reuse an offset.
   private record Key(PartitionId partition, int epoch, long offset) {}
 
-  private final Map<Key, Long> cache =
+  private final Map<Key, Progress> cache =
       Collections.synchronizedMap(
           new LinkedHashMap<>(16, 0.75f, true) {
             @Override
-            protected boolean removeEldestEntry(Map.Entry<Key, Long> eldest) {
+            protected boolean removeEldestEntry(Map.Entry<Key, Progress> eldest) {
               return size() > ENTRIES_MAX;
             }
           });
 
-  @Nullable Long cached(PartitionLog partition, long offset) {
-    return cache.get(new Key(partition.id(), partition.epoch(), offset));
-  }
-
-  /// The result of [Lookup#TIMESTAMP_AT_OFFSET]; null if the record cannot be read or has no
-  /// timestamp. Blocks.
-  @Nullable Long read(PartitionLog partition, long offset) {
-    Key key = new Key(partition.id(), partition.epoch(), offset);
-    LogRead read = firstBatch(partition, offset);
-    if (read instanceof LogRead.AtEnd) {
-      return Long.MAX_VALUE;
-    }
-    if (!(read instanceof LogRead.Batches batches)) {
+  @Nullable Long cached(PartitionLog partition, long offset, long endOffset) {
+    Progress progress = cache.get(new Key(partition.id(), partition.epoch(), offset));
+    if (progress == null) {
       return null;
     }
-    try (LogSlice slice = batches.slice()) {
-      long timestamp = timestampAt(slice, offset);
-      if (timestamp < 0) {
+    if (progress.timestamp() != UNKNOWN) {
+      return progress.timestamp();
+    }
+    return progress.position() >= endOffset ? Long.valueOf(Lookup.NO_RECORD) : null;
+  }
+
+  /// The result of [Lookup#TIMESTAMP_AT_OFFSET]; null if the record cannot be read, has no
+  /// timestamp or has not been reached yet. Blocks.
+  @Nullable Long read(PartitionLog partition, long offset, long endOffset) {
+    Key key = new Key(partition.id(), partition.epoch(), offset);
+    long position = cache.getOrDefault(key, new Progress(offset, UNKNOWN)).position();
+    for (int step = 0; position < endOffset && step < STEPS_MAX; step++) {
+      LogRead read = read(partition, position, ONE_BATCH, Isolation.READ_UNCOMMITTED);
+      if (!(read instanceof LogRead.Batches first)) {
+        return read instanceof LogRead.AtEnd ? Long.valueOf(Long.MAX_VALUE) : null;
+      }
+      try (LogSlice slice = first.slice()) {
+        ByteBuffer header = header(slice);
+        long next = position;
+        if (BatchHeader.isControl(header, 0)) {
+          next = first.nextOffset();
+        } else if (BatchHeader.isTransactional(header, 0)) {
+          next = passAborted(partition, position, step == 0 ? ONE_BATCH : SCAN_BYTES);
+        }
+        if (next <= position) {
+          long timestamp = Math.min(timestampAt(slice, header, position), Lookup.NO_RECORD - 1);
+          if (timestamp >= 0 && next != UNKNOWN) {
+            cache.put(key, new Progress(position, timestamp));
+          }
+          return timestamp < 0 ? null : Long.valueOf(timestamp);
+        }
+        position = next;
+        cache.put(key, new Progress(position, UNKNOWN));
+      } catch (IOException _) {
         return null;
       }
-      cache.put(key, timestamp);
-      return timestamp;
-    } catch (IOException _) {
-      return null;
+    }
+    return position >= endOffset ? Long.valueOf(Lookup.NO_RECORD) : null;
+  }
+
+  /// The offset after the markers and aborted batches at `offset`, which is `offset` itself for a
+  /// committed batch. [#UNKNOWN] if an open transaction keeps the batch from being read.
+  private static long passAborted(PartitionLog partition, long offset, int maxBytes)
+      throws IOException {
+    LogRead read = read(partition, offset, maxBytes, Isolation.READ_COMMITTED);
+    if (!(read instanceof LogRead.Batches batches)) {
+      return UNKNOWN;
+    }
+    try (LogSlice slice = batches.slice()) {
+      VisibleBatches visible = VisibleBatches.of(batches.aborts());
+      ByteBuffer bytes = slice.asBuffer();
+      long next = offset;
+      for (int at = bytes.position();
+          at < bytes.limit() && !visible.contains(bytes, at);
+          at += BatchHeader.sizeBytes(bytes, at)) {
+        next = BatchHeader.nextOffset(bytes, at);
+      }
+      return next;
     }
   }
 
-  private static LogRead firstBatch(PartitionLog partition, long offset) {
+  private static LogRead read(
+      PartitionLog partition, long offset, int maxBytes, Isolation isolation) {
     CompletableFuture<LogRead> result = new CompletableFuture<>();
     var _ =
         partition
-            .read(offset, 1)
+            .read(offset, maxBytes, isolation)
             .thenAccept(
                 read -> {
                   if (!result.complete(read)) {
@@ -83,8 +137,7 @@ final class RecordTimestamps {
   }
 
   /// Decodes the batch only if its header does not hold the timestamp.
-  private static long timestampAt(LogSlice slice, long offset) throws IOException {
-    ByteBuffer header = header(slice);
+  private static long timestampAt(LogSlice slice, ByteBuffer header, long offset) throws IOException {
     if (BatchHeader.isLogAppendTime(header, 0)) {
       return BatchHeader.maxTimestamp(header, 0);
     }

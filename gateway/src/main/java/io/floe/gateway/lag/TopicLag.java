@@ -90,6 +90,9 @@ public final class TopicLag {
       return Lag.NONE;
     }
     Long timestamp = range.found().get(offset);
+    if (timestamp != null && timestamp == Lookup.NO_RECORD) {
+      return Lag.NONE;
+    }
     return new Lag(
         records, timestamp == null ? null : Long.valueOf(Math.max(0, nowMillis - timestamp)));
   }

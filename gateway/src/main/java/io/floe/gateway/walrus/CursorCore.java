@@ -130,7 +130,8 @@ final class CursorCore {
     return Set.copyOf(out.values());
   }
 
-  /// The log begins later than it did.
+  /// No record to hand out lies before this offset: the log begins later than it did, or there are
+  /// only markers and aborted records.
   void startsAt(long logStart) {
     back.headSet(logStart).clear();
     early.headSet(logStart).clear();

@@ -1,5 +1,7 @@
 package io.floe.gateway.walrus;
 
+import io.floe.model.transaction.VisibleBatches;
+import io.floe.model.transaction.Isolation;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.model.batch.BatchHeader;
@@ -11,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/// Reads single records, and keeps those of the same batches that come next: a batch of thousands
+/// Reads single committed records, and keeps those of the same batches that come next: a batch of thousands
 /// is decoded once, not once for each of its records.
 ///
 /// Thread-safety: none. Call [#at] on a virtual thread: it reads the disk, and parks while a peer
@@ -23,22 +25,43 @@ final class RecordAhead {
   private final ArrayDeque<WriterReply.Found> ahead = new ArrayDeque<>();
   private final BatchReader reader = new BatchReader(BatchReader.DECOMPRESSED_BYTES_MAX);
 
+  private final long passBytesMax;
+
+  /// See [#passed].
+  private long passed;
+
   /// From where on [#ahead] has everything, up to its last record.
   private long aheadFrom;
+
+  /// @param passBytesMax how many bytes of markers and aborted records one call passes before it
+  ///   answers `NotNow`
+  RecordAhead(long passBytesMax) {
+    this.passBytesMax = passBytesMax;
+  }
+
+  /// If the last call found no record: there is none from its offset to before this one.
+  long passed() {
+    return passed;
+  }
 
   /// The first record at or behind an offset: `Record`, `Nothing`, `Failed` when it cannot be read,
   /// or null when the log begins later.
   ///
   /// @param endOffset first offset that is not wanted
   @Nullable WriterReply at(PartitionLog log, long offset, long endOffset) {
+    passed = offset;
     WriterReply.Found kept = kept(offset);
     if (kept != null) {
       return kept.offset() < endOffset ? kept : new WriterReply.Nothing();
     }
     ahead.clear();
     long from = offset;
+    long passedBytes = 0;
     while (from < endOffset) {
-      switch (log.read(from, READ_BYTES).join()) {
+      if (passedBytes >= passBytesMax) {
+        return new WriterReply.NotNow("still skipping aborted records, at offset " + from);
+      }
+      switch (log.read(from, READ_BYTES, Isolation.READ_COMMITTED).join()) {
         case LogRead.AtEnd _ -> {
           return new WriterReply.Nothing();
         }
@@ -59,7 +82,8 @@ final class RecordAhead {
         }
         case LogRead.Batches batches -> {
           try (var slice = batches.slice()) {
-            keep(slice.asBuffer(), offset);
+            keep(slice.asBuffer(), offset, VisibleBatches.of(batches.aborts()));
+            passedBytes += slice.sizeBytes();
             log.countDelivered(slice.sizeBytes());
           } catch (IOException | InvalidBatchException e) {
             ahead.clear();
@@ -71,6 +95,7 @@ final class RecordAhead {
             return first.offset() < endOffset ? first : new WriterReply.Nothing();
           }
           from = batches.nextOffset();
+          passed = from;
         }
       }
     }
@@ -88,11 +113,11 @@ final class RecordAhead {
     return ahead.peek();
   }
 
-  private void keep(ByteBuffer bytes, long offset) {
+  private void keep(ByteBuffer bytes, long offset, VisibleBatches visible) {
     int at = bytes.position();
     while (at < bytes.limit()) {
       int sizeBytes = BatchHeader.sizeBytes(bytes, at);
-      if (!BatchHeader.isControl(bytes, at)) {
+      if (visible.contains(bytes, at)) {
         RecordCursor cursor = reader.open(bytes, at);
         while (cursor.next()) {
           if (cursor.offset() >= offset) {

@@ -27,12 +27,15 @@ final class TopicCursor {
 
   private static final int SEQUENCES_MAX = 10_000;
 
+  /// Bounds how long aborted records keep the lock. The caller asks again.
+  private static final long PASS_BYTES_MAX = 16 << 20;
+
   private final String topic;
   private final PartitionLog log;
   private final int epoch;
   private final CursorStore store;
   private final ReentrantLock lock = new ReentrantLock();
-  private final RecordAhead ahead = new RecordAhead();
+  private final RecordAhead ahead = new RecordAhead(PASS_BYTES_MAX);
 
   /// Another one after each move.
   private CursorCore core;
@@ -133,6 +136,7 @@ final class TopicCursor {
           }
         }
         case WriterReply other -> {
+          core.startsAt(ahead.passed());
           return other;
         }
       }

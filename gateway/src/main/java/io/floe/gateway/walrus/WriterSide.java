@@ -272,7 +272,7 @@ public final class WriterSide implements AutoCloseable {
     if (fetch.offset() < 0 || fetch.offset() >= end - base) {
       return new WriterReply.Nothing();
     }
-    WriterReply found = new RecordAhead().at(partition, base + fetch.offset(), end);
+    WriterReply found = new RecordAhead(Long.MAX_VALUE).at(partition, base + fetch.offset(), end);
     if (found instanceof WriterReply.Found record) {
       return new WriterReply.Found(record.offset() - base, 0, record.payload());
     }

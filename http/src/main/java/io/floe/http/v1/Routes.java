@@ -1,5 +1,6 @@
 package io.floe.http.v1;
 
+import io.floe.http.v1.transactions.TransactionRoutes;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Route;
 import io.floe.http.rest.Rule;
@@ -32,6 +33,7 @@ public final class Routes {
     routes.addAll(StatisticsRoutes.all());
     routes.addAll(RecordRoutes.all());
     routes.addAll(GroupRoutes.all());
+    routes.addAll(TransactionRoutes.all());
     routes.addAll(SecurityRoutes.all(authorization));
     return routes;
   }

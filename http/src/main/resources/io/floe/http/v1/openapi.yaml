@@ -12,6 +12,7 @@ tags:
   - name: Topics
   - name: Records
   - name: Groups
+  - name: Transactions
   - name: Security
   - name: Diagnostics
 # The last entry is a node without security, or a client certificate.
@@ -760,6 +761,7 @@ paths:
         - $ref: "#/components/parameters/recordsWaitMillis"
         - $ref: "#/components/parameters/recordsSearch"
         - $ref: "#/components/parameters/recordsScanBytes"
+        - $ref: "#/components/parameters/recordsIsolation"
       responses:
         "200":
           description: Records, and the position after them.
@@ -826,6 +828,7 @@ paths:
         - $ref: "#/components/parameters/recordsWaitMillis"
         - $ref: "#/components/parameters/recordsSearch"
         - $ref: "#/components/parameters/recordsScanBytes"
+        - $ref: "#/components/parameters/recordsIsolation"
       responses:
         "200":
           description: Records in offset order, and the position after them.
@@ -859,10 +862,14 @@ paths:
       tags: [Records]
       operationId: downloadValue
       summary: Download the whole value of a record
+      description: >-
+        A transaction marker is not a record (404). With `read_committed` an aborted record is none
+        either, and one at or beyond the last stable offset gets the problem `unstable-record` (409).
       parameters:
         - $ref: "#/components/parameters/topic"
         - $ref: "#/components/parameters/partition"
         - {name: offset, in: path, required: true, schema: {type: integer, format: int64, minimum: 0}}
+        - $ref: "#/components/parameters/recordsIsolation"
       responses:
         "200":
           description: The value, as an attachment.
@@ -1028,6 +1035,51 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Statistics"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  # Transactions
+
+  /v1/transactions:
+    get:
+      tags: [Transactions]
+      operationId: listTransactions
+      summary: List the transactional ids
+      description: Fails with 503 if a transaction coordinator does not answer.
+      parameters:
+        - {name: search, in: query, description: "A part of the id, in any case.", schema: {type: string}}
+        - {name: state, in: query, description: Only ids in this state., schema: {$ref: "#/components/schemas/TransactionState"}}
+        - {name: open, in: query, description: Only ids whose transaction has begun and is not complete., schema: {type: boolean, default: false}}
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: A page of ids, in order.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/TransactionPage"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/transactions/{transaction}:
+    get:
+      tags: [Transactions]
+      operationId: getTransaction
+      summary: Describe a transactional id and its open transaction
+      parameters:
+        - name: transaction
+          in: path
+          required: true
+          description: The transactional id, percent-encoded; or `-` with the parameter `id`.
+          schema: {type: string}
+        - name: id
+          in: query
+          description: The transactional id, if the path has `-` in its place. Also works for `.` and `..`.
+          schema: {type: string}
+      responses:
+        "200":
+          description: The id.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Transaction"}
         default: {$ref: "#/components/responses/Problem"}
 
   # Security
@@ -1535,6 +1587,13 @@ components:
         Return only records with this text in their key, value or headers. Case matters. A
         search stops after `scanBytes` or about a second; continue it until `atEnd`.
       schema: {type: string, minLength: 1, maxLength: 256}
+    recordsIsolation:
+      name: isolation
+      in: query
+      description: >-
+        `read_committed` skips the records of aborted transactions and ends at the last stable
+        offset, also for `latest` and `last`. `read_uncommitted` ends at the high watermark.
+      schema: {type: string, enum: [read_committed, read_uncommitted], default: read_committed}
     recordsScanBytes:
       name: scanBytes
       in: query
@@ -2181,7 +2240,7 @@ components:
 
     Partition:
       type: object
-      required: [partition, leader, epoch, replicas, logStartOffset, highWatermark]
+      required: [partition, leader, epoch, replicas, logStartOffset, highWatermark, lastStableOffset]
       properties:
         partition: {type: integer}
         leader: {type: integer, nullable: true, description: Null while a leader is being chosen.}
@@ -2189,6 +2248,13 @@ components:
         replicas: {type: array, items: {type: integer}, description: The nodes of the last segment.}
         logStartOffset: {type: integer, format: int64}
         highWatermark: {type: integer, format: int64, nullable: true, description: Null if the leader does not answer.}
+        lastStableOffset:
+          type: integer
+          format: int64
+          nullable: true
+          description: >-
+            The first offset of the oldest open transaction, or else the high watermark. Null if the
+            leader does not answer or does not know it yet.
 
     PartitionPage:
       type: object
@@ -2251,13 +2317,15 @@ components:
     PartitionRecords:
       type: object
       required:
-        [items, nextOffset, atEnd, logStartOffset, highWatermark, scannedRecords, scannedBytes, skipped]
+        [items, nextOffset, atEnd, logStartOffset, highWatermark, lastStableOffset, scannedRecords,
+         scannedBytes, skipped]
       properties:
         items: {type: array, items: {$ref: "#/components/schemas/Record"}}
         nextOffset: {type: integer, format: int64}
-        atEnd: {type: boolean, description: Whether `nextOffset` has reached the high watermark.}
+        atEnd: {type: boolean, description: Whether `nextOffset` has reached the end for this isolation.}
         logStartOffset: {type: integer, format: int64}
         highWatermark: {type: integer, format: int64}
+        lastStableOffset: {type: integer, format: int64, nullable: true, description: Null with `read_uncommitted`.}
         scannedRecords: {type: integer, format: int64}
         scannedBytes: {type: integer, format: int64}
         skipped: {type: array, items: {$ref: "#/components/schemas/SkippedOffsets"}}
@@ -2352,6 +2420,46 @@ components:
 
     # Groups
 
+    TransactionState:
+      type: string
+      enum: [Empty, Ongoing, PrepareCommit, PrepareAbort, CompleteCommit, CompleteAbort]
+    TransactionPage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/TransactionSummary"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+    TransactionSummary:
+      type: object
+      required: [id, state, producerId, producerEpoch, timeoutMillis, ageSeconds]
+      properties:
+        id: {type: string}
+        state: {$ref: "#/components/schemas/TransactionState"}
+        producerId: {type: integer, format: int64}
+        producerEpoch: {type: integer}
+        timeoutMillis: {type: integer}
+        ageSeconds: {type: number, nullable: true, description: Of the open transaction; null without one.}
+    Transaction:
+      type: object
+      required: [id, state, producerId, producerEpoch, timeoutMillis, ageSeconds, partitions]
+      properties:
+        id: {type: string}
+        state: {$ref: "#/components/schemas/TransactionState"}
+        producerId: {type: integer, format: int64}
+        producerEpoch: {type: integer}
+        timeoutMillis: {type: integer}
+        ageSeconds: {type: number, nullable: true, description: Of the open transaction; null without one.}
+        partitions:
+          type: array
+          description: Those in which the transaction is not complete, of topics that the caller may describe.
+          items:
+            type: object
+            required: [topic, partition]
+            properties:
+              topic: {type: string}
+              partition: {type: integer}
+
     GroupState:
       type: string
       enum: [Empty, Stable, PreparingRebalance, CompletingRebalance, Assigning, Reconciling, NotReady, Dead]
@@ -2364,8 +2472,9 @@ components:
       nullable: true
       description: >-
         The offsets between the committed offset and the end of the log. Without a committed offset,
-        or with one below the log's start, they are counted from the start. Null if the leader of a
-        partition did not answer.
+        or with one below the log's start, they are counted from the start. A partition in which only
+        transaction markers and aborted records are left counts 0. Null if the leader of a partition
+        did not answer.
     LagSeconds:
       type: number
       nullable: true

@@ -54,11 +54,14 @@ final class LeaderRead {
   record Response(List<Result> partitions) {}
 
   /// What was read from one partition.
+  ///
+  /// @param lastStableOffset null unless it was read committed
   record Result(
       int partition,
       @Nullable String failure,
       long logStartOffset,
       long highWatermark,
+      @Nullable Long lastStableOffset,
       long nextOffset,
       long scannedRecords,
       long scannedBytes,
@@ -67,7 +70,12 @@ final class LeaderRead {
       implements Leaders.Answer {
 
     static Result failed(int partition, Problem cause) {
-      return new Result(partition, cause.getMessage(), 0, 0, 0, 0, 0, List.of(), List.of());
+      return new Result(partition, cause.getMessage(), 0, 0, null, 0, 0, 0, List.of(), List.of());
+    }
+
+    /// The offset up to which the partition can be read.
+    long end() {
+      return lastStableOffset == null ? highWatermark : lastStableOffset;
     }
 
     /// This result, reduced to what the selection has kept.
@@ -78,6 +86,7 @@ final class LeaderRead {
           failure,
           logStartOffset,
           highWatermark,
+          lastStableOffset,
           next,
           scannedRecords,
           scannedBytes,
@@ -119,7 +128,7 @@ final class LeaderRead {
 
   static Range range(PartitionLog log, List<ForcedGap> gaps, Start start, ReadOptions options) {
     long logStart = log.logStartOffset();
-    long end = log.highWatermark();
+    long end = end(log, options);
     if (options.isBackward()) {
       long from = end - options.limit();
       for (ForcedGap gap : gaps.reversed()) {
@@ -129,6 +138,7 @@ final class LeaderRead {
       }
       return new Range(log, Math.max(logStart, from), end);
     }
+    long highWatermark = log.highWatermark();
     long from =
         switch (start.kind()) {
           case EARLIEST -> logStart;
@@ -137,9 +147,13 @@ final class LeaderRead {
           case TIMESTAMP ->
               Await.read(log.firstAtOrAfter(start.value()))
                   .map(PartitionLog.RecordPosition::offset)
-                  .orElse(end);
+                  .orElse(highWatermark);
         };
-    return new Range(log, from, log.highWatermark());
+    return new Range(log, from, end(log, options));
+  }
+
+  private static long end(PartitionLog log, ReadOptions options) {
+    return options.isCommitted() ? Await.read(log.exactLastStableOffset()) : log.highWatermark();
   }
 
   static List<Result> read(List<Range> ranges, ReadOptions options) {
@@ -166,6 +180,7 @@ final class LeaderRead {
     PartitionScanner scanner =
         new PartitionScanner(
             range.log(),
+            options.isCommitted(),
             deadlineNanos,
             options.scanBytes() - scannedBytes,
             SKIPPED_MAX - skippedCount);
@@ -182,7 +197,8 @@ final class LeaderRead {
         range.log().id().index(),
         null,
         range.log().logStartOffset(),
-        range.end(),
+        options.isCommitted() ? Math.max(range.end(), range.log().highWatermark()) : range.end(),
+        options.isCommitted() ? Long.valueOf(range.end()) : null,
         next,
         scanner.scannedRecords(),
         scanner.scannedBytes(),
@@ -224,8 +240,9 @@ final class LeaderRead {
   private void readBackward(PartitionScanner scanner, Range range) {
     rank = Long.MAX_VALUE;
     long end = range.end();
-    for (long size = WINDOW_MIN; end > range.from(); size *= 4) {
-      long from = Math.max(range.from(), end - size);
+    long lowest = range.from();
+    for (long size = WINDOW_MIN; end > lowest; size *= 4) {
+      long from = Math.max(lowest, end - size);
       Window window = new Window(range.log().id().index());
       if (isWithinLimits()) {
         scanner.scan(from, end, window);
@@ -240,6 +257,10 @@ final class LeaderRead {
         }
       }
       end = from;
+      if (scanner.hasHiddenBatches()) {
+        // The range assumed a record at each offset.
+        lowest = range.log().logStartOffset();
+      }
     }
   }
 

@@ -55,7 +55,7 @@ final class MergedRead {
       }
       Map<Integer, Long> offsets = new HashMap<>();
       latest.answers().forEach((partition, result) -> offsets.put(partition, result.nextOffset()));
-      RecordWait.await(call, topic, offsets, leftMillis);
+      RecordWait.await(call, topic, offsets, options.isCommitted(), leftMillis);
       call.authorize();
       read(options.forward());
     }
@@ -123,7 +123,7 @@ final class MergedRead {
 
   long remainingRecords() {
     return latest.answers().values().stream()
-        .mapToLong(result -> Math.max(0, result.highWatermark() - result.nextOffset()))
+        .mapToLong(result -> Math.max(0, result.end() - result.nextOffset()))
         .sum();
   }
 

@@ -1,5 +1,7 @@
 package io.floe.http.v1.records;
 
+import io.floe.model.transaction.VisibleBatches;
+import io.floe.model.transaction.Isolation;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.http.rest.Await;
@@ -21,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Steps through the records of a partition that this node leads, and notes the offsets that it
-/// cannot read.
+/// cannot read. It passes markers silently, and aborted records too if it reads committed.
 ///
 /// Thread-safety: one thread, which blocks on the disk.
 final class PartitionScanner {
@@ -34,6 +36,7 @@ final class PartitionScanner {
   static final int ONE_BATCH = 1;
 
   private final PartitionLog log;
+  private final Isolation isolation;
   private final long deadlineNanos;
   private final long scanBytesMax;
   private final int skippedMax;
@@ -44,6 +47,7 @@ final class PartitionScanner {
   private long offset;
   private long awaitedOffset = -1;
   private boolean isStopped;
+  private boolean hasHiddenBatches;
 
   /// Receives records, which are valid only during the call.
   @FunctionalInterface
@@ -53,8 +57,9 @@ final class PartitionScanner {
   }
 
   /// A scan starts no further batch once it has reached one of the limits.
-  PartitionScanner(PartitionLog log, long deadlineNanos, long scanBytesMax, int skippedMax) {
+  PartitionScanner(PartitionLog log, boolean isCommitted, long deadlineNanos, long scanBytesMax, int skippedMax) {
     this.log = log;
+    this.isolation = isCommitted ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED;
     this.deadlineNanos = deadlineNanos;
     this.scanBytesMax = scanBytesMax;
     this.skippedMax = skippedMax;
@@ -72,7 +77,7 @@ final class PartitionScanner {
       checkBeyondEnd(end);
     }
     while (offset < end && !isStopped) {
-      switch (Await.read(log.read(offset, readBytes))) {
+      switch (Await.read(log.read(offset, readBytes, isolation))) {
         case LogRead.Batches batches -> scan(batches, end, visitor);
         case LogRead.AtEnd atEnd when atEnd.highWatermark() > offset ->
             skipGap(Math.min(end, atEnd.highWatermark()));
@@ -98,6 +103,11 @@ final class PartitionScanner {
     return offset;
   }
 
+  /// Whether a scan has passed a marker or an aborted batch.
+  boolean hasHiddenBatches() {
+    return hasHiddenBatches;
+  }
+
   long scannedRecords() {
     return scannedRecords;
   }
@@ -118,7 +128,8 @@ final class PartitionScanner {
     }
     awaitedOffset = offset;
     CompletableFuture<Boolean> woken = new CompletableFuture<>();
-    try (var _ = log.awaitBeyond(offset, () -> woken.complete(true))) {
+    try (var _ =
+        RecordWait.beyond(log, offset, isolation == Isolation.READ_COMMITTED, woken)) {
       long leftNanos = deadlineNanos - System.nanoTime();
       return Await.read(woken.completeOnTimeout(false, leftNanos, TimeUnit.NANOSECONDS));
     }
@@ -145,6 +156,7 @@ final class PartitionScanner {
     readBytes = Math.clamp(readBytes * 4L, READ_BYTES_MIN, READ_BYTES_MAX);
     try (LogSlice slice = batches.slice()) {
       ByteBuffer bytes = slice.asBuffer();
+      VisibleBatches visible = VisibleBatches.of(batches.aborts());
       for (int at = bytes.position();
           at < bytes.limit() && offset < end && !isStopped;
           at += BatchHeader.sizeBytes(bytes, at)) {
@@ -159,7 +171,7 @@ final class PartitionScanner {
           return;
         }
         log.countDelivered(BatchHeader.sizeBytes(bytes, at));
-        scanBatch(bytes, at, end, visitor);
+        scanBatch(bytes, at, visible.contains(bytes, at), end, visitor);
         stopAtLimits();
       }
     } catch (IOException e) {
@@ -176,11 +188,16 @@ final class PartitionScanner {
     return null;
   }
 
-  private void scanBatch(ByteBuffer bytes, int at, long end, Visitor visitor) {
+  private void scanBatch(ByteBuffer bytes, int at, boolean isVisible, long end, Visitor visitor) {
     skipGap(Math.min(end, BatchHeader.baseOffset(bytes, at)));
     long batchEnd = Math.min(end, BatchHeader.nextOffset(bytes, at));
-    if (batchEnd <= offset || BatchHeader.isControl(bytes, at)) {
-      offset = Math.max(offset, batchEnd);
+    if (batchEnd <= offset) {
+      return;
+    }
+    if (!isVisible) {
+      hasHiddenBatches = true;
+      scannedBytes += BatchHeader.sizeBytes(bytes, at);
+      offset = batchEnd;
       return;
     }
     Compression compression = Compression.of(BatchHeader.attributes(bytes, at));

@@ -1,5 +1,7 @@
 package io.floe.http.v1.records;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import io.floe.api.log.PartitionLog;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Call;
@@ -26,13 +28,17 @@ final class Partitions {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+  /// For a new leader to learn its open transactions.
+  private static final long STABLE_WAIT_MILLIS = 1_000;
+
   private Partitions() {}
 
   record Request(UUID topic, List<Integer> partitions) {}
 
   record Response(List<Offsets> partitions) {}
 
-  record Offsets(int partition, long logStartOffset, long highWatermark)
+  /// @param lastStableOffset null if it is not known in time
+  record Offsets(int partition, long logStartOffset, long highWatermark, @Nullable Long lastStableOffset)
       implements Leaders.Answer {}
 
   record View(
@@ -41,7 +47,8 @@ final class Partitions {
       int epoch,
       List<Integer> replicas,
       long logStartOffset,
-      @Nullable Long highWatermark) {}
+      @Nullable Long highWatermark,
+      @Nullable Long lastStableOffset) {}
 
   static ApiResponse list(Call call) {
     TopicRecord topic = call.topic();
@@ -99,14 +106,29 @@ final class Partitions {
   }
 
   private static Response answer(Call call, Request request) {
-    List<Offsets> offsets = new ArrayList<>();
+    List<CompletableFuture<Offsets>> offsets = new ArrayList<>();
     for (int partition : request.partitions()) {
       PartitionLog log = Leaders.local(call, request.topic(), partition);
       if (log != null) {
-        offsets.add(new Offsets(partition, log.logStartOffset(), log.highWatermark()));
+        offsets.add(offsets(log));
       }
     }
-    return new Response(offsets);
+    return new Response(offsets.stream().map(CompletableFuture::join).toList());
+  }
+
+  private static CompletableFuture<Offsets> offsets(PartitionLog log) {
+    return log.exactLastStableOffset()
+        .copy()
+        .orTimeout(STABLE_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+        .handle(
+            (stable, _) -> {
+              long start = log.logStartOffset();
+              return new Offsets(
+                  log.id().index(),
+                  start,
+                  log.highWatermark(),
+                  stable == null ? null : Long.valueOf(Math.max(start, stable)));
+            });
   }
 
   private static View view(
@@ -123,6 +145,7 @@ final class Partitions {
         partition.last().epoch(),
         partition.last().holders().stream().map(replica -> replica.node().value()).toList(),
         offsets == null ? partition.logStartOffset() : offsets.logStartOffset(),
-        offsets == null ? null : offsets.highWatermark());
+        offsets == null ? null : offsets.highWatermark(),
+        offsets == null ? null : offsets.lastStableOffset());
   }
 }

@@ -1,5 +1,7 @@
 package io.floe.http.v1.records;
 
+import java.util.Objects;
+import io.floe.model.transaction.Isolation;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.Problem;
 import java.util.List;
@@ -10,13 +12,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isBackward whether it returns the records before the end, not those after the start
 /// @param scanBytes a limit for searches only
+/// @param isolation null from a node of a release without transactions
 record ReadOptions(
     boolean isBackward,
     int limit,
     int maxBytes,
     int truncateBytes,
     @Nullable String search,
-    long scanBytes) {
+    long scanBytes,
+    @Nullable Isolation isolation) {
 
   /// Records travel between nodes in base64, so a response stays below half of the transport's
   /// message limit.
@@ -44,7 +48,8 @@ record ReadOptions(
                 "truncateBytes",
                 "waitMillis",
                 "search",
-                "scanBytes"),
+                "scanBytes",
+                "isolation"),
             Stream.of(more))
         .toArray(String[]::new);
   }
@@ -72,15 +77,32 @@ record ReadOptions(
         search,
         search == null
             ? Long.MAX_VALUE
-            : call.queryNumber("scanBytes", 1, SCAN_BYTES_MAX, SCAN_BYTES_DEFAULT));
+            : call.queryNumber("scanBytes", 1, SCAN_BYTES_MAX, SCAN_BYTES_DEFAULT),
+        isolation(call));
+  }
+
+  /// The parameter `isolation`.
+  static Isolation isolation(Call call) {
+    String word = Objects.requireNonNullElse(call.query("isolation"), "read_committed");
+    return switch (word) {
+      case "read_committed" -> Isolation.READ_COMMITTED;
+      case "read_uncommitted" -> Isolation.READ_UNCOMMITTED;
+      default ->
+          throw Problem.invalid(
+              "isolation", "must be read_committed or read_uncommitted, not " + Problem.quote(word));
+    };
+  }
+
+  boolean isCommitted() {
+    return isolation == Isolation.READ_COMMITTED;
   }
 
   ReadOptions forward() {
-    return new ReadOptions(false, limit, maxBytes, truncateBytes, search, scanBytes);
+    return new ReadOptions(false, limit, maxBytes, truncateBytes, search, scanBytes, isolation);
   }
 
   ReadOptions withScanBytes(long bytes) {
-    return new ReadOptions(isBackward, limit, maxBytes, truncateBytes, search, bytes);
+    return new ReadOptions(isBackward, limit, maxBytes, truncateBytes, search, bytes, isolation);
   }
 
   private static void requireAtMostOne(Call call, String... names) {

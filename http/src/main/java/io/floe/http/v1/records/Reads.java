@@ -20,6 +20,7 @@ final class Reads {
       boolean atEnd,
       long logStartOffset,
       long highWatermark,
+      @Nullable Long lastStableOffset,
       long scannedRecords,
       long scannedBytes,
       List<Skipped> skipped) {}
@@ -56,6 +57,7 @@ final class Reads {
             read.remainingRecords() == 0,
             result.logStartOffset(),
             result.highWatermark(),
+            result.lastStableOffset(),
             read.scannedRecords(),
             read.scannedBytes(),
             read.skipped()));

@@ -39,7 +39,8 @@ public final class RecordRoutes {
             "GET",
             PARTITION + "/records/{offset}/value",
             Rule.topic(READ),
-            ValueDownload::download),
+            ValueDownload::download,
+            "isolation"),
         Route.of(
             "POST",
             TOPIC + "/records",

@@ -1,5 +1,6 @@
 package io.floe.http.v1.records;
 
+import org.jspecify.annotations.Nullable;
 import io.floe.api.log.PartitionLog;
 import io.floe.http.rest.Await;
 import io.floe.http.rest.Call;
@@ -28,10 +29,11 @@ final class RecordWait {
 
   private RecordWait() {}
 
-  record Request(UUID topic, Map<Integer, Long> offsets, long millis) {}
+  /// @param isCommitted null from a node of a release without transactions
+  record Request(UUID topic, Map<Integer, Long> offsets, long millis, @Nullable Boolean isCommitted) {}
 
   /// Returns when a partition may have grown beyond its offset, or after at most `millis`.
-  static void await(Call call, TopicRecord topic, Map<Integer, Long> offsets, long millis) {
+  static void await(Call call, TopicRecord topic, Map<Integer, Long> offsets, boolean isCommitted, long millis) {
     long waitMillis = Math.min(millis, MILLIS_MAX);
     CompletableFuture<Boolean> any = new CompletableFuture<>();
     Leaders.group(call, topic, offsets.keySet())
@@ -39,10 +41,17 @@ final class RecordWait {
             (leader, led) -> {
               Map<Integer, Long> own = new HashMap<>(offsets);
               own.keySet().retainAll(Set.copyOf(led));
-              Request request = new Request(topic.id().value(), own, waitMillis);
+              Request request = new Request(topic.id().value(), own, waitMillis, isCommitted);
               var _ = OPERATION.send(call, leader, request, TIMEOUT).thenAccept(any::complete);
             });
     Await.read(any.completeOnTimeout(false, waitMillis, TimeUnit.MILLISECONDS));
+  }
+
+  /// Completes `woken` when there is more to read than `offset`.
+  static PartitionLog.Wait beyond(
+      PartitionLog log, long offset, boolean isCommitted, CompletableFuture<Boolean> woken) {
+    Runnable wake = () -> woken.complete(true);
+    return isCommitted ? log.awaitStableBeyond(offset, wake) : log.awaitBeyond(offset, wake);
   }
 
   private static Boolean answer(Call call, Request request) {
@@ -55,7 +64,7 @@ final class RecordWait {
               (partition, offset) -> {
                 PartitionLog log = Leaders.local(call, request.topic(), partition);
                 if (log != null) {
-                  waits.add(log.awaitBeyond(offset, () -> woken.complete(true)));
+                  waits.add(beyond(log, offset, Boolean.TRUE.equals(request.isCommitted()), woken));
                 }
               });
       return Await.read(woken.completeOnTimeout(false, request.millis(), TimeUnit.MILLISECONDS));

@@ -1,5 +1,8 @@
 package io.floe.http.v1.records;
 
+import java.util.Objects;
+import io.floe.model.transaction.VisibleBatches;
+import io.floe.model.transaction.Isolation;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.http.rest.ApiRequest;
@@ -37,7 +40,8 @@ final class ValueDownload {
 
   private ValueDownload() {}
 
-  record Request(UUID topic, int partition, long offset) {}
+  /// @param isolation null from a node of a release without transactions
+  record Request(UUID topic, int partition, long offset, @Nullable Isolation isolation) {}
 
   private record Batch(int partition, ApiResponse response) implements Leaders.Answer {}
 
@@ -46,7 +50,7 @@ final class ValueDownload {
     int partition = Partitions.named(call, topic).index();
     long offset = call.pathNumber("offset", 0, Long.MAX_VALUE);
     call.requireWithin(QuotaKind.FETCH_BYTES);
-    byte[] body = Json.write(new Request(topic.id().value(), partition, offset));
+    byte[] body = Json.write(new Request(topic.id().value(), partition, offset, ReadOptions.isolation(call)));
     ApiRequest request = new ApiRequest(call.caller(), "POST", BATCH_PATH, Json.MEDIA_TYPE, body);
     ApiResponse batch =
         Leaders.ask(
@@ -117,13 +121,30 @@ final class ValueDownload {
       throw Problem.unavailable("node " + call.self() + " is not its leader now");
     }
     long offset = request.offset();
-    return switch (Await.read(log.read(offset, PartitionScanner.ONE_BATCH))) {
+    Isolation isolation = Objects.requireNonNullElse(request.isolation(), Isolation.READ_UNCOMMITTED);
+    return switch (Await.read(log.read(offset, PartitionScanner.ONE_BATCH, isolation))) {
       case LogRead.Batches batches -> {
         log.countDelivered(batches.slice().sizeBytes());
-        yield ApiResponse.of(200, MEDIA_TYPE, copy(batches));
+        byte[] batch = copy(batches);
+        ByteBuffer bytes = ByteBuffer.wrap(batch);
+        // The receiver reports damage, which may be in the fields that hide a batch.
+        if (!VisibleBatches.of(batches.aborts()).contains(bytes, 0)
+            && PartitionScanner.damageOf(bytes, 0) == null) {
+          throw Problem.unknown("record", offset);
+        }
+        yield ApiResponse.of(200, MEDIA_TYPE, batch);
       }
       case LogRead.AtEnd end when end.highWatermark() > offset ->
           throw Problem.unknown("record", offset);
+      case LogRead.AtEnd _
+          when isolation == Isolation.READ_COMMITTED
+              && log.highWatermark() > offset
+              && log.lastStableOffset() <= offset ->
+          throw new Problem(
+              409,
+              "unstable-record",
+              "offset %d is not stable until an open transaction ends; read it with isolation=read_uncommitted"
+                  .formatted(offset));
       case LogRead.AtEnd _ when log.highWatermark() > offset ->
           throw Problem.unavailable("offset " + offset + " is not on the leader's disk yet");
       case LogRead.AtEnd _, LogRead.OutOfRange _ ->

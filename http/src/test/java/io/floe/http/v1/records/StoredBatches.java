@@ -73,9 +73,10 @@ final class StoredBatches {
                     switch (method.getName()) {
                       case "id" -> new PartitionId(new TopicId(new UUID(1, 1)), partition);
                       case "logStartOffset" -> 0L;
+                      case "exactLastStableOffset" -> CompletableFuture.completedFuture(end);
                       case "highWatermark" -> end;
                       case "countDelivered" -> null;
-                      case "awaitBeyond" -> {
+                      case "awaitStableBeyond" -> {
                         faultsByEnd.values().removeIf(LogRead.AtEnd.class::isInstance);
                         ((Runnable) arguments[1]).run();
                         yield (PartitionLog.Wait) () -> {};

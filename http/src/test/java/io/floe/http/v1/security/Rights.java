@@ -69,6 +69,8 @@ final class Rights {
       GET    groups/{group}/offsets | DESCRIBE GROUP
       DELETE groups/{group}/offsets?topic=rights&dryRun | DELETE GROUP
       POST   groups/{group}/offsets/reset?dryRun | READ GROUP | {'to': 'latest'}
+      GET    transactions | none
+      GET    transactions/{transaction} | DESCRIBE TRANSACTIONAL_ID
       GET    session | none
       POST   session | none
       DELETE session | none
@@ -107,7 +109,7 @@ final class Rights {
     /// @param name of the topic, group or user
     String target(String name) {
       return template
-          .replaceAll("\\{(topic|group|user)}", name)
+          .replaceAll("\\{(topic|group|user|transaction)}", name)
           .replace("{node}", "2")
           .replace("{logger}", "io.floe")
           .replaceAll("\\{\\w+}", "0");
