@@ -1,5 +1,6 @@
 package io.floe.gateway;
 
+import java.util.function.Supplier;
 import io.floe.api.Caller;
 import io.floe.api.log.MetadataView;
 import io.floe.api.transaction.OffsetsParticipant;
@@ -34,6 +35,10 @@ public final class MemoryTransactions implements Transactions, Verifier {
       List.of(new TransactionDescription("tx", PRODUCER, TransactionState.EMPTY, 1, -1, List.of()));
 
   public volatile Resolution resolution = new Resolution.Unknown();
+
+  /// Each verification's answer: the transaction's number.
+  public volatile Supplier<CompletionStage<Integer>> number =
+      () -> CompletableFuture.completedStage(0);
 
   /// What every call fails with, or null.
   public volatile @Nullable TransactionError error;
@@ -129,7 +134,7 @@ public final class MemoryTransactions implements Transactions, Verifier {
   @Override
   public CompletionStage<Integer> verify(
       TransactionalWrite write, ProducerIdentity producer, PartitionId partition) {
-    return answer(0, "verify", write, producer, partition);
+    return answer(0, "verify", write, producer, partition).thenCompose(_ -> number.get());
   }
 
   @Override

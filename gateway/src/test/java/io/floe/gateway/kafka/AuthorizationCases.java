@@ -153,6 +153,12 @@ final class AuthorizationCases {
           add(TransactionBodies.addPartitions("t", 0), need(WRITE, transaction), need(WRITE, T));
       case ADD_OFFSETS_TO_TXN ->
           add(TransactionBodies.addOffsets(), need(WRITE, transaction), need(READ, G));
+      case TXN_OFFSET_COMMIT ->
+          add(
+              TransactionBodies.commitOffset(fresh, "t"),
+              need(WRITE, transaction),
+              need(READ, Resource.group(fresh)),
+              need(READ, T));
       case END_TXN -> add(TransactionBodies.commit(), need(WRITE, transaction));
       case WRITE_TXN_MARKERS ->
           add(TransactionBodies.abortMarker("t"), need(ALTER, CLUSTER), need(DESCRIBE, T));

@@ -161,6 +161,10 @@ final class EveryVersionTest {
       case ALTER_USER_SCRAM_CREDENTIALS -> AdminRequests.setScram("a");
       case ADD_PARTITIONS_TO_TXN -> TransactionBodies.addPartitions("t", 0);
       case ADD_OFFSETS_TO_TXN -> TransactionBodies.addOffsets();
+      case TXN_OFFSET_COMMIT -> {
+        commit(fresh);
+        yield TransactionBodies.commitOffset(fresh, "t");
+      }
       case END_TXN -> TransactionBodies.commit();
       case WRITE_TXN_MARKERS -> TransactionBodies.abortMarker("t");
       case LIST_TRANSACTIONS -> new ListTransactionsRequestData();
@@ -192,6 +196,7 @@ final class EveryVersionTest {
       case DELETE_TOPICS -> Requests.deleteTopic(version, "none");
       case INIT_PRODUCER_ID -> Requests.initProducerId().setTransactionalId("");
       case ADD_PARTITIONS_TO_TXN -> TransactionBodies.addPartitions("none", 0);
+      case TXN_OFFSET_COMMIT -> TransactionBodies.commitOffset("g", "none");
       case WRITE_TXN_MARKERS -> TransactionBodies.abortMarker("none");
       case DESCRIBE_TRANSACTIONS -> TransactionBodies.describe("none");
       case DESCRIBE_PRODUCERS -> TransactionBodies.describeProducers("none", 0);

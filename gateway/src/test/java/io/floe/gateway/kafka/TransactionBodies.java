@@ -2,6 +2,9 @@ package io.floe.gateway.kafka;
 
 import static io.floe.gateway.MemoryTransactions.PRODUCER;
 
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
@@ -48,6 +51,17 @@ final class TransactionBodies {
         .setTransactionalId("tx")
         .setProducerId(PRODUCER.id())
         .setGroupId("g");
+  }
+
+  static TxnOffsetCommitRequestData commitOffset(String group, String topic) {
+    var partition = new TxnOffsetCommitRequestPartition().setCommittedOffset(2);
+    return new TxnOffsetCommitRequestData()
+        .setTransactionalId("tx")
+        .setProducerId(PRODUCER.id())
+        .setGroupId(group)
+        .setTopics(
+            List.of(
+                new TxnOffsetCommitRequestTopic().setName(topic).setPartitions(List.of(partition))));
   }
 
   static EndTxnRequestData commit() {

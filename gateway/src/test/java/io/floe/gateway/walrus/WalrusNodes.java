@@ -1,5 +1,6 @@
 package io.floe.gateway.walrus;
 
+import io.floe.api.transaction.Transactions;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
@@ -162,6 +163,11 @@ final class WalrusNodes implements AutoCloseable {
     @Override
     public Groups groups() {
       return log.groups();
+    }
+
+    @Override
+    public Transactions transactions() {
+      return log.transactions();
     }
 
     @Override
