@@ -1,7 +1,7 @@
 package io.floe.adminclient;
 
-import java.util.Locale;
 import io.floe.model.transaction.Isolation;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,8 @@
 package io.floe.adminclient;
 
-import org.apache.kafka.clients.consumer.ConsumerRecords;
-import io.floe.model.transaction.Isolation;
 import io.floe.adminclient.ConsumeOptions.Start;
 import io.floe.adminclient.RemoteException.Kind;
+import io.floe.model.transaction.Isolation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,6 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
@@ -86,7 +86,10 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
   private volatile boolean isClosed;
 
   private RemoteRecords(
-      Map<String, Object> common, KafkaConsumer<byte[], byte[]> consumer, ConsumeOptions options, Duration timeout) {
+      Map<String, Object> common,
+      KafkaConsumer<byte[], byte[]> consumer,
+      ConsumeOptions options,
+      Duration timeout) {
     this.common = common;
     this.consumer = consumer;
     this.timeout = timeout;

@@ -1,6 +1,5 @@
 package io.floe.gateway;
 
-import java.util.function.Supplier;
 import io.floe.api.Caller;
 import io.floe.api.log.MetadataView;
 import io.floe.api.transaction.OffsetsParticipant;
@@ -21,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A coordinator without rules, for tests of a listener: it notes each change that it is asked for,

@@ -130,7 +130,8 @@ final class ConsoleLoginMultiJvmTest {
   private void browseAsARestrictedUser() throws Exception {
     logIn(USER, PASSWORD);
     browser.awaitText("main", "That you may see", "No consumer groups");
-    assertThat(browser.text(".navigation").lines()).containsExactly("Overview", "Topics", "Groups");
+    assertThat(browser.text(".navigation").lines())
+        .containsExactly("Overview", "Topics", "Groups", "Transactions");
     inspect("restricted-overview");
     browser.click("Topics");
     browser.awaitColumn("Topics", "Name", List.of("orders"));

@@ -1,6 +1,5 @@
 package io.floe.cli.records;
 
-import io.floe.model.transaction.Isolation;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
 import io.floe.adminclient.RemoteRecords;
@@ -10,6 +9,7 @@ import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
+import io.floe.model.transaction.Isolation;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

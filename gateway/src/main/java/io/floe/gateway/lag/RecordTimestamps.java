@@ -1,13 +1,13 @@
 package io.floe.gateway.lag;
 
-import io.floe.model.transaction.VisibleBatches;
-import io.floe.model.transaction.Isolation;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.model.LogSlice;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.TimestampSearch;
+import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.VisibleBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -137,7 +137,8 @@ final class RecordTimestamps {
   }
 
   /// Decodes the batch only if its header does not hold the timestamp.
-  private static long timestampAt(LogSlice slice, ByteBuffer header, long offset) throws IOException {
+  private static long timestampAt(LogSlice slice, ByteBuffer header, long offset)
+      throws IOException {
     if (BatchHeader.isLogAppendTime(header, 0)) {
       return BatchHeader.maxTimestamp(header, 0);
     }

@@ -1,20 +1,20 @@
 package io.floe.gateway.walrus;
 
-import io.floe.model.transaction.VisibleBatches;
-import io.floe.model.transaction.Isolation;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.InvalidBatchException;
 import io.floe.model.batch.RecordCursor;
+import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.VisibleBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/// Reads single committed records, and keeps those of the same batches that come next: a batch of thousands
-/// is decoded once, not once for each of its records.
+/// Reads single committed records, and keeps those of the same batches that come next: a batch of
+/// thousands is decoded once, not once for each of its records.
 ///
 /// Thread-safety: none. Call [#at] on a virtual thread: it reads the disk, and parks while a peer
 /// is read.

@@ -21,7 +21,7 @@ final class SupportedApisTest {
       """;
 
   private static final String ADDED_SINCE =
-      "24:0-3 25:0-4 26:0-5 27:1-2 61:0-0 65:0-0 66:0-2 51:0-0";
+      "24:0-3 25:0-4 26:0-5 27:1-2 28:0-5 61:0-0 65:0-0 66:0-2 51:0-0";
 
   @Test
   void advertisesExactlyTheReleasedAndAddedVersions() throws Exception {

@@ -2,9 +2,6 @@ package io.floe.gateway.kafka;
 
 import static io.floe.gateway.MemoryTransactions.PRODUCER;
 
-import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
-import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
-import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
@@ -16,6 +13,9 @@ import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
@@ -61,7 +61,9 @@ final class TransactionBodies {
         .setGroupId(group)
         .setTopics(
             List.of(
-                new TxnOffsetCommitRequestTopic().setName(topic).setPartitions(List.of(partition))));
+                new TxnOffsetCommitRequestTopic()
+                    .setName(topic)
+                    .setPartitions(List.of(partition))));
   }
 
   static EndTxnRequestData commit() {

@@ -1,6 +1,5 @@
 package io.floe.gateway.walrus;
 
-import io.floe.api.transaction.Transactions;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
@@ -14,6 +13,7 @@ import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
 import io.floe.api.security.Security;
+import io.floe.api.transaction.Transactions;
 import io.floe.gateway.LogFaults;
 import io.floe.gateway.MemoryLog;
 import io.floe.model.NodeId;

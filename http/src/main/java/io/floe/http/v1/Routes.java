@@ -1,6 +1,5 @@
 package io.floe.http.v1;
 
-import io.floe.http.v1.transactions.TransactionRoutes;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Route;
 import io.floe.http.rest.Rule;
@@ -8,6 +7,7 @@ import io.floe.http.v1.admin.AdminRoutes;
 import io.floe.http.v1.groups.GroupRoutes;
 import io.floe.http.v1.records.RecordRoutes;
 import io.floe.http.v1.security.SecurityRoutes;
+import io.floe.http.v1.transactions.TransactionRoutes;
 import io.floe.security.settings.SecuritySettings;
 import java.io.IOException;
 import java.io.InputStream;

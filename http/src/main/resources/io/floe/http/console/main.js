@@ -14,6 +14,8 @@ import { quotasPage } from './pages/security/quotas.js';
 import { usersPage } from './pages/security/users.js';
 import { topicsPage } from './pages/topics/list.js';
 import { isTopicTab, topicPage } from './pages/topics/topic.js';
+import { transactionsPage } from './pages/transactions/list.js';
+import { transactionPage } from './pages/transactions/transaction.js';
 import { card, empty, pageHeader } from './ui/content.js';
 import { denied } from './ui/live.js';
 import { signIn } from './ui/login.js';
@@ -42,6 +44,8 @@ function route(view) {
   if (section === 'nodes' && length === 2 && NUMBER.test(name)) return nodePage(view, Number(name));
   if (section === 'groups' && length === 1) return groupsPage(view);
   if (section === 'groups' && length === 2) return groupPage(view, name);
+  if (section === 'transactions' && length === 1) return transactionsPage(view);
+  if (section === 'transactions' && length === 2) return transactionPage(view, name);
   if (section === 'topics' && length === 1) return topicsPage(view);
   if (section === 'topics' && TOPIC.test(name)) {
     if (length <= 3 && isTopicTab(tab)) return topicPage(view, name, tab);

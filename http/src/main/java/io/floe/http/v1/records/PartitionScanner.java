@@ -1,7 +1,5 @@
 package io.floe.http.v1.records;
 
-import io.floe.model.transaction.VisibleBatches;
-import io.floe.model.transaction.Isolation;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.http.rest.Await;
@@ -14,6 +12,8 @@ import io.floe.model.batch.Compression;
 import io.floe.model.batch.InvalidBatchException;
 import io.floe.model.batch.RecordCursor;
 import io.floe.model.batch.SharedReaders;
+import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.VisibleBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -57,7 +57,12 @@ final class PartitionScanner {
   }
 
   /// A scan starts no further batch once it has reached one of the limits.
-  PartitionScanner(PartitionLog log, boolean isCommitted, long deadlineNanos, long scanBytesMax, int skippedMax) {
+  PartitionScanner(
+      PartitionLog log,
+      boolean isCommitted,
+      long deadlineNanos,
+      long scanBytesMax,
+      int skippedMax) {
     this.log = log;
     this.isolation = isCommitted ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED;
     this.deadlineNanos = deadlineNanos;
@@ -128,8 +133,7 @@ final class PartitionScanner {
     }
     awaitedOffset = offset;
     CompletableFuture<Boolean> woken = new CompletableFuture<>();
-    try (var _ =
-        RecordWait.beyond(log, offset, isolation == Isolation.READ_COMMITTED, woken)) {
+    try (var _ = RecordWait.beyond(log, offset, isolation == Isolation.READ_COMMITTED, woken)) {
       long leftNanos = deadlineNanos - System.nanoTime();
       return Await.read(woken.completeOnTimeout(false, leftNanos, TimeUnit.NANOSECONDS));
     }

@@ -1,7 +1,5 @@
 package io.floe.http.v1.records;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
 import io.floe.api.log.PartitionLog;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Call;
@@ -19,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The partitions of a topic, with the offsets that their leaders report.
@@ -38,7 +38,8 @@ final class Partitions {
   record Response(List<Offsets> partitions) {}
 
   /// @param lastStableOffset null if it is not known in time
-  record Offsets(int partition, long logStartOffset, long highWatermark, @Nullable Long lastStableOffset)
+  record Offsets(
+      int partition, long logStartOffset, long highWatermark, @Nullable Long lastStableOffset)
       implements Leaders.Answer {}
 
   record View(

@@ -1,10 +1,10 @@
 package io.floe.http.v1.records;
 
-import java.util.Objects;
-import io.floe.model.transaction.Isolation;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.Problem;
+import io.floe.model.transaction.Isolation;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +89,8 @@ record ReadOptions(
       case "read_uncommitted" -> Isolation.READ_UNCOMMITTED;
       default ->
           throw Problem.invalid(
-              "isolation", "must be read_committed or read_uncommitted, not " + Problem.quote(word));
+              "isolation",
+              "must be read_committed or read_uncommitted, not " + Problem.quote(word));
     };
   }
 

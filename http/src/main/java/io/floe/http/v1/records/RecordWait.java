@@ -1,6 +1,5 @@
 package io.floe.http.v1.records;
 
-import org.jspecify.annotations.Nullable;
 import io.floe.api.log.PartitionLog;
 import io.floe.http.rest.Await;
 import io.floe.http.rest.Call;
@@ -15,6 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Waits for a record in any of several partitions.
 final class RecordWait {
@@ -30,10 +30,12 @@ final class RecordWait {
   private RecordWait() {}
 
   /// @param isCommitted null from a node of a release without transactions
-  record Request(UUID topic, Map<Integer, Long> offsets, long millis, @Nullable Boolean isCommitted) {}
+  record Request(
+      UUID topic, Map<Integer, Long> offsets, long millis, @Nullable Boolean isCommitted) {}
 
   /// Returns when a partition may have grown beyond its offset, or after at most `millis`.
-  static void await(Call call, TopicRecord topic, Map<Integer, Long> offsets, boolean isCommitted, long millis) {
+  static void await(
+      Call call, TopicRecord topic, Map<Integer, Long> offsets, boolean isCommitted, long millis) {
     long waitMillis = Math.min(millis, MILLIS_MAX);
     CompletableFuture<Boolean> any = new CompletableFuture<>();
     Leaders.group(call, topic, offsets.keySet())

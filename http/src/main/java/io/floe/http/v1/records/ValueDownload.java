@@ -1,8 +1,5 @@
 package io.floe.http.v1.records;
 
-import java.util.Objects;
-import io.floe.model.transaction.VisibleBatches;
-import io.floe.model.transaction.Isolation;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.http.rest.ApiRequest;
@@ -20,10 +17,13 @@ import io.floe.model.batch.RecordCursor;
 import io.floe.model.batch.SharedReaders;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.QuotaKind;
+import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.VisibleBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +50,8 @@ final class ValueDownload {
     int partition = Partitions.named(call, topic).index();
     long offset = call.pathNumber("offset", 0, Long.MAX_VALUE);
     call.requireWithin(QuotaKind.FETCH_BYTES);
-    byte[] body = Json.write(new Request(topic.id().value(), partition, offset, ReadOptions.isolation(call)));
+    byte[] body =
+        Json.write(new Request(topic.id().value(), partition, offset, ReadOptions.isolation(call)));
     ApiRequest request = new ApiRequest(call.caller(), "POST", BATCH_PATH, Json.MEDIA_TYPE, body);
     ApiResponse batch =
         Leaders.ask(
@@ -121,7 +122,8 @@ final class ValueDownload {
       throw Problem.unavailable("node " + call.self() + " is not its leader now");
     }
     long offset = request.offset();
-    Isolation isolation = Objects.requireNonNullElse(request.isolation(), Isolation.READ_UNCOMMITTED);
+    Isolation isolation =
+        Objects.requireNonNullElse(request.isolation(), Isolation.READ_UNCOMMITTED);
     return switch (Await.read(log.read(offset, PartitionScanner.ONE_BATCH, isolation))) {
       case LogRead.Batches batches -> {
         log.countDelivered(batches.slice().sizeBytes());

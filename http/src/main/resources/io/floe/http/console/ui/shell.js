@@ -21,6 +21,7 @@ export const SECTIONS = /** @type {const} */ ([
   ['nodes', 'Nodes', 'nodes', 'describe'],
   ['topics', 'Topics', 'topics', null],
   ['groups', 'Groups', 'groups', null],
+  ['transactions', 'Transactions', 'transactions', null],
   ['users', 'Users', 'user', 'describe'],
   ['acls', 'ACLs', 'shield', 'describe'],
   ['quotas', 'Quotas', 'gauge', 'describe_configs'],

@@ -3,7 +3,6 @@ package io.floe.http.v1.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.model.transaction.Isolation;
 import io.floe.api.log.LogRead;
 import io.floe.http.rest.Json;
 import io.floe.http.testing.Eventually;
@@ -11,6 +10,7 @@ import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordHeader;
+import io.floe.model.transaction.Isolation;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 
 class LeaderReadTest {
   private static ReadOptions options(boolean isBackward, int limit, int maxBytes) {
-    return new ReadOptions(isBackward, limit, maxBytes, maxBytes, null, Long.MAX_VALUE, Isolation.READ_COMMITTED);
+    return new ReadOptions(
+        isBackward, limit, maxBytes, maxBytes, null, Long.MAX_VALUE, Isolation.READ_COMMITTED);
   }
 
   private static LeaderRead.Result read(StoredBatches log, Start start, ReadOptions options) {

@@ -62,11 +62,12 @@ export function partitionPage(view, topic, partition) {
       const own = findings.filter(({ partitions }) => partitions.includes(`${topic}-${partition}`));
       return own.length > 0 && card({ title: 'Findings' }, findingList(own.map((finding) => ({ ...finding, partitions: [], partitionCount: 0 }))));
     }, view.signal),
-    card({}, live(poll, ({ leader, epoch, logStartOffset, highWatermark }) => figures([
+    card({}, live(poll, ({ leader, epoch, logStartOffset, highWatermark, lastStableOffset }) => figures([
       { label: 'Leader', value: leader === null ? 'None' : nodeLink(leader) },
       { label: 'Leader epoch', value: count(epoch) },
       { label: 'Start offset', value: count(logStartOffset) },
       { label: 'End offset', value: count(highWatermark) },
+      { label: 'Last stable offset', value: count(lastStableOffset), note: 'Committed reads end here' },
     ]))),
     chainCard,
   ];

@@ -30,6 +30,7 @@ export function recordBrowser(view, topic) {
   const offset = input('offset', { type: 'number', min: 0, max: Number.MAX_SAFE_INTEGER, required: true, value: query.offset ?? 0 });
   const time = timeInput('time', Number(query.time ?? Date.now() - 3_600_000));
   const search = input('search', { type: 'search', maxlength: 256, value: query.search, placeholder: 'Text in key, value or headers' });
+  const isolation = select('isolation', [['read_committed', 'Committed'], ['read_uncommitted', 'Uncommitted']], query.isolation);
   const actions = h('div', { class: 'actions' });
   const output = h('div');
   const form = h('form', { class: 'toolbar', 'aria-label': 'Choose records', onsubmit: submit, onchange: choose },
@@ -37,6 +38,7 @@ export function recordBrowser(view, topic) {
     field('Start at', start),
     shownFor(start, ['offset'], field('Offset', offset)),
     shownFor(start, ['time'], field('Local time', time)),
+    field('Isolation', isolation),
     h('div', { class: 'grow' }, field('Search', search)),
     actions);
   let reading = new AbortController();
@@ -88,6 +90,7 @@ export function recordBrowser(view, topic) {
       offset: Number(offset.value),
       timeMillis: new Date(time.value).getTime(),
       search: search.value,
+      isolation: /** @type {Selection['isolation']} */ (isolation.value),
     };
     view.update({
       partition: topic.partitions > 1 ? selection.partition : null,
@@ -95,6 +98,7 @@ export function recordBrowser(view, topic) {
       offset: selection.start === 'offset' ? selection.offset : null,
       time: selection.start === 'time' ? selection.timeMillis : null,
       search: selection.search,
+      isolation: selection.isolation === 'read_committed' ? null : selection.isolation,
       tail: tails ? 'on' : null,
     }, entry);
     reading.abort();

@@ -21,6 +21,8 @@ import { table } from '../../ui/table.js';
 const SHOWN_BYTES_MAX = 256 * 1024;
 /** Longer JSON is indented but not coloured, since each token is an element. */
 const COLOURED_TOKENS_MAX = 10_000;
+/** Finds a listed record again, whichever isolation listed it. */
+const ISOLATION = 'read_uncommitted';
 
 /**
  * @param {string} topic
@@ -119,7 +121,7 @@ async function completed(topic, record, signal) {
   if (!isCut) return record;
   const { items } = await api('get', '/v1/topics/{topic}/partitions/{partition}/records', {
     path: { topic, partition: record.partition },
-    query: { from: String(record.offset), limit: 1, truncateBytes: SHOWN_BYTES_MAX },
+    query: { from: String(record.offset), limit: 1, truncateBytes: SHOWN_BYTES_MAX, isolation: ISOLATION },
     signal,
   });
   return items.find(({ offset }) => offset === record.offset) ?? record;
@@ -132,7 +134,7 @@ async function completed(topic, record, signal) {
 function valueUrl(topic, { partition, offset }) {
   /** @type {Api.Path<'get'>} */
   const route = '/v1/topics/{topic}/partitions/{partition}/records/{offset}/value';
-  return apiUrl(route, { topic, partition, offset });
+  return apiUrl(route, { topic, partition, offset }, { isolation: ISOLATION });
 }
 
 /** @param {import('../../lib/json.js').Token[]} tokens */

@@ -11,6 +11,7 @@ import { pause } from '../../lib/poll.js';
  * @property {number} offset
  * @property {number} timeMillis
  * @property {string} search
+ * @property {'read_committed' | 'read_uncommitted'} isolation
  */
 /** @typedef {{from?: string, cursor?: string, last?: number, timestamp?: number}} Position */
 
@@ -22,6 +23,8 @@ export const TAIL_ROWS_MAX = 100;
 const PREVIEW_BYTES = 1024;
 /** A search pauses after this many requests, each of which the node bounds in bytes and time. */
 const SEARCH_REQUESTS_MAX = 4;
+/** Pages of offsets that one step back passes while they hold only markers and aborted records. */
+const EMPTY_PAGES_MAX = 20;
 const TAIL_WAIT_MILLIS = 10_000;
 const TAIL_PAUSE_MILLIS = 500;
 const RETRY_MILLIS = 3000;
@@ -45,6 +48,8 @@ export class Reader {
   hasLoaded = false;
   hasMore = false;
   hasDropped = false;
+  /** Whether an open transaction hides the end of the one partition that is read. */
+  isHeldBack = false;
   scannedRecords = 0;
   scannedBytes = 0;
   remainingRecords = 0;
@@ -124,12 +129,17 @@ export class Reader {
   async #older() {
     const oldest = this.records.at(-1);
     if (oldest && this.isOnePartition) {
-      const end = Math.min(oldest.offset, Number(this.#position.from ?? Infinity));
-      const from = Math.max(this.#logStartOffset, end - PAGE_SIZE);
-      const { items } = await this.#read({ from: String(from) }, end - from);
-      this.#position = { from: String(from) };
-      this.#append(items.filter(({ offset }) => offset < end).reverse());
-      this.hasMore = from > this.#logStartOffset;
+      let found = 0;
+      for (let page = 0; page < EMPTY_PAGES_MAX && found === 0 && this.hasMore; page++) {
+        const end = Math.min(oldest.offset, Number(this.#position.from ?? Infinity));
+        const from = Math.max(this.#logStartOffset, end - PAGE_SIZE);
+        const { items } = await this.#read({ from: String(from) }, end - from);
+        const older = items.filter(({ offset }) => offset < end);
+        this.#position = { from: String(from) };
+        this.#append(older.reverse());
+        this.hasMore = from > this.#logStartOffset;
+        found = older.length;
+      }
       return;
     }
     // Several partitions have no common position to go back from, so more of the newest are read.
@@ -165,8 +175,8 @@ export class Reader {
    * @returns {Promise<{items: Array<Schema<'Record'>>, next: Position, atEnd: boolean}>}
    */
   async #read({ from, cursor, last, timestamp }, limit, waitMillis) {
-    const { selection: { topic, partition, search }, signal } = this;
-    const query = { last, timestamp, waitMillis, limit: last ? undefined : limit, search: search || undefined, truncateBytes: PREVIEW_BYTES };
+    const { selection: { topic, partition, search, isolation }, signal } = this;
+    const query = { isolation, last, timestamp, waitMillis, limit: last ? undefined : limit, search: search || undefined, truncateBytes: PREVIEW_BYTES };
     let page;
     let next;
     if (this.isOnePartition) {
@@ -174,7 +184,8 @@ export class Reader {
         { path: { topic, partition: Number(partition) }, query: { ...query, from }, signal });
       next = { from: String(page.nextOffset) };
       this.#logStartOffset = page.logStartOffset;
-      this.remainingRecords = page.highWatermark - page.nextOffset;
+      this.remainingRecords = Math.max(0, (page.lastStableOffset ?? page.highWatermark) - page.nextOffset);
+      this.isHeldBack = (page.lastStableOffset ?? page.highWatermark) < page.highWatermark;
     } else {
       const start = /** @type {'earliest' | 'latest' | undefined} */ (from);
       page = await api('get', '/v1/topics/{topic}/records',

@@ -82,6 +82,7 @@ function summary(reader, mode) {
   } else {
     parts.push(reader.hasMore ? `${count(reader.remainingRecords)} more to the end of the log.` : 'Reached the end of the log.');
   }
+  if (reader.isHeldBack) parts.push('An open transaction holds back later records.');
   if (reader.hasDropped) parts.push(`Only the last ${ROWS_MAX} that were loaded are listed.`);
   return parts.join(' ');
 }
