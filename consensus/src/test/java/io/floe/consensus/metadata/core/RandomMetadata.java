@@ -154,7 +154,7 @@ final class RandomMetadata {
   }
 
   private List<NodeId> someNodes(int count) {
-    return random.ints(0, 5).distinct().limit(count).mapToObj(NodeId::new).toList();
+    return random.ints(0, 5).distinct().limit(Math.min(count, 5)).mapToObj(NodeId::new).toList();
   }
 
   /// One that can go, if there is any.

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RecordedVerdictsTest {
 
   @ParameterizedTest
-  @CsvSource({"f4bb073f, INITIAL", "e1cfa2d8, TOPIC_SETTINGS"})
+  @CsvSource({"f4bb073f, INITIAL", "e1cfa2d8, TOPIC_SETTINGS", "d0963e88, SECURITY"})
   void judgesAndEncodesEveryCommandAsTheReleaseDid(String release, FeatureLevel level)
       throws IOException {
     String[] logs;
