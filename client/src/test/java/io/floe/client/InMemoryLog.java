@@ -111,7 +111,10 @@ public final class InMemoryLog implements LogService, Log, AutoCloseable {
   }
 
   public TopicId createTopic(String name, int count, Map<String, String> configs) {
-    TopicId id = new TopicId(UUID.randomUUID());
+    return createTopic(new TopicId(UUID.randomUUID()), name, count, configs);
+  }
+
+  TopicId createTopic(TopicId id, String name, int count, Map<String, String> configs) {
     apply(new MetadataCommand.CreateTopic(id, name, count, 1, new TreeMap<>(configs)));
     serve(id, count);
     return id;

@@ -14,9 +14,11 @@ import io.floe.api.wire.Request;
 import io.floe.api.wire.RequestCodec;
 import io.floe.api.wire.Wire;
 import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.Compression;
+import io.floe.model.metadata.TopicNames;
 import io.floe.server.listener.NativeServer;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -425,6 +427,21 @@ final class NativeServerTest {
       assertThat(older.receive().reply()).isEqualTo(new Reply.Appended(0, 0, false, -1));
       current.send(1, new Request.Produce(partition(), batch.duplicate()));
       assertThat(((Reply.Appended) current.receive().reply()).logAppendTime()).isGreaterThan(7);
+    }
+  }
+
+  @Test
+  void listsTheTransactionStateTopicOnlyToClientsThatKnowItIsInternal() throws Exception {
+    log.createTopic(TopicId.TRANSACTION_STATE, TopicNames.TRANSACTION_STATE, 1, Map.of());
+    NativeServer serving = serve("");
+    try (Raw older = new Raw(serving);
+        Raw current = new Raw(serving).greeted()) {
+      older.send(0, new Request.Hello(2, Wire.TRANSACTIONS_SINCE - 1, "older"));
+      older.receive();
+      older.send(1, new Request.Topics(false));
+      assertThat(((Reply.Topics) older.receive().reply()).changed()).isEmpty();
+      current.send(1, new Request.Topics(false));
+      assertThat(((Reply.Topics) current.receive().reply()).changed()).hasSize(1);
     }
   }
 

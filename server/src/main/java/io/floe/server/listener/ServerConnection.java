@@ -136,7 +136,8 @@ final class ServerConnection {
             metrics,
             requests::release);
     this.awaits = new Awaits(settings.awaitsMax(), metrics, this::woken);
-    this.topics = new TopicRequests(new TopicUpdates(log, access), metrics, this::send);
+    this.topics =
+        new TopicRequests(new TopicUpdates(log, access, session.version()), metrics, this::send);
     this.coordinators = new CoordinatorHandler(caller, access, node);
     this.reading = thread(this::read, "floe-native-" + number + "-in");
     this.writing = thread(this::write, "floe-native-" + number + "-out");

@@ -3,6 +3,7 @@ package io.floe.server.listener;
 import io.floe.actors.node.HostPort;
 import io.floe.api.log.MetadataView;
 import io.floe.api.wire.Reply;
+import io.floe.api.wire.Wire;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -24,13 +25,15 @@ final class TopicUpdates {
 
   private final MetadataView log;
   private final RequestAccess access;
+  private final boolean knowsTransactions;
   private final Set<TopicId> shown = new HashSet<>();
   private final ArrayDeque<Reply.Topic> changed = new ArrayDeque<>();
   private final ArrayDeque<TopicId> gone = new ArrayDeque<>();
   private @Nullable MetadataState sent;
   private List<Reply.Node> sentNodes = List.of();
 
-  TopicUpdates(MetadataView log, RequestAccess access) {
+  TopicUpdates(MetadataView log, RequestAccess access, int version) {
+    this.knowsTransactions = version >= Wire.TRANSACTIONS_SINCE;
     this.access = access;
     this.log = log;
   }
@@ -47,6 +50,11 @@ final class TopicUpdates {
               : TopicChanges.between(sent, newest);
       changed.addAll(changes.changed());
       gone.addAll(changes.gone());
+      if (!knowsTransactions) {
+        // Such a client would take it for a user's topic, and its patterns would match it.
+        changed.removeIf(topic -> topic.id().equals(TopicId.TRANSACTION_STATE));
+        gone.remove(TopicId.TRANSACTION_STATE);
+      }
       sent = newest;
     }
     if (!isFirst && changed.isEmpty() && gone.isEmpty() && nodes.equals(sentNodes)) {
