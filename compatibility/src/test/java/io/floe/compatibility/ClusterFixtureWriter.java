@@ -96,6 +96,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
       contents.add(line("cluster", Await.result(kafka.admin().describeCluster().clusterId())));
       useLevelTwo(kafka, "first");
       useLevelThree(kafka, 1);
+      useLevelFour(kafka, "first.ledger");
       create(kafka, "orders", 3, Map.of("segment.bytes", "4096", "max.message.bytes", "200000"));
       create(kafka, "trimmed", 2, Map.of("floe.segment.records", "10"));
       create(kafka, "payments", 1, Map.of("floe.segment.records", "3"));
@@ -129,6 +130,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
     try (KafkaClients kafka = new KafkaClients(bootstrap)) {
       useLevelTwo(kafka, "second");
       useLevelThree(kafka, 2);
+      useLevelFour(kafka, "second.ledger");
       deleteTopic(kafka, "deleted");
       deleteTopic(kafka, "recreated");
       create(kafka, "recreated", 1, Map.of());
@@ -187,6 +189,13 @@ final class ClusterFixtureWriter implements AutoCloseable {
     }
   }
 
+  private void useLevelFour(KafkaClients kafka, String topic) throws Exception {
+    if (level >= 4) {
+      create(kafka, topic, 1, Map.of("floe.segment.records", "7"));
+      contents.addAll(TransactionContents.write(kafka, topic, true));
+    }
+  }
+
   /// Assigns replicas in each of the three ways that Kafka has.
   private void assignReplicas(KafkaClients kafka, String name) throws Exception {
     Map<String, String> configs = Map.of("retention.ms", "-1");
@@ -242,6 +251,10 @@ final class ClusterFixtureWriter implements AutoCloseable {
     settings.add("floe.node.drain-timeout=1s");
     if (FeatureLevels.highest() >= 2) {
       settings.add("floe.metadata.initial-feature-level=" + level);
+    }
+    if (FeatureLevels.highest() >= 4) {
+      settings.add("floe.transactions.partitions=2");
+      settings.add("floe.transactions.checkpoint-bytes=1KiB");
     }
     if (level >= 2) {
       settings.add("floe.gateway.listeners.external.listen-port=0");

@@ -18,6 +18,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// A cluster can be recovered from nothing but a metadata backup that a release took.
 @Tag("full")
 final class StoredBackupTest {
+  private static final List<String> INTERNAL_TOPICS =
+      List.of(TopicNames.GROUP_OFFSETS, TopicNames.TRANSACTION_STATE);
+
   @TempDir private Path directory;
 
   @ParameterizedTest
@@ -36,7 +39,7 @@ final class StoredBackupTest {
         .isEqualTo(select(stored, "cluster").getFirst().get(1));
     assertThat(report.path("featureLevel").asInt()).isEqualTo(FeatureLevels.of(stored));
     assertThat(report.path("partitions"))
-        .filteredOn(each -> !each.path("topic").asText().equals(TopicNames.GROUP_OFFSETS))
+        .filteredOn(each -> !INTERNAL_TOPICS.contains(each.path("topic").asText()))
         .map(each -> each.path("topic").asText() + "-" + each.path("partition").asInt())
         .containsExactlyInAnyOrderElementsOf(
             select(stored, "start").stream().map(words -> words.get(1)).toList());

@@ -43,10 +43,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Data directories of a release open with all their contents, at new addresses, and take more,
 /// before and after the upgrade is finalized.
 final class StoredClusterTest {
-  /// Committed offsets expire after a week by default, and fixtures are older than that.
-  private static final String OFFSETS_RETENTION = "floe.groups.kafka.offsets.retention.minutes";
-
-  private static final String FOREVER = Integer.toString(Integer.MAX_VALUE);
+  /// Committed offsets and transactional ids expire after a week by default, and fixtures are older
+  /// than that.
+  private static final Map<String, String> NO_EXPIRY =
+      Map.of(
+          "floe.groups.kafka.offsets.retention.minutes",
+          Integer.toString(Integer.MAX_VALUE),
+          "floe.transactions.id-expiration",
+          "36500d");
 
   private static final boolean IS_FULL = Boolean.getBoolean("floe.test.full");
   private static final String FIRST_RELEASE = "f4bb073f";
@@ -65,7 +69,7 @@ final class StoredClusterTest {
     List<String> start = new ArrayList<>(List.of("start", "--cluster", "127.0.0.1:0"));
     start.addAll(List.of("--kafka", "127.0.0.1:0", "--walrus", "127.0.0.1:0"));
     start.addAll(List.of("--data-dir", directory.resolve("node-1").toString()));
-    start.addAll(List.of("--set", OFFSETS_RETENTION + "=" + FOREVER));
+    NO_EXPIRY.forEach((key, value) -> start.addAll(List.of("--set", key + "=" + value)));
     try (FloeProcess node = FloeProcess.floe(start)) {
       JsonNode ready = node.awaitReady();
       checkAndExtend(List.of(ready.path("kafka").asText()));
@@ -113,8 +117,7 @@ final class StoredClusterTest {
     for (int run = 0; run < runs; run++) {
       List<String> seeds =
           List.of(Loopback.freeAddress(), Loopback.freeAddress(), Loopback.freeAddress());
-      try (EmbeddedNodes nodes =
-          new EmbeddedNodes(directory, seeds, Map.of(OFFSETS_RETENTION, FOREVER))) {
+      try (EmbeddedNodes nodes = new EmbeddedNodes(directory, seeds, NO_EXPIRY)) {
         List<Future<String>> starts = new ArrayList<>();
         seeds.forEach(address -> starts.add(nodes.start(starts.size() + 1, address)));
         List<String> brokers = new ArrayList<>();
@@ -136,19 +139,24 @@ final class StoredClusterTest {
       finalizeUpgrade(brokers.getFirst());
       expected.addAll(SecurityContents.write(kafka, expected.size()));
       checkPasswords(brokers.getFirst());
-      createTopic(kafka, brokers.size());
+      String topic = createTopic(kafka, brokers.size());
       appendToEveryPartition(kafka);
       commitOffset(kafka);
+      if (IS_FULL) {
+        expected.addAll(TransactionContents.write(kafka, topic, false));
+      }
       checkContents(kafka);
     }
   }
 
   private void checkContents(KafkaClients kafka) throws Exception {
     List<String> groups = select(expected, "group").stream().map(words -> words.get(1)).toList();
+    TransactionContents.endAll(kafka, expected);
     List<String> unexpected = ClusterContents.read(kafka, groups);
+    unexpected.addAll(TransactionContents.read(kafka, expected));
     List<String> missing = new ArrayList<>();
     for (String line : expected) {
-      if (!unexpected.remove(line) && !line.matches("(sequence|level) .*")) {
+      if (!unexpected.remove(line) && !line.matches("(sequence|level|transactional|open) .*")) {
         missing.add(line);
       }
     }
@@ -264,7 +272,7 @@ final class StoredClusterTest {
   }
 
   /// Uses a setting that needs feature level 2.
-  private void createTopic(KafkaClients kafka, int replicas) throws Exception {
+  private String createTopic(KafkaClients kafka, int replicas) throws Exception {
     String name = "added." + expected.size();
     NewTopic topic =
         new NewTopic(name, 1, (short) replicas)
@@ -273,6 +281,7 @@ final class StoredClusterTest {
     expected.add(line("topic", name, id, 1, replicas));
     expected.add(line("config TOPIC", name, APPEND_TIME));
     expected.add(line("start", new TopicPartition(name, 0), 0));
+    return name;
   }
 
   private void appendToEveryPartition(KafkaClients kafka) throws Exception {
@@ -287,9 +296,14 @@ final class StoredClusterTest {
       }
     }
     for (Map.Entry<TopicPartition, Future<RecordMetadata>> ack : acks.entrySet()) {
-      long offset = endOffset(ack.getKey());
       RecordMetadata stored = Await.result(ack.getValue());
-      assertThat(stored.offset()).as("%s", ack.getKey()).isEqualTo(offset);
+      long offset = stored.offset();
+      if (expected.contains(line("transactional", ack.getKey()))) {
+        // Markers take offsets too, and a new coordinator may repeat one.
+        assertThat(offset).as("%s", ack.getKey()).isGreaterThan(endOffset(ack.getKey()));
+      } else {
+        assertThat(offset).as("%s", ack.getKey()).isEqualTo(endOffset(ack.getKey()));
+      }
       assertThat(stored.timestamp() != sent)
           .as("%s has the node's timestamp", ack.getKey())
           .isEqualTo(expected.contains(line("config TOPIC", stored.topic(), APPEND_TIME)));
