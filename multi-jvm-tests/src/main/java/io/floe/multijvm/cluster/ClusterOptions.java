@@ -9,7 +9,7 @@ import java.util.TreeMap;
 /// How the nodes of a test cluster are started.
 ///
 /// @param seedCount nodes that every node is told as seeds: 1 to so many
-/// @param settings given as `--set key=value` to each node
+/// @param settings given as `--set key=value` to each node; `%NODE%` is its id
 /// @param javaOptions of each node's JVM; `%NODE%` is its id
 /// @param hasFaultyDisks whether [TestCluster#diskFaults] works
 /// @param isSecured as [ClusterSecurity] describes; clients then need [TestCluster#endpoint]

@@ -210,7 +210,10 @@ public final class TestCluster implements AutoCloseable {
     }
     options
         .settings()
-        .forEach((key, value) -> arguments.addAll(List.of("--set", key + "=" + value)));
+        .forEach(
+            (key, value) ->
+                arguments.addAll(
+                    List.of("--set", key + "=" + value.replace("%NODE%", Integer.toString(id)))));
     arguments.addAll(List.of(more));
     Map<String, String> environment = new HashMap<>();
     List<String> javaOptions = new ArrayList<>(options.javaOptions());

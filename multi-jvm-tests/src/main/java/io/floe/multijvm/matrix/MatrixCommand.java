@@ -12,6 +12,7 @@ import io.floe.multijvm.workload.BothWorkload;
 import io.floe.multijvm.workload.GroupWorkload;
 import io.floe.multijvm.workload.LogWorkload;
 import io.floe.multijvm.workload.TopicWorkload;
+import io.floe.multijvm.workload.TransactionWorkload;
 import io.floe.multijvm.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -41,7 +43,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  floe dev matrix --minutes 12 --report report.md",
+      "  floe dev matrix --minutes 14 --report report.md",
       "  floe dev matrix --secure",
       "  floe dev matrix --seed 17 --minutes 2 --faults kill,partition",
       "  floe dev matrix --minutes 0 --restarts 20",
@@ -57,7 +59,7 @@ public final class MatrixCommand implements Callable<Integer> {
 
   /// The others are parts of the first one.
   private static final List<String> ROTATION =
-      List.of("both", "rolling", "many", "large", "groups", "thousand");
+      List.of("both", "rolling", "many", "large", "groups", "transactions", "thousand");
 
   /// Beside the history of a run: the name of its workload.
   private static final String WORKLOAD_FILE = "workload";
@@ -68,7 +70,7 @@ public final class MatrixCommand implements Callable<Integer> {
       description =
           "Minutes of faults in total, in runs of two (default: ${DEFAULT-VALUE}, once round all"
               + " workloads).",
-      defaultValue = "12")
+      defaultValue = "14")
   int minutes;
 
   @Option(
@@ -94,6 +96,7 @@ public final class MatrixCommand implements Callable<Integer> {
           "What clients do: topics (the metadata), log (records), both, or records in many small"
               + " topics (many), large records (large), segments of 10 KB (rolling), a topic of"
               + " 1,000 partitions (thousand), records and consumer groups that read them (groups),"
+              + " transfers between partitions in transactions (transactions),"
               + " or another one in each run (${DEFAULT-VALUE}, the default).",
       defaultValue = ALL)
   String workload = ALL;
@@ -219,6 +222,7 @@ public final class MatrixCommand implements Callable<Integer> {
       case "topics" -> new TopicWorkload(60);
       case "both" -> new BothWorkload(new TopicWorkload(120), records(name));
       case "groups" -> new BothWorkload(records(name), new GroupWorkload(LogWorkload.Shape.MIXED));
+      case "transactions" -> new TransactionWorkload(50);
       default -> records(name);
     };
   }
@@ -231,12 +235,13 @@ public final class MatrixCommand implements Callable<Integer> {
       case "large" -> new LogWorkload(300, LogWorkload.Shape.LARGE);
       case "rolling" -> new LogWorkload(50, LogWorkload.Shape.ROLLING);
       case "thousand" -> new LogWorkload(1_000, LogWorkload.Shape.THOUSAND);
-      case "topics" -> throw invalid("--failovers needs a workload with records");
+      case "topics", "transactions" ->
+          throw invalid("--failovers needs a workload with plain records");
       default ->
           throw invalid(
               "--workload: no '"
                   + name
-                  + "': all, topics, log, both, many, large, rolling, thousand, groups");
+                  + "': all, topics, log, both, many, large, rolling, thousand, groups, transactions");
     };
   }
 
@@ -286,9 +291,10 @@ public final class MatrixCommand implements Callable<Integer> {
     schedule.steps().forEach(step -> progress.detail(step.toString()));
     Path place = fresh("seed-" + schedule.seed());
     Files.writeString(place.resolve(WORKLOAD_FILE), name + "\n");
-    try (TestCluster cluster = cluster(place)) {
+    Workload clients = clients(name);
+    try (TestCluster cluster = cluster(place, clients::configure)) {
       MatrixRun.Result result =
-          new MatrixRun(cluster, clients(name), schedule, progress::step).run(nodes);
+          new MatrixRun(cluster, clients, schedule, progress::step).run(nodes);
       if (!result.isClean()) {
         progress.detail("FAILED, data and logs: " + place);
         progress.detail("again: " + replay);
@@ -300,20 +306,21 @@ public final class MatrixCommand implements Callable<Integer> {
 
   private RestartRun.Result restart() throws IOException, InterruptedException {
     progress.begin(restarts + " restarts of every node", restarts);
-    try (TestCluster cluster = cluster(fresh("restarts"))) {
+    try (TestCluster cluster = cluster(fresh("restarts"), UnaryOperator.identity())) {
       return new RestartRun(cluster, progress::step).run(nodes, 6_500, restarts);
     }
   }
 
   private FailoverResult failOver(long ofSeed) throws IOException, InterruptedException {
     progress.begin(failovers + " kills of a writer", failovers);
-    try (TestCluster cluster = cluster(fresh("failovers"))) {
+    try (TestCluster cluster = cluster(fresh("failovers"), UnaryOperator.identity())) {
       return new FailoverRun(cluster, records(workloadOfFailovers()), progress::step)
           .run(nodes, failovers, ofSeed);
     }
   }
 
-  private TestCluster cluster(Path place) throws IOException {
+  private TestCluster cluster(Path place, UnaryOperator<ClusterOptions> configure)
+      throws IOException {
     Network network = Networks.open();
     if (!network.canDrop() && chosen().stream().anyMatch(FaultKind::needsNetwork)) {
       network.close();
@@ -321,7 +328,7 @@ public final class MatrixCommand implements Callable<Integer> {
     }
     // The time is for faults, not for waiting until a wiped node is let in.
     ClusterOptions options =
-        ClusterOptions.of(nodes).with("floe.metadata.replace-wiped-after", "5s");
+        configure.apply(ClusterOptions.of(nodes)).with("floe.metadata.replace-wiped-after", "5s");
     options = isSecured ? options.secured() : options;
     boolean areDisksFaulty = chosen().stream().anyMatch(FaultKind::needsFaultyDisks);
     return new TestCluster(network, place, areDisksFaulty ? options.withFaultyDisks() : options);

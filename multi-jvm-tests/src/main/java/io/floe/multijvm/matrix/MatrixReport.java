@@ -100,7 +100,8 @@ final class MatrixReport {
             + " talk to one node and by Kafka's Admin (workload topics); records are produced by"
             + " idempotent producers and read meanwhile, and the replicas of each segment are"
             + " compared in the end (workload log); consumer groups of both protocols read and"
-            + " commit them (workload groups). Every fault proved that it bit.%n");
+            + " commit them (workload groups); transactional producers transfer amounts between partitions"
+            + " (workload transactions). Every fault proved that it bit.%n");
     out.format("%n");
     out.format(
         "| seed | workload | faults | ok | refused | unknown | formed, ms | longest without an"

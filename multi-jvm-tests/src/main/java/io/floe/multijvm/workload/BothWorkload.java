@@ -1,6 +1,7 @@
 package io.floe.multijvm.workload;
 
 import io.floe.multijvm.check.Finding;
+import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.history.Event;
 import io.floe.multijvm.history.History;
@@ -15,6 +16,11 @@ public record BothWorkload(Workload one, Workload other) implements Workload {
   @Override
   public String name() {
     return one.name() + " and " + other.name();
+  }
+
+  @Override
+  public ClusterOptions configure(ClusterOptions options) {
+    return other.configure(one.configure(options));
   }
 
   @Override

@@ -47,7 +47,7 @@ public final class LogClients implements Workload.Running {
 
   LogClients start(long seed) throws IOException, InterruptedException {
     for (LogWorkload.Topic topic : shape.topics()) {
-      create(topic);
+      create(bootstrap, topic);
       for (int i = 0; i < topic.partitions(); i++) {
         partitions.add(new TopicPartition(topic.name(), i));
       }
@@ -72,7 +72,8 @@ public final class LogClients implements Workload.Running {
     return this;
   }
 
-  private void create(LogWorkload.Topic topic) throws IOException, InterruptedException {
+  static void create(Endpoint bootstrap, LogWorkload.Topic topic)
+      throws IOException, InterruptedException {
     NewTopic wanted =
         new NewTopic(topic.name(), topic.partitions(), (short) 3).configs(topic.configs());
     try (Admin admin = Admin.create(bootstrap.settings())) {

@@ -1,6 +1,7 @@
 package io.floe.multijvm.workload;
 
 import io.floe.multijvm.check.Finding;
+import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.history.Event;
 import io.floe.multijvm.history.History;
@@ -13,6 +14,11 @@ import java.util.List;
 public interface Workload {
   /// One word.
   String name();
+
+  /// Adds the settings that the nodes need for it.
+  default ClusterOptions configure(ClusterOptions options) {
+    return options;
+  }
 
   /// Begins on a cluster that runs.
   Running start(TestCluster cluster, History history, long seed)

@@ -1,0 +1,26 @@
+package io.floe.multijvm;
+
+import io.floe.multijvm.cluster.ClusterOptions;
+import io.floe.multijvm.fault.FaultKind;
+import io.floe.multijvm.workload.TransactionWorkload;
+import io.floe.multijvm.workload.Workload;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// One round of `./floe dev matrix --workload transactions`.
+@Tag("full")
+final class TransactionNemesisMultiJvmTest {
+
+  @RegisterExtension final ClusterFixture fixture = new ClusterFixture();
+
+  @Test
+  void transfersAreAtomicAndEndUnderKillsPausesAndPartitions() throws Exception {
+    Workload workload = new TransactionWorkload(50);
+    NemesisRun.requireClean(
+        fixture.withPartitions(workload.configure(ClusterOptions.of(3))),
+        workload,
+        NemesisRun.round(
+            6, FaultKind.KILL_LEADER, FaultKind.PAUSE, FaultKind.ISOLATE, FaultKind.KILL_ALL));
+  }
+}
