@@ -19,6 +19,7 @@
     <dependency><groupId>io.floe</groupId><artifactId>floe-embedded</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-journal</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_${scala.suffix}</artifactId></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-gateway</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 </project>

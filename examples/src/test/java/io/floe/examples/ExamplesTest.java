@@ -48,6 +48,9 @@ final class ExamplesTest {
           .toCompletableFuture()
           .get(60, TimeUnit.SECONDS);
       assertThat(ExactlyOnceToFile.lines(file)).containsExactly("a", "b", "c");
+      assertThat(ExactlyOnceWords.run(kit))
+          .containsExactly("to", "be", "or", "not", "that", "is", "it");
+
       Map<Integer, Integer> counts = FanOut.run(kit, 100, 2_000);
       assertThat(counts).hasSize(100);
       assertThat(counts.values().stream().mapToInt(Integer::intValue).sum()).isEqualTo(2_000);

@@ -20,7 +20,7 @@ final class ReadmeSnippetTest {
 
   @Test
   void theDocsShowTheExamplesVerbatim() throws IOException {
-    assertThat(compared(ROOT.resolve("docs/guides/pekko-streams.md"))).isEqualTo(4);
+    assertThat(compared(ROOT.resolve("docs/guides/pekko-streams.md"))).isEqualTo(5);
   }
 
   private static int compared(Path document) throws IOException {

@@ -13,16 +13,24 @@ import io.floe.client.ClientSettings;
 import io.floe.client.ClientTls;
 import io.floe.client.Consumer;
 import io.floe.client.ConsumerException;
+import io.floe.client.ConsumerMessage.TransactionalOffset;
 import io.floe.client.ConsumerSettings;
 import io.floe.client.Credentials;
 import io.floe.client.Deserializer;
+import io.floe.client.ProducerMessage;
+import io.floe.client.ProducerSettings;
+import io.floe.client.Serializer;
 import io.floe.client.Subscriptions;
+import io.floe.client.Transactional;
+import io.floe.client.TransactionalException;
 import io.floe.client.embedded.EmbeddedFloe;
 import io.floe.client.embedded.EmbeddedFloeSettings;
+import io.floe.client.testkit.FloeTestKit;
 import io.floe.security.setup.ClusterSecrets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -67,6 +75,35 @@ final class NativeReleasesMultiJvmTest {
       }
       """;
 
+  /// Reads in pieces of 1 KiB, so that many reads hold only aborted records.
+  private static final String OLD_READER =
+      """
+      import io.floe.client.*;
+      import org.apache.pekko.actor.typed.ActorSystem;
+      import org.apache.pekko.actor.typed.javadsl.Behaviors;
+      import org.apache.pekko.stream.javadsl.*;
+
+      void main(String[] address) {
+        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "old");
+        try (ClientLog log = ClientSettings.connect(address[0])) {
+          var in = ConsumerSettings.create(system, log, Deserializer.string(), Deserializer.string())
+              .withFetchBytesMax(1024);
+          var topic = Subscriptions.topics("orders");
+          IO.println("records " + Consumer.plainSource(in, topic).map(ConsumerRecord::value)
+              .take(3).runWith(Sink.seq(), system).toCompletableFuture().join());
+          IO.println("batches " + Consumer.batchSource(in, topic).filter(batch -> !batch.isControl())
+              .map(ConsumerBatch::baseOffset)
+              .take(3).runWith(Sink.seq(), system).toCompletableFuture().join());
+          IO.println("tail " + Consumer.plainSource(in, topic.startingAt(StartAt.offset(45)))
+              .takeWithin(Duration.ofSeconds(1))
+              .runWith(Sink.seq(), system).toCompletableFuture().join());
+        } catch (CompletionException e) {
+          IO.println("failed: " + e.getMessage());
+        }
+        Runtime.getRuntime().halt(0);
+      }
+      """;
+
   @RegisterExtension final Nodes nodes = new Nodes();
   @TempDir Path directory;
 
@@ -81,29 +118,75 @@ final class NativeReleasesMultiJvmTest {
 
   @Test
   void anOldClientWorksWithAFixedPrincipalAndIsToldWhyNotElsewhere() throws Exception {
-    Path libraries = FirstRelease.launcher().resolveSibling("cli/target/floe/lib/*");
-    Path program = Files.writeString(directory.resolve("OldClient.java"), OLD_CLIENT);
+
     try (EmbeddedFloe fixed = secured("fixed", "tls = off, principal = \"User:admin\"");
         EmbeddedFloe closed = secured("closed", "tls = auto")) {
       fixed.createTopic("orders", 1);
-      List<String> command =
-          List.of(
-              Path.of(System.getProperty("java.home"), "bin/java").toString(),
-              "-XX:TieredStopAtLevel=1",
-              "-cp",
-              libraries.toString(),
-              program.toString(),
-              fixed.bootstrap(),
-              closed.bootstrap());
-      Commands.Result result = Commands.run("", command, Duration.ofMinutes(3));
+      Commands.Result result = runWithOldClient(OLD_CLIENT, fixed.bootstrap(), closed.bootstrap());
       assertThat(result.out())
           .as(result.err())
           .containsSubsequence("read old", "failed: ", "this listener requires TLS");
     }
   }
 
+  private Commands.Result runWithOldClient(String source, String... arguments) throws Exception {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-cp"));
+    command.add(FirstRelease.launcher().resolveSibling("cli/target/floe/lib/*").toString());
+    command.add(Files.writeString(directory.resolve("OldClient.java"), source).toString());
+    command.addAll(List.of(arguments));
+    return Commands.run("", command, Duration.ofMinutes(3));
+  }
+
   @Test
-  void aNewClientWorksWithAnOldNodeUnlessItAsksForSecurity() throws Exception {
+  void anOldClientReadsOnlyCommittedRecordsAndPassesAbortedRuns() throws Exception {
+    try (FloeTestKit kit = FloeTestKit.startWithKafka();
+        var producer =
+            new KafkaProducer<>(
+                Map.of(
+                    "bootstrap.servers",
+                    kit.kafka(),
+                    "transactional.id",
+                    "writer",
+                    "transaction.timeout.ms",
+                    600_000),
+                new StringSerializer(),
+                new StringSerializer())) {
+      kit.createTopic("orders", 1);
+      kit.write("orders", "plain");
+      producer.initTransactions();
+      for (String value : List.of("first", "second")) {
+        send(producer, "aborted".repeat(100), 19);
+        producer.abortTransaction();
+        send(producer, value, 1);
+        producer.commitTransaction();
+      }
+      send(producer, "aborted".repeat(100), 19);
+      producer.abortTransaction();
+      send(producer, "open", 1);
+      kit.write("orders", "behind the open transaction");
+
+      Commands.Result result = runWithOldClient(OLD_READER, kit.bootstrap());
+
+      assertThat(result.out())
+          .as(result.err())
+          .containsSubsequence("records [plain, first, second]", "batches [0, 21, 43]", "tail []")
+          .doesNotContain("truncated");
+    }
+  }
+
+  /// Begins a transaction, and writes each record in a batch of its own.
+  private static void send(KafkaProducer<String, String> producer, String value, int count)
+      throws Exception {
+    producer.beginTransaction();
+    for (int i = 0; i < count; i++) {
+      producer.send(new ProducerRecord<>("orders", value)).get(2, TimeUnit.MINUTES);
+    }
+  }
+
+  @Test
+  void aNewClientWorksWithAnOldNodeUnlessItAsksForSecurityOrTransactions() throws Exception {
     NodeProcess node =
         nodes.launchThrough(
             FirstRelease.launcher(), directory.resolve("old"), "--native", "127.0.0.1:0");
@@ -128,8 +211,27 @@ final class NativeReleasesMultiJvmTest {
         assertThatThrownBy(() -> first(system, secured, address, "orders"))
             .hasCauseInstanceOf(ClientSecurityException.class);
       }
+      assertThatThrownBy(() -> copyInTransactions(system, address))
+          .cause()
+          .isInstanceOf(TransactionalException.class)
+          .hasMessageContaining("speaks version 2 of the native protocol, and transactions need 5");
     } finally {
       system.terminate();
+    }
+  }
+
+  private static void copyInTransactions(ActorSystem<?> system, String address) throws Exception {
+    try (ClientLog log = ClientSettings.connect(address)) {
+      var in = ConsumerSettings.create(system, log, Deserializer.string(), Deserializer.string());
+      var out = ProducerSettings.create(system, log, Serializer.string(), Serializer.string());
+      Transactional.source(in.withGroupId("copiers"), Subscriptions.topics("orders"))
+          .map(
+              message ->
+                  ProducerMessage.<String, String, TransactionalOffset>passThrough(
+                      message.partitionOffset()))
+          .runWith(Transactional.sink(out, "copier"), system)
+          .toCompletableFuture()
+          .get(2, TimeUnit.MINUTES);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.floe.client;
 
 import io.floe.api.group.CommittedOffset;
+import io.floe.client.internal.group.EmittedOffset;
 import io.floe.client.internal.group.GroupSession;
 import io.floe.client.internal.group.OwnedPartition;
 import io.floe.model.Exhaustive;
@@ -21,6 +22,37 @@ public final class ConsumerMessage {
   /// A record and the offset to commit once it is processed.
   public record CommittableMessage<K, V>(
       ConsumerRecord<K, V> record, CommittableOffset committableOffset) {}
+
+  /// A record from [Transactional#source], and the offset that must accompany its output.
+  public record TransactionalMessage<K, V>(
+      ConsumerRecord<K, V> record, TransactionalOffset partitionOffset) {}
+
+  /// A record's offset, which only [Transactional#flow] commits.
+  public static final class TransactionalOffset {
+    private final EmittedOffset emitted;
+
+    TransactionalOffset(EmittedOffset emitted) {
+      this.emitted = emitted;
+    }
+
+    public TopicPartition partition() {
+      return emitted.partition().name;
+    }
+
+    /// Of the record itself.
+    public long offset() {
+      return emitted.offset();
+    }
+
+    EmittedOffset emitted() {
+      return emitted;
+    }
+
+    @Override
+    public String toString() {
+      return emitted.toString();
+    }
+  }
 
   /// Something that can be committed. Committing says: everything up to here is processed.
   ///

@@ -53,6 +53,15 @@ final class ErrorFactory implements ClientErrors {
   }
 
   @Override
+  public TransactionalException transactional(
+      TransactionalException.Reason reason,
+      String transactionalId,
+      String message,
+      @Nullable Throwable cause) {
+    return new TransactionalException(reason, transactionalId, message, cause);
+  }
+
+  @Override
   public ClientSecurityException security(
       ClientSecurityException.Reason reason, String message, @Nullable Throwable cause) {
     return new ClientSecurityException(reason, message, cause);

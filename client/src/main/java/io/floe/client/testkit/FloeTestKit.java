@@ -64,6 +64,7 @@ public final class FloeTestKit implements AutoCloseable {
       floe.store.hot-file-bytes = 1MiB
       floe.store.pool-files-max = 0
       floe.groups.partitions = 1
+      floe.transactions.partitions = 1
       """;
 
   static {

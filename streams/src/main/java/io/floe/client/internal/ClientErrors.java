@@ -4,6 +4,7 @@ import io.floe.client.ClientSecurityException;
 import io.floe.client.ConsumerException;
 import io.floe.client.ProducerException;
 import io.floe.client.TopicPartition;
+import io.floe.client.TransactionalException;
 import java.lang.reflect.Constructor;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,12 @@ public interface ClientErrors {
       ProducerException.Reason reason, String topic, int partition, String message) {
     return notProduced(reason, topic, partition, message, null);
   }
+
+  TransactionalException transactional(
+      TransactionalException.Reason reason,
+      String transactionalId,
+      String message,
+      @Nullable Throwable cause);
 
   ClientSecurityException security(
       ClientSecurityException.Reason reason, String message, @Nullable Throwable cause);

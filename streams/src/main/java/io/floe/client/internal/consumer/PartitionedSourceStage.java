@@ -7,7 +7,6 @@ import io.floe.client.internal.ClientErrors;
 import io.floe.client.internal.connection.AssignedPartition;
 import io.floe.client.internal.group.GroupSession;
 import io.floe.model.Exhaustive;
-import io.floe.model.transaction.Isolation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -151,10 +150,10 @@ public final class PartitionedSourceStage<T>
 
     @Override
     public void preStart() {
-      Function<Isolation, CompletionStage<Partitions>> subscription = run.partitions();
+      Function<ConsumerSettings<?, ?>, CompletionStage<Partitions>> subscription = run.partitions();
       if (subscription != null) {
         subscription
-            .apply(SourceRun.isolation(settings))
+            .apply(settings)
             .whenComplete(
                 (partitions, failure) -> lookedUp.invoke(new Lookup(partitions, failure)));
       } else if (run.session() != null) {
@@ -241,7 +240,7 @@ public final class PartitionedSourceStage<T>
                   () ->
                       SourceRun.of(
                           run.log(),
-                          isolation ->
+                          any ->
                               CompletableFuture.completedStage(
                                   Partitions.only(run.log(), offer.partition)),
                           decoders.apply(run))))

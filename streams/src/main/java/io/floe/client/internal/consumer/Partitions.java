@@ -1,13 +1,16 @@
 package io.floe.client.internal.consumer;
 
 import io.floe.api.group.CommittedOffset;
+import io.floe.api.group.GroupException;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.OffsetQuery;
 import io.floe.client.ClientSecurityException;
+import io.floe.client.ConsumerSettings;
 import io.floe.client.StartAt;
 import io.floe.client.Subscription;
 import io.floe.client.TopicPartition;
 import io.floe.client.internal.ClientErrors;
+import io.floe.client.internal.ClientThreads;
 import io.floe.client.internal.connection.AssignedPartition;
 import io.floe.client.internal.connection.LogClient;
 import io.floe.client.internal.connection.TopicInfo;
@@ -16,6 +19,7 @@ import io.floe.model.Exhaustive;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
 import io.floe.model.transaction.Isolation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -33,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: none; belongs to one stage.
 final class Partitions {
+  private static final Duration RETRY_BACKOFF = Duration.ofMillis(100);
 
   private static final class Topic {
     final String name;
@@ -70,7 +75,7 @@ final class Partitions {
   ///
   /// Errors: the stage fails with a [ConsumerException] or a [ClientSecurityException].
   static CompletionStage<Partitions> lookUp(
-      LogClient log, Subscription subscription, Isolation isolation) {
+      LogClient log, Subscription subscription, ConsumerSettings<?, ?> settings) {
     return log.refreshed(namedTopics(subscription))
         .<Partitions>handle(
             (done, failure) -> {
@@ -87,8 +92,8 @@ final class Partitions {
               }
               return of(log, subscription);
             })
-        .thenCompose(Partitions::withCommitted)
-        .thenCompose(partitions -> partitions.pinned(isolation));
+        .thenCompose(partitions -> partitions.withCommitted(settings.unavailableTimeout()))
+        .thenCompose(partitions -> partitions.pinned(SourceRun.isolation(settings)));
   }
 
   private static Set<String> namedTopics(Subscription subscription) {
@@ -103,7 +108,8 @@ final class Partitions {
   }
 
   /// Errors: the stage fails with a `GroupException`.
-  private CompletionStage<Partitions> withCommitted() {
+  private CompletionStage<Partitions> withCommitted(Duration timeout) {
+    long deadlineNanos = System.nanoTime() + timeout.toNanos();
     Map<String, List<GroupPartition>> requested = new TreeMap<>();
     for (AssignedPartition assigned : atStart) {
       if (assigned.start() instanceof StartAt.Committed committed) {
@@ -117,11 +123,28 @@ final class Partitions {
       all =
           all.thenCompose(
               same ->
-                  log.groups()
-                      .committed(LogClient.CALLER, OffsetQuery.of(group.getKey(), group.getValue()))
+                  committed(OffsetQuery.of(group.getKey(), group.getValue()), deadlineNanos)
                       .thenApply(positions -> startAt(group.getKey(), positions)));
     }
     return all;
+  }
+
+  /// Retries while the coordinator fails over, or a transaction holds one of the offsets.
+  private CompletionStage<Map<GroupPartition, CommittedOffset>> committed(
+      OffsetQuery query, long deadlineNanos) {
+    return log.groups()
+        .committed(LogClient.CALLER, query)
+        .exceptionallyCompose(
+            failure -> {
+              if (ClientErrors.unwrap(failure) instanceof GroupException refusal
+                  && refusal.error().isRetriable()
+                  && System.nanoTime() - deadlineNanos < 0) {
+                CompletableFuture<OffsetQuery> again = new CompletableFuture<>();
+                ClientThreads.runAfter(RETRY_BACKOFF, () -> again.complete(query));
+                return again.thenCompose(same -> committed(same, deadlineNanos));
+              }
+              return CompletableFuture.failedStage(failure);
+            });
   }
 
   private Partitions startAt(String group, Map<GroupPartition, CommittedOffset> positions) {

@@ -133,10 +133,10 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
   @Override
   public void preStart() {
     executor = materializer().system().dispatchers().lookup(settings.dispatcher());
-    Function<Isolation, CompletionStage<Partitions>> subscription = run.partitions();
+    Function<ConsumerSettings<?, ?>, CompletionStage<Partitions>> subscription = run.partitions();
     if (subscription != null) {
       subscription
-          .apply(isolation)
+          .apply(settings)
           .whenComplete((partitions, failure) -> lookedUp.invoke(new Lookup(partitions, failure)));
     } else if (run.session() != null) {
       run.session().start(groupEvents::invoke);
@@ -145,6 +145,7 @@ final class SourceLogic<T> extends TimerGraphStageLogic {
 
   private void onGroup(GroupSession.Event event) {
     if (event instanceof GroupSession.Assigned assigned) {
+      run.decoder().assigned(assigned.owned());
       run.notifyAssigned(assigned);
       assigned.partitions().forEach(this::add);
       startReads();

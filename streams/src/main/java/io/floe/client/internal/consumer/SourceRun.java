@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param session null without a group
 public record SourceRun<T>(
     LogClient log,
-    @Nullable Function<Isolation, CompletionStage<Partitions>> partitions,
+    @Nullable Function<ConsumerSettings<?, ?>, CompletionStage<Partitions>> partitions,
     @Nullable GroupSession session,
     @Nullable RebalanceHandler handler,
     SourceStage.Decoder<T> decoder) {
@@ -31,7 +31,7 @@ public record SourceRun<T>(
   /// Reads fixed partitions, without a group.
   static <T> SourceRun<T> of(
       LogClient log,
-      Function<Isolation, CompletionStage<Partitions>> partitions,
+      Function<ConsumerSettings<?, ?>, CompletionStage<Partitions>> partitions,
       SourceStage.Decoder<T> decoder) {
     return new SourceRun<>(log, partitions, null, null, decoder);
   }
@@ -44,7 +44,7 @@ public record SourceRun<T>(
       SourceStage.Decoder<T> decoder) {
     return subscription instanceof Subscription.Topics topics && !group.groupId().isEmpty()
         ? member(log, group, topics, null, any -> decoder)
-        : of(log, isolation -> Partitions.lookUp(log, subscription, isolation), decoder);
+        : of(log, settings -> Partitions.lookUp(log, subscription, settings), decoder);
   }
 
   /// Commits to the group.
@@ -59,7 +59,7 @@ public record SourceRun<T>(
       GroupSession session = new GroupSession(log, required(group), null, null);
       return new SourceRun<>(
           log,
-          isolation -> Partitions.lookUp(log, assignment, isolation),
+          settings -> Partitions.lookUp(log, assignment, settings),
           session,
           null,
           decoder.apply(session));

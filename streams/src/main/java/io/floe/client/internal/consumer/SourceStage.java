@@ -5,7 +5,9 @@ import io.floe.client.ConsumerBatch;
 import io.floe.client.ConsumerSettings;
 import io.floe.client.StartAt;
 import io.floe.client.TopicPartition;
+import io.floe.client.internal.group.OwnedPartition;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Supplier;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.Attributes;
@@ -46,6 +48,9 @@ public final class SourceStage<T>
     ///
     /// @param fromOffset records before it are left out
     Elements<T> open(TopicPartition partition, ByteBuffer batch, long fromOffset);
+
+    /// The group has assigned these partitions. No batch of an earlier assignment of them follows.
+    default void assigned(List<OwnedPartition> partitions) {}
 
     /// The log holds only markers and aborted records from `from` to `next`. Earlier batches may
     /// still be waiting to be opened.

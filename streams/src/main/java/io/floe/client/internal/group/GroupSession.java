@@ -9,7 +9,6 @@ import io.floe.client.internal.ClientErrors;
 import io.floe.client.internal.ClientThreads;
 import io.floe.client.internal.connection.AssignedPartition;
 import io.floe.client.internal.connection.LogClient;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +32,11 @@ public final class GroupSession {
   /// What the stage's callback receives.
   public sealed interface Event {}
 
-  public record Assigned(List<AssignedPartition> partitions) implements Event {}
+  /// The stage must start reading these partitions.
+  ///
+  /// @param owned their periods of ownership
+  public record Assigned(List<AssignedPartition> partitions, List<OwnedPartition> owned)
+      implements Event {}
 
   /// The stage must stop reading these partitions, then call [GroupSession#released].
   ///
@@ -48,12 +51,13 @@ public final class GroupSession {
 
   private final Object lock = new Object();
   private final LogClient log;
-  private final Duration stopTimeout;
+  private final GroupOptions options;
   private final GroupMembership membership;
   private final OffsetResolver offsets;
   private final CommitQueue commits;
   private volatile Consumer<Event> stage = event -> {};
   private volatile boolean hasStageEnded;
+  private volatile @Nullable TransactionalOffsets transactions;
 
   /// Covers the inner sources of a partitioned source too.
   private boolean hasEmittedAll;
@@ -69,7 +73,7 @@ public final class GroupSession {
       Subscription.@Nullable Topics subscription,
       @Nullable OffsetsOnAssign applicationOffsets) {
     this.log = log;
-    this.stopTimeout = options.stopTimeout();
+    this.options = options;
     this.membership = new GroupMembership(lock, log, options, subscription, new Changes());
     this.commits = new CommitQueue(lock, log, options, membership, this::leaveIfDone);
     this.offsets =
@@ -81,6 +85,14 @@ public final class GroupSession {
             applicationOffsets,
             event -> stage.accept(event),
             () -> hasStageEnded);
+  }
+
+  /// Leaves all commits to a transactional flow. Call it once, before [#start].
+  public TransactionalOffsets commitInTransactions() {
+    TransactionalOffsets created =
+        new TransactionalOffsets(lock, options, membership, this::leaveIfDone);
+    transactions = created;
+    return created;
   }
 
   public void start(Consumer<Event> callback) {
@@ -123,7 +135,9 @@ public final class GroupSession {
   /// The stage has stopped reading these partitions. They return to the group after the pending
   /// commits; later commits skip them.
   public void released(Set<TopicPartition> names) {
-    var unused = commits.pending().whenComplete((done, failure) -> membership.released(names));
+    TransactionalOffsets flow = transactions;
+    CompletableFuture<Void> committed = flow == null ? commits.pending() : flow.drained(names);
+    var unused = committed.whenComplete((done, failure) -> membership.released(names));
   }
 
   /// Disables the stop timeout: the caller will call [#shutdown()] when the stream has finished.
@@ -156,7 +170,7 @@ public final class GroupSession {
   }
 
   public void shutdownAfterStopTimeout() {
-    ClientThreads.runAfter(stopTimeout, this::shutdown);
+    ClientThreads.runAfter(options.stopTimeout(), this::shutdown);
   }
 
   /// Leaves the group after the pending commits.
@@ -177,12 +191,14 @@ public final class GroupSession {
   }
 
   private void leaveIfDone() {
+    TransactionalOffsets flow = transactions;
     boolean isDone;
     synchronized (lock) {
       isDone =
           hasEmittedAll
               && commits.isIdle()
-              && membership.owned().stream().noneMatch(OwnedPartition::hasUncommitted);
+              && ((flow != null && flow.hasFlowEnded())
+                  || membership.owned().stream().noneMatch(OwnedPartition::hasUncommitted));
     }
     if (isDone) {
       shutdown();

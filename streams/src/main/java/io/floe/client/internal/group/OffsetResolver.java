@@ -127,6 +127,7 @@ final class OffsetResolver {
       List<OwnedPartition> partitions, Map<GroupPartition, CommittedOffset> starts) {
     TopicsSnapshot topics = log.topics();
     List<AssignedPartition> assigned = new ArrayList<>();
+    List<OwnedPartition> owned = new ArrayList<>();
     List<OwnedPartition> unknown = new ArrayList<>();
     synchronized (lock) {
       for (OwnedPartition partition : partitions) {
@@ -145,6 +146,7 @@ final class OffsetResolver {
           partition.emitted(start.offset());
           partition.committed(start);
         }
+        owned.add(partition);
         assigned.add(
             new AssignedPartition(
                 partition.name,
@@ -153,7 +155,7 @@ final class OffsetResolver {
       }
       if (!assigned.isEmpty()) {
         // Under the lock: delivered after a revocation, it would bring the partition back.
-        stage.accept(new GroupSession.Assigned(assigned));
+        stage.accept(new GroupSession.Assigned(assigned, owned));
       }
     }
     if (!unknown.isEmpty()) {

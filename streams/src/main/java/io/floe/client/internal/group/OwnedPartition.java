@@ -28,7 +28,7 @@ public final class OwnedPartition {
     this.id = new GroupPartition(name.topic(), name.partition());
   }
 
-  boolean isOwned() {
+  public boolean isOwned() {
     return isOwned;
   }
 
@@ -97,6 +97,11 @@ public final class OwnedPartition {
   /// Whether to commit `end`. With several committers, one may lag behind the others.
   boolean shouldCommit(long end) {
     return isOwned && end >= committedEnd();
+  }
+
+  /// Whether the partition is revoked and no record after `offset` was emitted.
+  public boolean isDrainedBy(long offset) {
+    return isRevoked && offset + 1 >= emittedEnd;
   }
 
   boolean hasUncommitted() {

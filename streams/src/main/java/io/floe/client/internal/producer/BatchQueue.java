@@ -5,6 +5,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.RecordHeader;
+import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -134,8 +135,11 @@ final class BatchQueue {
   }
 
   /// Closes the batch that is being filled: from now on its bytes and its sequence are fixed.
-  void close(BatchBuilder builder, long producerId) {
-    builder.begin(0).producer(producerId, (short) 0, nextSequence);
+  void close(BatchBuilder builder, ProducerIdentity producer, boolean isTransactional) {
+    builder.begin(0).producer(producer.id(), producer.epoch(), nextSequence);
+    if (isTransactional) {
+      builder.transactional();
+    }
     for (Item item : filling) {
       builder.append(item.timestamp(), item.key(), item.value(), item.headers());
     }

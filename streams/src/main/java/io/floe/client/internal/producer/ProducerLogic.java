@@ -3,7 +3,6 @@ package io.floe.client.internal.producer;
 import io.floe.api.log.AppendResult;
 import io.floe.client.ClientSecurityException;
 import io.floe.client.Header;
-import io.floe.client.ProducerException;
 import io.floe.client.ProducerException.Reason;
 import io.floe.client.ProducerMessage.Envelope;
 import io.floe.client.ProducerMessage.RecordMetadata;
@@ -18,10 +17,10 @@ import io.floe.client.internal.connection.TopicInfo;
 import io.floe.client.internal.connection.TopicsSnapshot;
 import io.floe.model.Exhaustive;
 import io.floe.model.PartitionId;
-import io.floe.model.Partitioner;
 import io.floe.model.batch.BatchBuilder;
-import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.RecordHeader;
+import io.floe.model.transaction.ProducerIdentity;
+import io.floe.model.transaction.TransactionError;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -30,8 +29,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
 import org.apache.pekko.stream.Outlet;
@@ -46,37 +45,16 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: the stage's own callbacks only. Responses return through an [AsyncCallback],
 /// which drops messages after the stage has stopped.
 @SuppressWarnings("serial") // The lambdas for Pekko are serializable, but never serialized.
-final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphStageLogic {
+sealed class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphStageLogic
+    permits TransactionalLogic {
   private static final Object LINGER = new Object();
   private static final Object EXPIRY = new Object();
   private static final Duration EXPIRY_CHECK_MAX = Duration.ofSeconds(1);
   private static final int EXPIRY_CHECKS = 4;
-  private static final long NO_PRODUCER_ID = -1;
 
   private record Response(BatchQueue queue, BatchQueue.Batch batch, AppendOutcome outcome) {}
 
   private record ProducerIdResult(@Nullable Long id, @Nullable Throwable failure) {}
-
-  /// The partitioning state of one topic.
-  private static final class Target {
-    TopicsSnapshot seen;
-    TopicInfo topic;
-
-    /// Bytes of records at which a batch is closed.
-    int batchBytesMax;
-
-    /// The sticky partition: records without a key go here until its batch closes, so they fill
-    /// whole batches.
-    int sticky;
-
-    Target(TopicsSnapshot seen, TopicInfo topic, int batchBytesMax) {
-      this.seen = seen;
-      this.topic = topic;
-      this.batchBytesMax = batchBytesMax;
-      // Producers must not all start with the same partition.
-      this.sticky = ThreadLocalRandom.current().nextInt(topic.partitions());
-    }
-  }
 
   private final Inlet<Envelope<K, V, P>> in;
   private final Outlet<Results<K, V, P>> out;
@@ -90,21 +68,28 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
 
   private final ArrayDeque<PendingEnvelope<K, V, P>> pending = new ArrayDeque<>();
   private final Map<PartitionId, BatchQueue> queues = new HashMap<>();
-  private final Map<String, Target> targets = new HashMap<>();
-  private long producerId = NO_PRODUCER_ID;
+  private final Targets targets;
+  private final @Nullable String transactionalId;
+  private @Nullable ProducerIdentity producer;
   private long bufferedBytes;
 
-  /// An envelope that waits for a metadata refresh.
+  /// An envelope that waits for a metadata refresh, or for the end of a pause.
   private @Nullable Envelope<K, V, P> held;
 
+  private boolean isRefreshing;
+  private boolean isFailing;
   private boolean isFinishing;
   private @Nullable Throwable upstreamFailure;
 
+  /// @param transactionalId null for a producer without transactions
   ProducerLogic(
       FlowShape<Envelope<K, V, P>, Results<K, V, P>> shape,
       LogClient log,
-      ProducerSettings<K, V> settings) {
+      ProducerSettings<K, V> settings,
+      @Nullable String transactionalId) {
     super(shape);
+    this.transactionalId = transactionalId;
+    this.targets = new Targets(log, settings);
     this.in = shape.in();
     this.out = shape.out();
     this.settings = settings;
@@ -112,8 +97,8 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     this.builder = new BatchBuilder(settings.compression(), settings.batchBytesMax());
     this.responses = createAsyncCallback(this::onResponse);
     this.producerIdResults = createAsyncCallback(this::onProducerId);
-    this.refreshed = createAsyncCallback(any -> takeHeld());
-    this.denied = createAsyncCallback(this::failStage);
+    this.refreshed = createAsyncCallback(any -> onRefreshed());
+    this.denied = createAsyncCallback(this::fail);
     setHandlers(
         in,
         out,
@@ -121,12 +106,12 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
           @Override
           public void onPush() {
             Envelope<K, V, P> envelope = grab(in);
-            if (isKnown(envelope)) {
-              takeOrFail(envelope);
-            } else {
-              held = envelope;
+            held = envelope;
+            if (!isKnown(envelope)) {
+              isRefreshing = true;
               refreshFor(envelope);
             }
+            proceed();
           }
 
           @Override
@@ -141,19 +126,81 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
 
           @Override
           public void onUpstreamFailure(Throwable failure) {
-            upstreamFailure = failure;
-            finish();
+            upstreamFailed(failure);
           }
         });
   }
 
   @Override
   public void preStart() {
-    log.nextProducerId()
-        .whenComplete((id, failure) -> producerIdResults.invoke(new ProducerIdResult(id, failure)));
+    requestIdentity();
     Duration quarter = settings.deliveryTimeout().dividedBy(EXPIRY_CHECKS);
     Duration check = quarter.compareTo(EXPIRY_CHECK_MAX) < 0 ? quarter : EXPIRY_CHECK_MAX;
     scheduleWithFixedDelay(EXPIRY, check, check);
+  }
+
+  // ---- what a transactional producer changes
+
+  /// Leads to [#start] or [#fail].
+  void requestIdentity() {
+    log.nextProducerId()
+        .whenComplete((id, failure) -> producerIdResults.invoke(new ProducerIdResult(id, failure)));
+  }
+
+  /// An envelope's records are about to be queued. An exception fails the stream.
+  void taking(Envelope<K, V, P> envelope) {}
+
+  /// Whether to take no envelope, and to send batches that are not full.
+  boolean isPaused() {
+    return false;
+  }
+
+  /// Runs after every change of state. Returns whether the stage may complete as far as the
+  /// subclass is concerned.
+  ///
+  /// @param isLast no further envelope will be taken
+  boolean advance(boolean isLast) {
+    return true;
+  }
+
+  void upstreamFailed(Throwable failure) {
+    upstreamFailure = failure;
+    finish();
+  }
+
+  /// The exception for a refusal that cannot be retried.
+  RuntimeException refused(TopicPartition partition, Reason reason, AppendResult.Refused refused) {
+    return ClientErrors.FACTORY.notProduced(
+        reason, partition.topic(), partition.partition(), refused.message());
+  }
+
+  /// Called once, and must lead to `failStage`.
+  void failed(Throwable cause) {
+    failStage(cause);
+  }
+
+  // ---- what both use
+
+  /// Writes as this producer from now on, with sequences from 0. Everything must be acknowledged.
+  final void start(ProducerIdentity identity) {
+    producer = identity;
+    queues.clear();
+    proceed();
+  }
+
+  final boolean isAllAcknowledged() {
+    return bufferedBytes == 0;
+  }
+
+  final void sendAll() {
+    queues.values().forEach(this::send);
+  }
+
+  final void fail(Throwable cause) {
+    if (!isFailing) {
+      isFailing = true;
+      failed(cause);
+    }
   }
 
   /// Whether the metadata has all of the envelope's topics and partitions. If not, it may be stale.
@@ -184,33 +231,33 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
             });
   }
 
-  private void takeHeld() {
-    Envelope<K, V, P> envelope = held;
-    held = null;
-    if (envelope != null) {
-      takeOrFail(envelope);
-    }
+  private void onRefreshed() {
+    isRefreshing = false;
+    proceed();
   }
 
-  private void takeOrFail(Envelope<K, V, P> envelope) {
-    try {
-      take(envelope);
-    } catch (ProducerException e) {
-      failStage(e);
+  private void takeHeld() {
+    Envelope<K, V, P> envelope = held;
+    if (envelope == null || isRefreshing || isFailing || isPaused()) {
       return;
     }
-    proceed();
+    held = null;
+    try {
+      take(envelope);
+    } catch (RuntimeException e) {
+      fail(e);
+    }
   }
 
   private void onProducerId(ProducerIdResult reply) {
     Long id = reply.id();
     ClientSecurityException refusal = ClientErrors.refusal(reply.failure());
     if (refusal != null) {
-      failStage(refusal);
+      fail(refusal);
       return;
     }
     if (id == null) {
-      failStage(
+      fail(
           ClientErrors.FACTORY.notProduced(
               Reason.NO_PRODUCER_ID,
               "",
@@ -219,13 +266,12 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
               reply.failure()));
       return;
     }
-    producerId = id;
-    proceed();
+    start(new ProducerIdentity(id, (short) 0));
   }
 
   private void finish() {
     isFinishing = true;
-    queues.values().forEach(this::send);
+    sendAll();
     proceed();
   }
 
@@ -236,27 +282,33 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
       queue.hasRetries = false;
       send(queue);
     } else if (key == LINGER) {
-      queues.values().forEach(this::send);
+      sendAll();
       scheduleLinger();
     } else {
       expire();
     }
   }
 
-  /// Emits a completed result, pulls if there is room, and stops when everything is done.
-  private void proceed() {
+  /// Takes a held envelope, emits a completed result, pulls if there is room, and stops when
+  /// everything is done.
+  final void proceed() {
+    takeHeld();
+    if (isFailing) {
+      return;
+    }
     PendingEnvelope<K, V, P> head = pending.peek();
     if (head != null && head.isComplete() && isAvailable(out)) {
       pending.remove();
       push(out, head.results());
     }
-    if (isFinishing && pending.isEmpty() && held == null) {
+    boolean isLast = isFinishing && held == null;
+    if (advance(isLast) && isLast && pending.isEmpty()) {
       if (upstreamFailure == null) {
         completeStage();
       } else {
         failStage(upstreamFailure);
       }
-    } else if (producerId != NO_PRODUCER_ID
+    } else if (producer != null
         && pending.size() < settings.parallelism()
         && bufferedBytes < settings.bufferBytesMax()
         && held == null
@@ -267,6 +319,7 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
   }
 
   private void take(Envelope<K, V, P> envelope) {
+    taking(envelope);
     PendingEnvelope<K, V, P> taken = new PendingEnvelope<>(envelope);
     pending.add(taken);
     int part = 0;
@@ -290,8 +343,8 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
             keyBytes == null ? null : ByteBuffer.wrap(keyBytes),
             valueBytes == null ? null : ByteBuffer.wrap(valueBytes),
             headers(record.headers()));
-    Target target = targetOf(topic);
-    int partition = partitionOf(target, record, keyBytes);
+    Targets.Target target = targets.of(topic);
+    int partition = Targets.partitionOf(target, record, keyBytes);
     long size = item.sizeBytes();
     if (size > settings.recordBytesMax()) {
       throw ClientErrors.FACTORY.notProduced(
@@ -327,72 +380,20 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     return encoded;
   }
 
-  @SuppressWarnings("ReferenceEquality") // Each version is one object.
-  private Target targetOf(String topic) {
-    TopicsSnapshot metadata = log.topics();
-    Target target = targets.get(topic);
-    if (target == null || target.seen != metadata) {
-      TopicInfo record = metadata.topic(topic);
-      if (record == null) {
-        throw ClientErrors.FACTORY.notProduced(
-            Reason.UNKNOWN_PARTITION, topic, -1, "there is no such topic");
-      }
-      int batchBytesMax =
-          Math.min(
-              settings.batchBytesMax(), recordBytesThatFit(metadata.batchBytesMax(record.id())));
-      if (target == null) {
-        target = new Target(metadata, record, batchBytesMax);
-        targets.put(topic, target);
-      } else {
-        target.seen = metadata;
-        target.topic = record;
-        target.batchBytesMax = batchBytesMax;
-      }
-    }
-    return target;
-  }
-
-  /// The record bytes that always fit in a batch of `batchBytes`. Compression expands
-  /// incompressible data by much less than this margin.
-  private static int recordBytesThatFit(int batchBytes) {
-    return batchBytes - BatchHeader.SIZE_BYTES - batchBytes / 64;
-  }
-
-  private int partitionOf(Target target, ProducerRecord<K, V> record, byte @Nullable [] key) {
-    int partitions = target.topic.partitions();
-    Integer requested = record.partition();
-    if (requested != null) {
-      if (requested >= partitions) {
-        throw ClientErrors.FACTORY.notProduced(
-            Reason.UNKNOWN_PARTITION,
-            record.topic(),
-            requested,
-            "the topic has " + partitions + " partitions");
-      }
-      return requested;
-    }
-    return key == null ? target.sticky % partitions : Partitioner.partitionOf(key, partitions);
-  }
-
-  private BatchQueue queueOf(Target target, int partition) {
+  private BatchQueue queueOf(Targets.Target target, int partition) {
     return queues.computeIfAbsent(
         new PartitionId(target.topic.id(), partition),
         id -> new BatchQueue(new TopicPartition(target.topic.name(), partition), id));
   }
 
   private void close(BatchQueue queue) {
-    queue.close(builder, producerId);
-    Target target = targets.get(queue.name.topic());
-    if (target != null) {
-      int partitions = target.topic.partitions();
-      if (target.sticky % partitions == queue.name.partition()) {
-        target.sticky = (target.sticky + 1) % partitions;
-      }
-    }
+    queue.close(builder, Objects.requireNonNull(producer), transactionalId != null);
+    targets.closed(queue.name);
   }
 
   private void send(BatchQueue queue) {
-    while (!queue.hasRetries
+    while (!isFailing
+        && !queue.hasRetries
         && queue.inFlight < (queue.isPipelining ? settings.maxInFlightBatches() : 1)
         && queue.isNextWithin(settings.maxInFlightBatches())) {
       BatchQueue.Batch batch = queue.nextToSend();
@@ -413,6 +414,7 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
       return false;
     }
     return isFinishing
+        || isPaused()
         || (settings.linger().isZero()
             ? queue.unacked.isEmpty()
             : System.nanoTime() - queue.fillingSinceNanos() >= settings.linger().toNanos());
@@ -438,7 +440,7 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     queue.inFlight++;
     log.append(
         queue.id,
-        null,
+        transactionalId,
         batch.bytes.duplicate(),
         outcome -> responses.invoke(new Response(queue, batch, outcome)));
   }
@@ -453,12 +455,12 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     if (appended instanceof AppendOutcome.Of of) {
       result = of.result();
     } else if (appended instanceof AppendOutcome.Invalid invalid) {
-      failStage(
+      fail(
           ClientErrors.FACTORY.notProduced(
               Reason.INVALID_BATCH, queue.name.topic(), queue.name.partition(), invalid.message()));
       return;
     } else if (appended instanceof AppendOutcome.Denied refused) {
-      failStage(ClientErrors.about(queue.name.toString(), refused.refusal()));
+      fail(ClientErrors.about(queue.name.toString(), refused.refusal()));
       return;
     } else {
       throw Exhaustive.unhandled(AppendOutcome.class, appended);
@@ -468,11 +470,9 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     } else if (result instanceof AppendResult.Unknown unknown) {
       retry(queue, unknown.message());
     } else if (result instanceof AppendResult.Refused refused) {
-      Reason fatal = fatalReason(queue, batch, refused.reason());
+      Reason fatal = fatalReason(queue, batch, refused);
       if (fatal != null) {
-        failStage(
-            ClientErrors.FACTORY.notProduced(
-                fatal, queue.name.topic(), queue.name.partition(), refused.message()));
+        fail(refused(queue.name, fatal, refused));
         return;
       }
       retry(queue, refused.reason() + ": " + refused.message());
@@ -510,8 +510,9 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
 
   /// The reason to fail the stream, or null if the batch can be retried.
   private @Nullable Reason fatalReason(
-      BatchQueue queue, BatchQueue.Batch batch, AppendResult.Reason reason) {
-    return switch (reason) {
+      BatchQueue queue, BatchQueue.Batch batch, AppendResult.Refused refused) {
+    TransactionError unverified = refused.transactionError();
+    return switch (refused.reason()) {
       // A node whose store failed stops, and another takes its partitions over.
       case NOT_WRITER, OVERLOADED, NO_SPACE, STORE_FAILED -> null;
       case UNKNOWN_PARTITION ->
@@ -522,8 +523,10 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
       case OUT_OF_ORDER_SEQUENCE ->
           batch.isFirst && queue.unacked.peek() == batch ? Reason.OUT_OF_ORDER_SEQUENCE : null;
       case PRODUCER_FENCED -> Reason.PRODUCER_FENCED;
+      case NOT_VERIFIED ->
+          unverified != null && unverified.isRetriable() ? null : Reason.INVALID_BATCH;
       // A remote denial is an AppendOutcome.Denied, and a node trusts its own streams.
-      case NOT_AUTHORIZED, NOT_VERIFIED -> Reason.INVALID_BATCH;
+      case NOT_AUTHORIZED -> Reason.INVALID_BATCH;
     };
   }
 
@@ -532,7 +535,7 @@ final class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphSt
     for (BatchQueue queue : queues.values()) {
       Long oldest = queue.oldestNanos();
       if (oldest != null && now - oldest > settings.deliveryTimeout().toNanos()) {
-        failStage(
+        fail(
             ClientErrors.FACTORY.notProduced(
                 Reason.DELIVERY_TIMEOUT,
                 queue.name.topic(),

@@ -3,7 +3,10 @@ package io.floe.client.internal.producer;
 import io.floe.client.ProducerMessage.Envelope;
 import io.floe.client.ProducerMessage.Results;
 import io.floe.client.ProducerSettings;
+import io.floe.client.TransactionSettings;
 import io.floe.client.internal.connection.LogClient;
+import io.floe.client.internal.group.EmittedOffset;
+import java.util.function.Function;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
@@ -18,12 +21,30 @@ public final class ProducerStage<K, V, P extends @Nullable Object>
   private final Inlet<Envelope<K, V, P>> in = Inlet.create("FloeProducer.in");
   private final Outlet<Results<K, V, P>> out = Outlet.create("FloeProducer.out");
   private final FlowShape<Envelope<K, V, P>, Results<K, V, P>> shape = FlowShape.of(in, out);
-  private final LogClient log;
-  private final ProducerSettings<K, V> settings;
+  private final Function<FlowShape<Envelope<K, V, P>, Results<K, V, P>>, GraphStageLogic> logic;
 
   public ProducerStage(LogClient log, ProducerSettings<K, V> settings) {
-    this.log = log;
-    this.settings = settings;
+    this(shape -> new ProducerLogic<>(shape, log, settings, null));
+  }
+
+  private ProducerStage(
+      Function<FlowShape<Envelope<K, V, P>, Results<K, V, P>>, GraphStageLogic> logic) {
+    this.logic = logic;
+  }
+
+  /// A producer that writes in transactions.
+  ///
+  /// @param offsetOf the input record that a pass-through stands for
+  public static <K, V, P> ProducerStage<K, V, P> transactional(
+      LogClient log,
+      ProducerSettings<K, V> settings,
+      String transactionalId,
+      TransactionSettings transactions,
+      Function<P, EmittedOffset> offsetOf) {
+    return new ProducerStage<>(
+        shape ->
+            new TransactionalLogic<>(
+                shape, log, settings, transactionalId, transactions, offsetOf));
   }
 
   @Override
@@ -33,7 +54,7 @@ public final class ProducerStage<K, V, P extends @Nullable Object>
 
   @Override
   public GraphStageLogic createLogic(Attributes attributes) {
-    return new ProducerLogic<>(shape, log, settings);
+    return logic.apply(shape);
   }
 
   @Override
