@@ -8,6 +8,7 @@ import static org.apache.kafka.common.resource.PatternType.PREFIXED;
 import static org.apache.kafka.common.resource.ResourceType.CLUSTER;
 import static org.apache.kafka.common.resource.ResourceType.GROUP;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
+import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.node.FreePorts;
@@ -78,6 +79,9 @@ final class AuthorizationAsKafkaMultiJvmTest {
         listener.name.alice.principal.builder.class=%s
         authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
         super.users=User:ANONYMOUS
+        transaction.state.log.num.partitions=1
+        transaction.state.log.replication.factor=1
+        transaction.state.log.min.isr=1
         """
             .formatted(AlicePrincipal.class.getName());
     try (AclNode floe = AclNode.startFloe(nodes, directory.resolve("floe"));
@@ -103,11 +107,12 @@ final class AuthorizationAsKafkaMultiJvmTest {
     for (AclOperation operation :
         operations("ALL READ WRITE CREATE DELETE ALTER DESCRIBE DESCRIBE_CONFIGS ALTER_CONFIGS")) {
       sets.put(
-          operation + " on both",
+          operation + " on each",
           p ->
               List.of(
                   allow(operation, TOPIC, PREFIXED, p + "t"),
-                  allow(operation, GROUP, PREFIXED, p + "g")));
+                  allow(operation, GROUP, PREFIXED, p + "g"),
+                  allow(operation, TRANSACTIONAL_ID, PREFIXED, p + "x")));
     }
     for (AclOperation operation :
         operations("CREATE ALTER DESCRIBE DESCRIBE_CONFIGS ALTER_CONFIGS IDEMPOTENT_WRITE")) {

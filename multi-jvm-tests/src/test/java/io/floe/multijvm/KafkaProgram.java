@@ -18,6 +18,15 @@ final class KafkaProgram implements AutoCloseable {
   private final Path log;
 
   private KafkaProgram(Path directory, String name, String... mainAndArguments) throws IOException {
+    this(
+        System.getProperty("floe.test.kafka.classpath", Commands.jars()),
+        directory,
+        name,
+        mainAndArguments);
+  }
+
+  private KafkaProgram(String classPath, Path directory, String name, String... mainAndArguments)
+      throws IOException {
     Path logging = directory.resolve(name + "-logback.xml");
     Files.writeString(
         logging,
@@ -35,8 +44,7 @@ final class KafkaProgram implements AutoCloseable {
     command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.add("--enable-native-access=ALL-UNNAMED");
     command.add("-Dlogback.configurationFile=" + logging);
-    command.addAll(
-        List.of("-cp", System.getProperty("floe.test.kafka.classpath", Commands.jars())));
+    command.addAll(List.of("-cp", classPath));
     command.addAll(List.of(mainAndArguments));
     log = directory.resolve(name + ".log");
     process =
@@ -92,6 +100,17 @@ final class KafkaProgram implements AutoCloseable {
         "mirror-maker",
         "org.apache.kafka.connect.mirror.MirrorMaker",
         config.toString());
+  }
+
+  /// Starts a class of Kafka's tools or of these tests.
+  static KafkaProgram application(Path directory, String name, String... mainAndArguments)
+      throws IOException {
+    return new KafkaProgram(
+        System.getProperty("java.class.path"), directory, name, mainAndArguments);
+  }
+
+  boolean isAlive() {
+    return process.isAlive();
   }
 
   String log() throws IOException {

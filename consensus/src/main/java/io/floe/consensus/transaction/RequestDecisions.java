@@ -185,7 +185,7 @@ final class RequestDecisions {
     TransactionEntry entry = row.entry;
     if (end.bumpsEpoch() && end.producer().equals(entry.previous())) {
       boolean isOvertaken =
-          entry.state() == TransactionState.EMPTY || (entry.isTimedOut() && end.isCommit());
+          entry.state() == TransactionState.EMPTY || (end.isCommit() && !entry.isCommit());
       return isOvertaken ? fenced(entry, end.producer()) : repeated(entry, end);
     }
     if (!end.producer().equals(entry.producer())) {

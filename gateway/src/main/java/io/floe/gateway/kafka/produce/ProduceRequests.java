@@ -16,6 +16,7 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.batch.BatchKind;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordValidation;
 import io.floe.model.metadata.FeatureLevel;
@@ -186,13 +187,14 @@ public final class ProduceRequests {
         Admission.Admitted admitted = checked(pending, i, served);
         if (admitted != null) {
           Exchange exchange = pending.call.exchange();
+          BatchKind kind = admitted.info().kind();
           exchange.hold();
           admitted.appendTo(
               served.log(),
               pending.write,
               exchange.connectionNumber(),
               exchange::letGo,
-              result -> pending.finish(i, new Outcome.Answered(id, result)));
+              result -> pending.finish(i, new Outcome.Answered(id, kind, result)));
         }
       }
     }
@@ -282,7 +284,8 @@ public final class ProduceRequests {
   /// What became of one part.
   private sealed interface Outcome {
 
-    record Answered(PartitionId partition, AppendResult result) implements Outcome {}
+    record Answered(PartitionId partition, BatchKind kind, AppendResult result)
+        implements Outcome {}
 
     record Failed(
         Errors error,
@@ -415,7 +418,7 @@ public final class ProduceRequests {
         Lookup.NotServed hint =
             switch (outcomes.get(i)) {
               case Outcome.Failed failed -> failed.hint();
-              case Outcome.Answered(PartitionId partition, AppendResult.Refused refused)
+              case Outcome.Answered(PartitionId partition, var _, AppendResult.Refused refused)
                   when refused.reason() == AppendResult.Reason.NOT_WRITER ->
                   partitions.notLeader(state, state.partition(partition));
               case null, default -> null;
@@ -499,7 +502,7 @@ public final class ProduceRequests {
         case AppendResult.Refused refused -> {
           TransactionError unverified = refused.transactionError();
           Errors error =
-              unverified == null
+              unverified == null || answered.kind() == BatchKind.PLAIN
                   ? KafkaErrors.of(refused.reason())
                   : TransactionErrors.inProduce(unverified, call.version());
           if (error == Errors.UNKNOWN_TOPIC_OR_PARTITION && call.version() >= TOPIC_ID_SINCE) {

@@ -3,7 +3,6 @@ package io.floe.gateway.kafka.transaction;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.floe.api.log.Log;
-import io.floe.api.log.LogReadException;
 import io.floe.api.transaction.Transactions;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.KafkaErrors;
@@ -107,7 +106,7 @@ public final class PartitionProducerRequests {
 
   /// The only error after which Kafka's admin client repeats both requests.
   private static ApiError askAgain(Throwable failure) {
-    String cause = LogReadException.from(failure).getMessage();
+    String cause = Errors.maybeUnwrapException(failure).getMessage();
     return KafkaErrors.denialOr(failure, new ApiError(Errors.NOT_LEADER_OR_FOLLOWER, cause));
   }
 
