@@ -150,18 +150,18 @@ final class CoordinatorActor extends AbstractMatchingBehavior<CoordinatorActor.C
         current.close("the coordinator has moved");
         LOG.atInfo().addKeyValue("partition", index).log("no longer a transaction coordinator");
       }
+      if (!isCurrent) {
+        failures.remove(index);
+      }
       Failure failure = failures.get(index);
-      boolean backsOff =
-          isCurrent && failure != null && System.nanoTime() - failure.retryNanos() < 0;
+      boolean backsOff = failure != null && System.nanoTime() - failure.retryNanos() < 0;
       // An append that is still under way could be written behind what the next load reads.
       if (!current.isClosed() || !current.isSettled() || backsOff) {
         return;
       }
       coordinators.remove(index);
     }
-    if (served == null) {
-      failures.remove(index);
-    } else {
+    if (served != null) {
       Coordinator next = new Coordinator(served, last.epoch(), parts, getContext().getSelf());
       coordinators.put(index, next);
       next.startLoading();
@@ -190,7 +190,7 @@ final class CoordinatorActor extends AbstractMatchingBehavior<CoordinatorActor.C
     Failure failure = failures.get(call.partition());
     call.result()
         .completeExceptionally(
-            coordinator == null
+            coordinator == null || (coordinator.isClosed() && failure == null)
                 ? new TransactionException(
                     TransactionError.NOT_COORDINATOR, "this node is not the coordinator")
                 : new TransactionException(

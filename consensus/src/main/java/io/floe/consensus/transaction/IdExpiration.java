@@ -6,9 +6,12 @@ import java.util.List;
 /// Finds the transactional ids that have been idle for too long.
 ///
 /// The steady clock measures the time since this coordinator changed or loaded an id. Only the time
-/// before the load needs the wall clock, which counts once it has run for [ClockSteps#DOUBT]
-/// without a step. A wrong clock on a new leader thus expires no id that is in use.
+/// before the load needs the wall clock, which counts after a grace period and not soon after a
+/// step ([ClockSteps]). A wrong clock on a new leader thus expires no id that is in use.
 final class IdExpiration {
+  /// How long an inherited id has to show that it is in use, whatever the wall clock says.
+  static final long GRACE_MILLIS = 600_000;
+
   private static final long SCAN_MILLIS_MAX = 60_000;
 
   private final long expirationMillis;
@@ -37,7 +40,7 @@ final class IdExpiration {
     long idleMillis = now.steadyMillis() - row.touchedMillis;
     return idleMillis >= expirationMillis
         || (row.isInherited
-            && idleMillis >= ClockSteps.DOUBT.toMillis()
+            && idleMillis >= GRACE_MILLIS
             && !steps.isDoubted()
             && now.wallMillis() - row.entry.updatedMillis() >= expirationMillis);
   }
