@@ -12,6 +12,7 @@ import io.floe.api.log.PartitionReplica;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
+import io.floe.api.transaction.Transactions;
 import io.floe.client.internal.connection.AssignedPartition;
 import io.floe.client.internal.connection.InNodeLog;
 import io.floe.client.internal.connection.PartitionReader;
@@ -54,6 +55,11 @@ final class CopyReadsTest extends StreamFixture {
     @Override
     public CompletionStage<Boolean> awaitMetadata(NodeId node) {
       return writer.awaitMetadata(node);
+    }
+
+    @Override
+    public Transactions transactions() {
+      return writer.transactions();
     }
 
     @Override

@@ -92,6 +92,7 @@ class TransactionNodeTest {
     PartitionLog state = node.log().log().partition(Caller.NODE, STATE);
     assertThat(state.highWatermark()).isGreaterThan(400);
     await(() -> state.highWatermark() - state.logStartOffset() < 50);
+    assertThat(NodeMetrics.sum(node, Metric.TRANSACTION_LOAD_DURATION_SECONDS)).isOne();
 
     start("");
     assertThat(describe(node, "idle").producer()).isEqualTo(idle);

@@ -176,6 +176,7 @@ class CoordinatorActorTest {
         });
   }
 
+  @SuppressWarnings("ReferenceEquality") // It implements equals.
   private static <T> T fake(Class<T> type, BiFunction<String, Object[], Object> methods) {
     return type.cast(
         Proxy.newProxyInstance(

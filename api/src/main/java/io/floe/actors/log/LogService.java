@@ -26,9 +26,7 @@ public interface LogService {
   /// Installs what [#groups] returns. The group coordinator calls this when it starts.
   void provideGroups(Groups groups);
 
-  default Transactions transactions() {
-    throw new UnsupportedOperationException("not implemented");
-  }
+  Transactions transactions();
 
   PeerRpc peers();
 

@@ -51,6 +51,7 @@ final class StateLog {
   private long checkpointOffset;
   private long sinceCheckpointBytes;
   private long nextOffset;
+  private boolean isWriteDue;
 
   StateLog(TransactionTable table, long checkpointBytes) {
     this.table = table;
@@ -72,6 +73,16 @@ final class StateLog {
 
   void changed(String id) {
     changed.add(id);
+    isWriteDue = true;
+  }
+
+  /// Notes a change that nobody waits for. It joins the next batch, or follows [#writeAll].
+  void changedLazily(String id) {
+    changed.add(id);
+  }
+
+  void writeAll() {
+    isWriteDue |= !changed.isEmpty();
   }
 
   void afterCommit(Consumer<TransactionEffects> action) {
@@ -96,7 +107,7 @@ final class StateLog {
   }
 
   private void gather() {
-    boolean hasWork = !changed.isEmpty() || !deferred.isEmpty();
+    boolean hasWork = isWriteDue || !deferred.isEmpty();
     boolean beginsCheckpoint =
         hasWork
             && checkpointIds.isEmpty()
@@ -118,6 +129,7 @@ final class StateLog {
     }
     changed.forEach(id -> records.add(recordOf(id)));
     changed.clear();
+    isWriteDue = false;
     enqueue(records);
     unsent.getLast().actions().addAll(deferred);
     deferred.clear();

@@ -224,10 +224,14 @@ public final class TransactionCore {
   }
 
   private Row write(TransactionEntry entry) {
+    log.changed(entry.transactionalId());
+    return update(entry);
+  }
+
+  private Row update(TransactionEntry entry) {
     Row row = table.put(entry);
     row.touchedMillis = now.steadyMillis();
     row.isInherited = false;
-    log.changed(entry.transactionalId());
     return row;
   }
 
@@ -253,7 +257,9 @@ public final class TransactionCore {
       return;
     }
     deliveries.remove(entry.transactionalId());
-    write(entry.completed(now.wallMillis()));
+    // An append of its own would delay the next transaction's. If it is lost, markers are repeated.
+    update(entry.completed(now.wallMillis()));
+    log.changedLazily(entry.transactionalId());
     Deque<Call> calls = held.remove(entry.transactionalId());
     if (calls != null) {
       calls.forEach(call -> judge(call, effects));
@@ -281,6 +287,7 @@ public final class TransactionCore {
       table.remove(id);
       log.changed(id);
     }
+    log.writeAll();
   }
 
   private void refuseOverdue(TransactionEffects effects) {

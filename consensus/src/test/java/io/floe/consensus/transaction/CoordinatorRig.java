@@ -138,7 +138,7 @@ final class CoordinatorRig implements TransactionEffects, PartitionCatalog {
 
   void commitMarkers() {
     List.copyOf(markers).forEach(sent -> answerMarker(sent, true));
-    commit();
+    pass(0);
   }
 
   long send(TransactionRequest request) {

@@ -9,6 +9,7 @@ import static io.floe.consensus.transaction.CoordinatorRig.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.transaction.ProducerIdentity;
+import io.floe.model.transaction.TransactionState;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,18 @@ class StateLogTest {
     rig.commitOne();
     rig.flush();
     assertThat(rig.uncommitted.getLast()).hasSize(12);
+  }
+
+  @Test
+  void completionWaitsForTheNextBatchOrTick() {
+    CoordinatorRig rig = new CoordinatorRig();
+    rig.identity(end(rig.begin(A), true));
+    rig.answerMarker(rig.markers.getFirst(), true);
+    rig.flush();
+    assertThat(rig.uncommitted).isEmpty();
+    rig.pass(0);
+    rig.failOver();
+    assertThat(rig.state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
   }
 
   @Test
