@@ -4,6 +4,7 @@ import io.floe.consensus.replication.core.ProducerState;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.batch.BatchInfo;
 import io.floe.storage.DurabilityListener;
 import io.floe.storage.Fence;
 import io.floe.storage.FenceAnswer;
@@ -304,10 +305,14 @@ final class FakeStore implements SegmentStore {
     }
   }
 
+  /// What the stored producer state has at offset 4.
+  volatile BatchInfo lastSealedBatch = new BatchInfo(100, 1, 0, -1, (short) -1, -1);
+
   @Override
   public CompletionStage<byte[]> producerState(SegmentId segment) {
     ProducerState table = new ProducerState();
-    table.passOver(5);
+    table.passOver(4);
+    table.replay(lastSealedBatch, 4);
     return CompletableFuture.completedFuture(table.encode());
   }
 

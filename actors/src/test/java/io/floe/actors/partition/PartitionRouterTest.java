@@ -8,6 +8,7 @@ import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.api.log.AppendResult;
+import io.floe.api.log.LogRead;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.replication.core.ProducerState;
@@ -20,8 +21,10 @@ import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.batch.BatchKind;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.WriterId;
+import io.floe.model.transaction.Isolation;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.StoreException;
 import java.nio.ByteBuffer;
@@ -72,6 +75,17 @@ class PartitionRouterTest {
     acked(first, 0);
     passTime(PartitionRig.AGE);
     return rig.proposal();
+  }
+
+  @Test
+  void aCommittedReadOfAnIdleLeaderLoadsItsTransactionsAndAsksTheirCoordinators() throws Exception {
+    PartitionRig idle = new PartitionRig(kit, 1);
+    idle.store.lastSealedBatch = new BatchInfo(100, 1, 0, 7, (short) 0, 0, BatchKind.TRANSACTIONAL);
+    idle.shared.footers().outcomes().transactionsEnabled();
+
+    assertThat(idle.served.read(4, 1_000, Isolation.READ_COMMITTED).get(60, TimeUnit.SECONDS))
+        .isEqualTo(new LogRead.AtEnd(4));
+    assertThat(idle.verifier.nextResolution()).isNotDone();
   }
 
   @Test

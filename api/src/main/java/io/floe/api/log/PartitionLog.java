@@ -41,16 +41,13 @@ public interface PartitionLog {
   long highWatermark();
 
   /// The first offset of the oldest transaction without a committed marker, or else the high
-  /// watermark; never below the log start. It may trail while a new leader loads its producers,
-  /// which this call starts; [#awaitStableBeyond] tells when it has advanced.
-  default long lastStableOffset() {
-    return highWatermark();
-  }
+  /// watermark; never below the log start. Never goes back. It may trail while a new leader or a
+  /// follower loads the open transactions, which this call starts; [#awaitStableBeyond] tells when
+  /// it has advanced.
+  long lastStableOffset();
 
   /// As [#lastStableOffset], but exact: it waits for that load. Fails with [LogReadException].
-  default CompletableFuture<Long> exactLastStableOffset() {
-    return CompletableFuture.completedFuture(lastStableOffset());
-  }
+  CompletableFuture<Long> exactLastStableOffset();
 
   /// Offset that the next record gets; for diagnosis only, not for readers.
   long logEndOffset();
@@ -140,15 +137,12 @@ public interface PartitionLog {
 
   /// As [#read(long,int)]. With `READ_COMMITTED` the last stable offset takes the place of the high
   /// watermark, in [LogRead.AtEnd] too, and the result names the aborted transactions that it
-  /// overlaps. The batches themselves are not filtered.
-  default CompletableFuture<LogRead> read(long offset, int maxBytes, Isolation isolation) {
-    return read(offset, maxBytes);
-  }
+  /// overlaps. The batches themselves are not filtered. A read at the last stable offset waits for
+  /// [#exactLastStableOffset], and fails if the outcome of a transaction cannot be read.
+  CompletableFuture<LogRead> read(long offset, int maxBytes, Isolation isolation);
 
   /// As [#awaitBeyond], for the last stable offset.
-  default Wait awaitStableBeyond(long offset, Runnable wake) {
-    return awaitBeyond(offset, wake);
-  }
+  Wait awaitStableBeyond(long offset, Runnable wake);
 
   /// Committed bytes from `offset` to the high watermark, for min-bytes waits. The result is capped
   /// at `limitBytes`. If the range spans segments, returns `limitBytes`, so a lagging reader does
