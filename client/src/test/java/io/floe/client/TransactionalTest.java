@@ -505,6 +505,8 @@ class TransactionalTest extends StreamFixture {
 
   @Test
   void refusesBadSettings() {
+    assertThatThrownBy(() -> Transactional.flow(producer(), "x".repeat(70_000)))
+        .hasMessage("the transactional id has 70000 bytes, the limit is 32767");
     assertThatThrownBy(() -> Transactional.flow(producer(), ""))
         .hasMessage("the transactional id is empty");
     assertThatThrownBy(() -> OFTEN.withCommitInterval(Duration.ofMinutes(1)))

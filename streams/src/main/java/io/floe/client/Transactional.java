@@ -7,6 +7,7 @@ import io.floe.client.ProducerMessage.Results;
 import io.floe.client.internal.consumer.SourceRun;
 import io.floe.client.internal.consumer.SourceStage;
 import io.floe.client.internal.producer.ProducerStage;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
@@ -32,6 +33,9 @@ import org.apache.pekko.stream.javadsl.SourceWithContext;
 /// Thread-safety: blueprints. A run fences all earlier runs with its transactional id, so each
 /// instance of an application needs its own.
 public final class Transactional {
+  /// As in Kafka's protocol. A cluster may allow less.
+  private static final int ID_BYTES_MAX = Short.MAX_VALUE;
+
   private Transactional() {}
 
   /// The committed records of the partitions that the group assigns, whatever the settings'
@@ -193,6 +197,11 @@ public final class Transactional {
   private static void requireId(String transactionalId) {
     if (transactionalId.isEmpty()) {
       throw new IllegalArgumentException("the transactional id is empty");
+    }
+    int bytes = transactionalId.getBytes(StandardCharsets.UTF_8).length;
+    if (bytes > ID_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "the transactional id has " + bytes + " bytes, the limit is " + ID_BYTES_MAX);
     }
   }
 }
