@@ -34,6 +34,9 @@ public final class TransactionHealth implements MetricSource {
   /// Of open and of orphaned transactions each. The report must fit one small message.
   private static final int FINDINGS_MAX = 10;
 
+  /// Named in one finding, for the same reason.
+  private static final int PARTITIONS_MAX = 40;
+
   private final PartitionTransactions transactions;
   private final Supplier<MetadataState> metadata;
   private final Duration warningAge;
@@ -97,7 +100,7 @@ public final class TransactionHealth implements MetricSource {
         isLong ? "LONG_TRANSACTION" : "OPEN_TRANSACTION",
         List.of(),
         blocked.size(),
-        blocked.stream().map(Blocked::partition).toList(),
+        blocked.stream().map(Blocked::partition).limit(PARTITIONS_MAX).toList(),
         "a transaction of producer %d has been open for at least %d s and holds read_committed consumers at offset %d of partition %s%s"
             .formatted(
                 first.by().producerId(),

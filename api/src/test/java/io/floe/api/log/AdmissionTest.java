@@ -1,5 +1,7 @@
 package io.floe.api.log;
 
+import io.floe.model.batch.BatchKind;
+import io.floe.model.metadata.FeatureLevel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -293,5 +295,44 @@ final class AdmissionTest {
     ByteBuffer larger = oneValue(Compression.LZ4, ByteBuffer.allocate(51));
     assertThat(refused(admission.check(topic, larger), Reason.INVALID_RECORD).message())
         .contains("max.decompressed.message.bytes=56");
+  }
+
+  private static ByteBuffer transactional() {
+    return new BatchBuilder(Compression.NONE, 1 << 10)
+        .producer(7, (short) 2, 0)
+        .transactional()
+        .append(NOW, null, text("value"))
+        .build();
+  }
+
+  @Test
+  void refusesATransactionalBatchWithoutAnIdOrBelowItsFeatureLevel() {
+    assertThat(admission.check(topic(), transactional()))
+        .isEqualTo(
+            new Admission.Transactional(
+                "a transactional batch needs a request with a transactional id"));
+    assertThat(admission.check(topic(), transactional(), FeatureLevel.SECURITY))
+        .isEqualTo(
+            new Admission.Transactional(
+                "transactions need feature level 4, and the cluster is at level 3"));
+  }
+
+  @Test
+  void refusesATransactionalBatchWhereItsMarkerCouldBeLost() {
+    assertThat(
+            admission.check(
+                topic("floe.durability=written"), transactional(), FeatureLevel.TRANSACTIONS))
+        .isInstanceOfSatisfying(
+            Admission.Invalid.class,
+            invalid -> assertThat(invalid.message()).contains("floe.durability=written"));
+  }
+
+  @Test
+  void aBatchStaysTransactionalWhenItIsRecompressedAndTimestamped() {
+    TopicRecord topic = topic(stored(Compression.GZIP), LOG_APPEND_TIME);
+    assertThat(admission.check(topic, transactional(), FeatureLevel.TRANSACTIONS))
+        .isInstanceOfSatisfying(
+            Admission.Admitted.class,
+            admitted -> assertThat(admitted.info().kind()).isEqualTo(BatchKind.TRANSACTIONAL));
   }
 }

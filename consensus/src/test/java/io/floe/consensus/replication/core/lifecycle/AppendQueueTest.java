@@ -1,5 +1,6 @@
 package io.floe.consensus.replication.core.lifecycle;
 
+import io.floe.consensus.isolation.OutcomeList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.replication.core.WriterEvent;
@@ -47,6 +48,38 @@ class AppendQueueTest {
     rig.isMetadataAnswering = false;
     rig.append(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13);
     assertThat(rig.refused).containsExactly(13L);
+  }
+
+  @Test
+  void anOverfullSegmentTakesAMarkerThatEndsATransaction() {
+    rig.isMetadataAnswering = false;
+    rig.closingMarkers.add(14L);
+    rig.append(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14);
+    assertThat(rig.refused).containsExactly(13L);
+    assertThat(rig.written).endsWith(14L);
+  }
+
+  @Test
+  void releasedAppendsGoBeforeThoseThatWaitForSpace() {
+    rig.space = Space.PREPARING;
+    rig.append(3);
+    rig.appends.release(2L);
+    rig.appends.release(1L);
+    rig.space = Space.READY;
+    rig.appends.spaceAvailable();
+    rig.appends.flush(0);
+    assertThat(rig.written).containsExactly(1L, 2L, 3L);
+  }
+
+  @Test
+  void rollsASegmentWhoseOutcomeListIsFull() {
+    WriterRig large = new WriterRig(1, 1, new PartitionSettings(1 << 30, 60_000));
+    for (short epoch = 1; epoch < OutcomeList.OUTCOMES_PER_SEGMENT; epoch++) {
+      large.abortTransaction(epoch);
+    }
+    assertThat(large.proposals).isEmpty();
+    large.abortTransaction((short) OutcomeList.OUTCOMES_PER_SEGMENT);
+    assertThat(large.proposals).hasSize(1);
   }
 
   @Test

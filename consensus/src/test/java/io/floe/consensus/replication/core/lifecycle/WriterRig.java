@@ -1,5 +1,11 @@
 package io.floe.consensus.replication.core.lifecycle;
 
+import io.floe.model.batch.BatchKind;
+import io.floe.model.batch.MarkerBatch;
+import io.floe.model.transaction.Marker;
+import io.floe.model.transaction.TransactionError;
+import io.floe.consensus.replication.core.CoordinatorQuery;
+import io.floe.consensus.replication.core.TransactionEffects;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
@@ -35,7 +41,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// The cores of one writer on real metadata, with their effects recorded. A request is its token.
-final class WriterRig implements WriterHost, RollEffects, WriterEffects, AppendQueue.Effects<Long> {
+final class WriterRig implements WriterHost, RollEffects, WriterEffects, TransactionEffects, AppendQueue.Effects<Long> {
   static final long SECOND = 1_000_000_000L;
   static final Duration AGE = Duration.ofMinutes(1);
   private static final PartitionId PARTITION = new PartitionId(new TopicId(new UUID(1, 1)), 0);
@@ -51,6 +57,9 @@ final class WriterRig implements WriterHost, RollEffects, WriterEffects, AppendQ
   final WriterCore core;
   final RollCoordinator rolls;
   final AppendQueue<Long> appends;
+  /// The tokens that pass as markers of open transactions.
+  final List<Long> closingMarkers = new ArrayList<>();
+
   Space space = Space.READY;
   boolean isMetadataAnswering = true;
   boolean isSyncedLater;
@@ -58,6 +67,7 @@ final class WriterRig implements WriterHost, RollEffects, WriterEffects, AppendQ
   long nowNanos;
   long ageTimerNanos = -1;
   @Nullable NodeId announced;
+  private @Nullable CoordinatorQuery query;
   private final WriterEventQueue events;
   private MetadataState metadata = MetadataState.EMPTY;
 
@@ -122,6 +132,19 @@ final class WriterRig implements WriterHost, RollEffects, WriterEffects, AppendQ
       appends.append(token, nowNanos);
       appends.flush(nowNanos);
     }
+  }
+
+  /// Writes one record in a transaction of its own, and aborts that.
+  void abortTransaction(short epoch) {
+    BatchInfo batch = new BatchInfo(100, 1, 0, 7, epoch, 0, BatchKind.TRANSACTIONAL);
+    WriterEvent append = new WriterEvent.AppendTransactional(0, batch, 0, "id", true);
+    step(append);
+    step(new WriterEvent.Verified(Objects.requireNonNull(query), epoch));
+    step(append);
+    BatchInfo marker = BatchInfo.of(MarkerBatch.build(7, epoch, false, 0, 0), 0);
+    step(new WriterEvent.AppendMarker(0, marker, epoch));
+    rolls.appended(nowNanos);
+    syncAllReplicas();
   }
 
   void tickAfter(long nanos) {
@@ -213,6 +236,11 @@ final class WriterRig implements WriterHost, RollEffects, WriterEffects, AppendQ
   }
 
   @Override
+  public boolean endsTransaction(Long token) {
+    return closingMarkers.contains(token);
+  }
+
+  @Override
   public Space reserve(Long token) {
     return space;
   }
@@ -254,6 +282,33 @@ final class WriterRig implements WriterHost, RollEffects, WriterEffects, AppendQ
   public void quorumStalled(long sinceNanos) {
     rolls.quorumStalled();
   }
+
+  @Override
+  public TransactionEffects transactions() {
+    return this;
+  }
+
+  @Override
+  public void verify(CoordinatorQuery asked, short epoch, String id, boolean addsPartition) {
+    query = asked;
+  }
+
+  @Override
+  public void resolve(CoordinatorQuery asked) {}
+
+  @Override
+  public void held(long token) {}
+
+  @Override
+  public void release(long token) {}
+
+  @Override
+  public void notVerified(long token, TransactionError error, String reason) {
+    refused.add(token);
+  }
+
+  @Override
+  public void appendMarker(Marker marker, long firstOffset, boolean isOrphan) {}
 
   @Override
   public void advanceHighWatermark(long highWatermark) {}
