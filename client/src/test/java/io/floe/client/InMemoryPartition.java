@@ -20,7 +20,9 @@ import io.floe.model.batch.Compression;
 import io.floe.model.batch.MarkerBatch;
 import io.floe.model.batch.RecordCursor;
 import io.floe.model.transaction.AbortedTransaction;
+import io.floe.model.transaction.ActiveProducer;
 import io.floe.model.transaction.Isolation;
+import io.floe.model.transaction.Marker;
 import io.floe.model.transaction.ProducerIdentity;
 import io.floe.model.transaction.TransactionError;
 import io.floe.model.transaction.VisibleBatches;
@@ -300,6 +302,21 @@ final class InMemoryPartition implements PartitionLog {
       long connection,
       Runnable onTaken,
       Consumer<AppendResult> onResult) {
+    throw new AssertionError("not used by the client");
+  }
+
+  @Override
+  public void appendMarker(Marker marker, Consumer<AppendResult> onResult) {
+    throw new AssertionError("not used by the client");
+  }
+
+  @Override
+  public CompletionStage<Boolean> resolveTransaction(long producerId) {
+    throw new AssertionError("not used by the client");
+  }
+
+  @Override
+  public CompletionStage<List<ActiveProducer>> producers() {
     throw new AssertionError("not used by the client");
   }
 

@@ -88,7 +88,8 @@ class TransactionFindingsTest {
             assertThat(health().toString())
                 .contains("ORPHAN_TRANSACTION", "producer " + producer.id())
                 .doesNotContain("LONG_TRANSACTION"));
-    assertThat(Scrape.of(cluster.client(1)).sum(Metric.PARTITION_ORPHAN_TRANSACTIONS_TOTAL)).isOne();
+    assertThat(Scrape.of(cluster.client(1)).sum(Metric.PARTITION_ORPHAN_TRANSACTIONS_TOTAL))
+        .isOne();
   }
 
   /// Writes one record at offset 0, and leaves its transaction open.

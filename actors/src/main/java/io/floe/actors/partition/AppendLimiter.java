@@ -51,9 +51,10 @@ final class AppendLimiter {
   /// A marker passes the limit: the batches that fill it may be waiting for that marker.
   void sendMarker(
       ActorRef<PartitionCommand> router, Marker marker, Consumer<AppendResult> onResult) {
-    PartitionCommand.Append append = PartitionCommand.Append.of(marker, onResult::accept);
-    Answer answer = new Answer(append.info(), false, () -> {}, onResult);
-    send(router, append.batch(), append.info(), 0, append.transaction(), answer);
+    ByteBuffer batch = PartitionCommand.Append.batchOf(marker);
+    BatchInfo info = BatchInfo.of(batch, 0);
+    Answer answer = new Answer(info, false, () -> {}, onResult);
+    send(router, batch, info, 0, new TransactionPart.End(marker.number()), answer);
   }
 
   /// Passes on the header of a batch that a listener has refused, and has counted already.

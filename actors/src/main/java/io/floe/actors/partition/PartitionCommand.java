@@ -51,15 +51,18 @@ sealed interface PartitionCommand {
     }
 
     static Append of(Marker marker, Appender onResult) {
-      ByteBuffer batch =
-          MarkerBatch.build(
-              marker.producer().id(),
-              marker.producer().epoch(),
-              marker.isCommit(),
-              marker.coordinatorEpoch(),
-              System.currentTimeMillis());
+      ByteBuffer batch = batchOf(marker);
       return new Append(batch, BatchInfo.of(batch, 0), 0, false, onResult)
           .as(new TransactionPart.End(marker.number()));
+    }
+
+    static ByteBuffer batchOf(Marker marker) {
+      return MarkerBatch.build(
+          marker.producer().id(),
+          marker.producer().epoch(),
+          marker.isCommit(),
+          marker.coordinatorEpoch(),
+          System.currentTimeMillis());
     }
 
     Append as(@Nullable TransactionPart part) {

@@ -4,7 +4,9 @@ import io.floe.consensus.replication.core.ProducerState;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.batch.MarkerBatch;
 import io.floe.storage.DurabilityListener;
 import io.floe.storage.Fence;
 import io.floe.storage.FenceAnswer;
@@ -428,6 +430,9 @@ final class FakeStore implements SegmentStore {
     private Appends() {}
 
     static String textOf(ByteBuffer batch) {
+      if (BatchHeader.isControl(batch, batch.position())) {
+        return MarkerBatch.kind(batch, batch.position()).name();
+      }
       byte[] bytes = new byte[batch.remaining()];
       batch.get(batch.position(), bytes);
       String all = new String(bytes, StandardCharsets.ISO_8859_1);

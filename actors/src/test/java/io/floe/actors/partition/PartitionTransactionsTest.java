@@ -1,38 +1,38 @@
 package io.floe.actors.partition;
 
-import java.time.Duration;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import io.floe.model.batch.BatchKind;
-import io.floe.consensus.replication.core.ProducerState;
-import io.floe.consensus.replication.core.WriterCore;
-import io.floe.consensus.replication.core.WriterSettings;
-import io.floe.consensus.replication.core.WriterTrace;
 import static io.floe.actors.partition.PartitionRig.acked;
 import static io.floe.actors.partition.PartitionRig.refused;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.storage.OpenSegment;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogReadException;
 import io.floe.api.transaction.TransactionException;
 import io.floe.api.transaction.TransactionalWrite;
+import io.floe.consensus.replication.core.ProducerState;
+import io.floe.consensus.replication.core.WriterCore;
+import io.floe.consensus.replication.core.WriterSettings;
+import io.floe.consensus.replication.core.WriterTrace;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.batch.BatchKind;
 import io.floe.model.batch.Compression;
 import io.floe.model.transaction.ActiveProducer;
 import io.floe.model.transaction.Marker;
 import io.floe.model.transaction.ProducerIdentity;
 import io.floe.model.transaction.Resolution;
 import io.floe.model.transaction.TransactionError;
+import io.floe.storage.OpenSegment;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -107,7 +107,8 @@ class PartitionTransactionsTest {
     acked(second, 2);
     assertThat(rig.store.values()).containsExactly("plain", "a", "b");
     assertThat(rig.served.producers().toCompletableFuture().get(60, SECONDS))
-        .containsExactly(new ActiveProducer(new ProducerIdentity(PRODUCER, (short) 0), 1, 1, -1, 1));
+        .containsExactly(
+            new ActiveProducer(new ProducerIdentity(PRODUCER, (short) 0), 1, 1, -1, 1));
     acked(commit(1, 5), 3);
     assertThat(resolve().get(60, SECONDS)).isFalse();
   }
@@ -132,7 +133,8 @@ class PartitionTransactionsTest {
     CompletableFuture<AppendResult> held = append("a", 0, 0);
     CompletableFuture<Integer> verification = rig.verifier.nextVerification();
     rig.router.tell(
-        new PartitionCommand.SettingsChanged(new PartitionSettings(500, PartitionRig.AGE.toMillis())));
+        new PartitionCommand.SettingsChanged(
+            new PartitionSettings(500, PartitionRig.AGE.toMillis())));
     acked(rig.append("fills", 600), 0);
     rig.applyAndAnswer(rig.proposal());
     acked(rig.append("next"), 1);
@@ -235,8 +237,7 @@ class PartitionTransactionsTest {
     later.store.awaitAppends(1);
     assertThat(later.store.values()).containsExactly("COMMIT");
     writer.tell(SegmentWriterCommand.TransactionTick.TRANSACTION_TICK);
-    router.awaitAssert(
-        WAIT, () -> assertThat(later.shared.transactions().open()).hasSize(0));
+    router.awaitAssert(WAIT, () -> assertThat(later.shared.transactions().open()).hasSize(0));
   }
 
   @Test

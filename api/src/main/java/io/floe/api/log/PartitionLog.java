@@ -96,32 +96,26 @@ public interface PartitionLog {
 
   /// Appends a transactional batch. One that opens a transaction here waits, with its producer's
   /// later batches, until the coordinator has confirmed it. The other methods refuse such batches.
-  default void appendTransactional(
+  void appendTransactional(
       ByteBuffer batch,
       BatchInfo info,
       TransactionalWrite write,
       long connection,
       Runnable onTaken,
-      Consumer<AppendResult> onResult) {
-    throw new UnsupportedOperationException("not implemented");
-  }
+      Consumer<AppendResult> onResult);
 
   /// Appends a coordinator's marker; only for `Caller.NODE`. The result is [AppendResult.Acked]
-  /// only when a marker for this transaction is committed. After any other the sender tries again.
-  default void appendMarker(Marker marker, Consumer<AppendResult> onResult) {
-    throw new UnsupportedOperationException("not implemented");
-  }
+  /// only when a marker for this transaction, or a newer epoch of its producer, is committed. After
+  /// any other result the sender tries again.
+  void appendMarker(Marker marker, Consumer<AppendResult> onResult);
 
   /// Asks the coordinator now about the producer's open transaction, and ends it if the coordinator
-  /// has decided it or does not know it. Completes with whether one is still open.
-  default CompletionStage<Boolean> resolveTransaction(long producerId) {
-    throw new UnsupportedOperationException("not implemented");
-  }
+  /// has decided it or does not know it. Completes with whether one is still open. Fails with
+  /// [LogReadException] if the writer or the coordinator does not answer.
+  CompletionStage<Boolean> resolveTransaction(long producerId);
 
   /// The producers that the leader remembers. Fails with [LogReadException].
-  default CompletionStage<List<ActiveProducer>> producers() {
-    throw new UnsupportedOperationException("not implemented");
-  }
+  CompletionStage<List<ActiveProducer>> producers();
 
   /// Counts a batch that the listener has refused as invalid, for the metrics.
   default void countInvalid() {}

@@ -1,7 +1,5 @@
 package io.floe.api.log;
 
-import io.floe.model.batch.BatchKind;
-import io.floe.model.metadata.FeatureLevel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +7,7 @@ import io.floe.model.TopicId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.batch.BatchKind;
 import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.BatchValidation;
 import io.floe.model.batch.BatchValidation.Reason;
@@ -16,6 +15,7 @@ import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordCursor;
 import io.floe.model.batch.RecordHeader;
 import io.floe.model.batch.RecordValidation.RecordError;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.TopicRecord;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;

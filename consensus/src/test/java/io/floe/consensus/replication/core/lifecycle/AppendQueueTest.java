@@ -1,8 +1,8 @@
 package io.floe.consensus.replication.core.lifecycle;
 
-import io.floe.consensus.isolation.OutcomeList;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.consensus.isolation.OutcomeList;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.WriterState;
 import io.floe.consensus.replication.core.lifecycle.AppendQueue.Space;

@@ -1,18 +1,14 @@
 package io.floe.consensus.replication.core.lifecycle;
 
-import io.floe.model.batch.BatchKind;
-import io.floe.model.batch.MarkerBatch;
-import io.floe.model.transaction.Marker;
-import io.floe.model.transaction.TransactionError;
-import io.floe.consensus.replication.core.CoordinatorQuery;
-import io.floe.consensus.replication.core.TransactionEffects;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.AppendRefusal;
+import io.floe.consensus.replication.core.CoordinatorQuery;
 import io.floe.consensus.replication.core.ProducerState;
+import io.floe.consensus.replication.core.TransactionEffects;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEffects;
 import io.floe.consensus.replication.core.WriterEvent;
@@ -26,11 +22,15 @@ import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.batch.BatchKind;
+import io.floe.model.batch.MarkerBatch;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.transaction.Marker;
+import io.floe.model.transaction.TransactionError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// The cores of one writer on real metadata, with their effects recorded. A request is its token.
-final class WriterRig implements WriterHost, RollEffects, WriterEffects, TransactionEffects, AppendQueue.Effects<Long> {
+final class WriterRig
+    implements WriterHost,
+        RollEffects,
+        WriterEffects,
+        TransactionEffects,
+        AppendQueue.Effects<Long> {
   static final long SECOND = 1_000_000_000L;
   static final Duration AGE = Duration.ofMinutes(1);
   private static final PartitionId PARTITION = new PartitionId(new TopicId(new UUID(1, 1)), 0);
@@ -57,6 +62,7 @@ final class WriterRig implements WriterHost, RollEffects, WriterEffects, Transac
   final WriterCore core;
   final RollCoordinator rolls;
   final AppendQueue<Long> appends;
+
   /// The tokens that pass as markers of open transactions.
   final List<Long> closingMarkers = new ArrayList<>();
 
