@@ -134,8 +134,11 @@ final class CommittedReader {
       }
       next = SegmentChain.endOf(segment, -1);
       if (!lists.mayBeStored()) {
-        accept(new OutcomeLists.Entry(new OutcomeList(segment.baseOffset())));
+        accept(new OutcomeLists.Entry(new OutcomeList(segment.baseOffset()), false));
         return DONE;
+      }
+      if (search == null && PeerSegmentSource.isFromPeer(batches.slice())) {
+        return lists.ofProxied(chain, index, source).thenAccept(this::accept);
       }
       return lists
           .of(chain, index, source, state.transactions().sealedList(segment.id()))

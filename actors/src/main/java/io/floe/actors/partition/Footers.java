@@ -134,7 +134,8 @@ public final class Footers implements Finishing {
   private ProducerState tableAtEnd(SegmentId segment, long endOffset, byte @Nullable [] tableAtBase)
       throws StoreException, Differs {
     try {
-      return tables.atEnd(segment, endOffset, tableAtBase);
+      // A table without some batches would abort transactions whose markers other replicas have.
+      return tables.atEnd(segment, endOffset, tableAtBase, outcomes.mayBeStored());
     } catch (StoreException e) {
       throw notReadable(e);
     }

@@ -53,11 +53,12 @@ final class OutcomeLists {
 
   /// A segment's list, and what reads of the segment have found out.
   ///
+  /// @param isFromLocalFooter whether it was made from this node's replica alone
   /// @param resolved how its open transactions ended, by producer id
   /// @param reported the lost markers that were logged
-  record Entry(OutcomeList list, Map<Long, Outcome> resolved, Set<Outcome> reported) {
-    Entry(OutcomeList list) {
-      this(list, new ConcurrentHashMap<>(), ConcurrentHashMap.newKeySet());
+  record Entry(OutcomeList list, boolean isFromLocalFooter, Map<Long, Outcome> resolved, Set<Outcome> reported) {
+    Entry(OutcomeList list, boolean isFromLocalFooter) {
+      this(list, isFromLocalFooter, new ConcurrentHashMap<>(), ConcurrentHashMap.newKeySet());
     }
 
     long weight() {
@@ -116,11 +117,15 @@ final class OutcomeLists {
                 at ->
                     known == null
                         ? load(chain, at, source)
-                        : CompletableFuture.completedFuture(known))
-            .thenApply(Entry::new)
+                        : CompletableFuture.completedFuture(new Entry(known, false)))
             .whenComplete(
                 (entry, failure) -> {
-                  loaded(segment, entry);
+                  synchronized (cache) {
+                    loading.remove(segment);
+                    if (entry != null) {
+                      keep(segment, entry);
+                    }
+                  }
                   if (failure == null) {
                     result.complete(entry);
                   } else {
@@ -130,20 +135,30 @@ final class OutcomeLists {
     return result;
   }
 
-  private void loaded(SegmentId segment, @Nullable Entry entry) {
-    synchronized (cache) {
-      loading.remove(segment);
-      if (entry != null) {
-        cache.put(segment, entry);
-        weight += entry.weight();
-        while (weight > weightMax) {
-          weight -= cache.pollFirstEntry().getValue().weight();
-        }
-      }
-    }
+  /// As [#of], for batches that came from a peer. The local replica is damaged then, if there is
+  /// one, and its footer may have been made without them.
+  CompletableFuture<Entry> ofProxied(List<SegmentRecord> chain, int index, SegmentSource source) {
+    return of(chain, index, source, null)
+        .thenCompose(
+            entry ->
+                entry.isFromLocalFooter()
+                    ? loadElsewhere(chain, index, source)
+                        .thenApply(better -> keep(chain.get(index).id(), better))
+                    : CompletableFuture.completedFuture(entry));
   }
 
-  private CompletableFuture<OutcomeList> load(
+  private Entry keep(SegmentId segment, Entry entry) {
+    synchronized (cache) {
+      Entry replaced = cache.put(segment, entry);
+      weight += entry.weight() - (replaced == null ? 0 : replaced.weight());
+      while (weight > weightMax) {
+        weight -= cache.pollFirstEntry().getValue().weight();
+      }
+    }
+    return entry;
+  }
+
+  private CompletableFuture<Entry> load(
       List<SegmentRecord> chain, int index, SegmentSource source) {
     SegmentRecord segment = chain.get(index);
     long end = SegmentChain.endOf(segment, -1);
@@ -152,14 +167,22 @@ final class OutcomeLists {
         decode(bytesOf(store.producerState(segment.id())), segment.baseOffset(), end);
     // A marker that was lost to the writer of this footer may be intact on another replica.
     if (local != null && (!local.hasLoss() || holders.isEmpty())) {
-      return CompletableFuture.completedFuture(local);
+      return CompletableFuture.completedFuture(new Entry(local, true));
     }
-    return fetch(segment, end, holders.iterator())
+    return loadElsewhere(chain, index, source);
+  }
+
+  private CompletableFuture<Entry> loadElsewhere(
+      List<SegmentRecord> chain, int index, SegmentSource source) {
+    SegmentRecord segment = chain.get(index);
+    Iterator<NodeId> holders = PeerSegmentSource.holders(segment, self).iterator();
+    return fetch(segment, SegmentChain.endOf(segment, -1), holders)
         .thenCompose(
             fetched ->
                 fetched == null
                     ? rebuild(chain, index, source)
-                    : CompletableFuture.completedFuture(fetched));
+                    : CompletableFuture.completedFuture(fetched))
+.thenApply(list -> new Entry(list, false));
   }
 
   /// From the first peer that has a footer without a loss; null if none has.

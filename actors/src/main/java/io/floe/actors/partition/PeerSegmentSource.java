@@ -254,6 +254,10 @@ final class PeerSegmentSource implements SegmentSource {
     return reply;
   }
 
+  static boolean isFromPeer(LogSlice slice) {
+    return slice instanceof HeapSlice;
+  }
+
   /// Batches received from a peer.
   private record HeapSlice(ByteBuffer bytes, long nextOffset) implements LogSlice {
     @Override

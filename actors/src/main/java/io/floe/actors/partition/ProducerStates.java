@@ -270,7 +270,8 @@ final class ProducerStates {
   /// The table at the end of a copy that has no footer yet. Reads the disk.
   ///
   /// @param tableAtBase when the store does not keep it
-  ProducerState atEnd(SegmentId segment, long endOffset, byte @Nullable [] tableAtBase)
+  /// @param mustBeWhole whether a batch that cannot be read is an error
+  ProducerState atEnd(SegmentId segment, long endOffset, byte @Nullable [] tableAtBase, boolean mustBeWhole)
       throws StoreException {
     try {
       ProducerState table =
@@ -280,7 +281,10 @@ final class ProducerStates {
                   ? store.producerStateAtBase(segment).toCompletableFuture().join()
                   : tableAtBase);
       table.beginSegment();
-      replay(table, segment, endOffset);
+      if (!replay(table, segment, endOffset) && mustBeWhole) {
+        throw new StoreException(
+            StoreException.Category.DAMAGED, "segment " + segment + " has batches that cannot be read");
+      }
       return table;
     } catch (CompletionException | IllegalArgumentException e) {
       throwIfUnsupported(e);

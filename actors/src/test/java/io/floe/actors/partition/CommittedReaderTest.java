@@ -148,6 +148,19 @@ class CommittedReaderTest {
     assertReads(shared.serve(), 0, 1);
   }
 
+  @Test
+  void batchesFromAPeerAreNotJudgedByTheFooterOfTheDamagedReplica() {
+    StoredPartition shared = new StoredPartition(SELF, PEER).write("p t1 a1 p").roll();
+    StoredPartition damaged = new StoredPartition(SELF).write("p").forget(1).write("a1 p").roll();
+    byte[] intact = shared.footers.put(0, damaged.footers.get(0));
+    shared.damaged.add(1L);
+    shared.isPeerUp = true;
+    assertReads(shared.serve(), 1, 2, abort(1, 1, 2));
+
+    shared.peerFooters.put(0, intact);
+    assertReads(shared.serve(), 1, 2, abort(1, 1, 2));
+  }
+
   /// Otherwise a Kafka client would skip the producer's next transaction too.
   @Test
   void aSliceEndsWithATransactionThatHasNoMarker() {

@@ -1,5 +1,6 @@
 package io.floe.actors.partition;
 
+import io.floe.model.batch.MarkerBatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -51,7 +52,7 @@ class FootersTest {
           .fence(List.of(new FenceRequest(SPEC, 1, new byte[0])))
           .toCompletableFuture()
           .get(10, TimeUnit.SECONDS);
-      fill(store);
+      fill(store, new BatchBuilder(Compression.NONE, 1 << 16).begin(100).append(1, null, ByteBuffer.wrap(new byte[] {1})).build());
     }
     try (SegmentStore store = SegmentStores.open(StoreSettings.of(dir))) {
       ReplicaStatus status = Objects.requireNonNull(store.status(SPEC.id()));
@@ -81,6 +82,29 @@ class FootersTest {
     }
   }
 
+  @Test
+  void aReplicaWithADamagedMarkerGetsNoFooterAndIsRepaired() throws Exception {
+    try (SegmentStore store = SegmentStores.open(StoreSettings.of(dir))) {
+      store
+          .fence(List.of(new FenceRequest(SPEC, 1, Finishing.emptyTable(100))))
+          .toCompletableFuture()
+          .get(10, TimeUnit.SECONDS);
+      fill(store, MarkerBatch.build(7, (short) 0, false, 0, 0).put(69, (byte) 1));
+      Footers footers =
+          new Footers(
+              store,
+              new ReplicaId(new NodeId(1), store.incarnation()),
+              (from, segment, onTable) -> onTable.accept(null),
+              Runnable::run,
+              failure -> {});
+      footers.outcomes().transactionsEnabled();
+      long digest = Objects.requireNonNull(store.status(SPEC.id())).digest();
+      assertThatThrownBy(footers.finish(SPEC.id(), 101, digest, null).toCompletableFuture()::join)
+          .hasCauseInstanceOf(Finishing.Differs.class)
+          .hasMessageContaining("batches that cannot be read");
+    }
+  }
+
   /// The threads are also those that load the producer tables of new writers.
   @Test
   void copiesAreFinishedOneAfterAnother() {
@@ -102,7 +126,7 @@ class FootersTest {
     assertThat(tasks).isEmpty();
   }
 
-  private static void fill(SegmentStore store) throws Exception {
+  private static void fill(SegmentStore store, ByteBuffer batch) throws Exception {
     CompletableFuture<Long> durable = new CompletableFuture<>();
     OpenSegment open =
         store.resume(
@@ -121,11 +145,6 @@ class FootersTest {
                 durable.completeExceptionally(cause);
               }
             });
-    ByteBuffer batch =
-        new BatchBuilder(Compression.NONE, 1 << 16)
-            .begin(100)
-            .append(1, null, ByteBuffer.wrap(new byte[] {1}))
-            .build();
     BatchHeader.stamp(batch, batch.position(), 100, SPEC.epoch());
     while (open.reserveRecovery(1, batch.remaining()) == OpenSegment.Space.PREPARING) {
       Thread.sleep(5);

@@ -102,7 +102,7 @@ class ProducerStatesTest {
               Runnable::run,
               Runnable::run);
 
-      assertThatThrownBy(() -> tables.atEnd(segment, 0, null))
+      assertThatThrownBy(() -> tables.atEnd(segment, 0, null, false))
           .hasMessageContainingAll(dir.toString(), "format version 4, this release supports 3")
           .hasFieldOrPropertyWithValue("category", StoreException.Category.UNSUPPORTED_VERSION);
     }

@@ -1,5 +1,10 @@
 package io.floe.actors.partition;
 
+import io.floe.consensus.replication.message.ReplicationMessage;
+import io.floe.transport.StreamKind;
+import io.floe.transport.Received;
+import java.time.Duration;
+import io.floe.actors.replication.DataPlane;
 import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.model.LogSlice;
@@ -59,6 +64,9 @@ final class StoredPartition {
   int lookups;
 
   int openSlices;
+
+  /// Whether the peer serves batches. Its replica has no damage.
+  boolean isPeerUp;
 
   private final NavigableMap<Long, ByteBuffer> batches = new TreeMap<>();
   private final List<SegmentRecord> chain = new ArrayList<>();
@@ -150,7 +158,7 @@ final class StoredPartition {
 
   ServedPartition serve(OutcomeLists lists) {
     TopicId topic = new TopicId(UUID.randomUUID());
-    SegmentSource peers = PeerSegmentSource.of(SELF, null, Runnable::run);
+    SegmentSource peers = new PeerSegmentSource(SELF, _ -> isPeerUp, this::answerAsPeer, Runnable::run);
     return new ServedPartition(
         new PartitionState(new PartitionId(topic, 0), record()),
         new LocalSegmentSource(reads, SELF, peers, _ -> {}),
@@ -159,6 +167,21 @@ final class StoredPartition {
         0,
         Runnable::run,
         new TrafficMetrics().of(topic));
+  }
+
+  private void answerAsPeer(
+      NodeId node, DataPlane.BulkRequest request, Duration timeout, DataPlane.BulkAnswer reply) {
+    ReplicationMessage.Fetch fetch = (ReplicationMessage.Fetch) request.withId(0);
+    long offset = fetch.fromOffset();
+    reply.onAnswer(
+        new ReplicationMessage.Fetched(0, fetch.segment(), offset, offset + 1, end(), 0),
+        new Bytes(node, StreamKind.DATA, 1, Objects.requireNonNull(batches.get(offset)).duplicate()));
+  }
+
+  private record Bytes(NodeId peer, StreamKind stream, long sessionNumber, ByteBuffer bytes)
+      implements Received {
+    @Override
+    public void release() {}
   }
 
   private static int index(Object segment) {
