@@ -56,7 +56,11 @@ final class OutcomeLists {
   /// @param isFromLocalFooter whether it was made from this node's replica alone
   /// @param resolved how its open transactions ended, by producer id
   /// @param reported the lost markers that were logged
-  record Entry(OutcomeList list, boolean isFromLocalFooter, Map<Long, Outcome> resolved, Set<Outcome> reported) {
+  record Entry(
+      OutcomeList list,
+      boolean isFromLocalFooter,
+      Map<Long, Outcome> resolved,
+      Set<Outcome> reported) {
     Entry(OutcomeList list, boolean isFromLocalFooter) {
       this(list, isFromLocalFooter, new ConcurrentHashMap<>(), ConcurrentHashMap.newKeySet());
     }
@@ -182,7 +186,7 @@ final class OutcomeLists {
                 fetched == null
                     ? rebuild(chain, index, source)
                     : CompletableFuture.completedFuture(fetched))
-.thenApply(list -> new Entry(list, false));
+        .thenApply(list -> new Entry(list, false));
   }
 
   /// From the first peer that has a footer without a loss; null if none has.

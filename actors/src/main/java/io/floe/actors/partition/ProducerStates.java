@@ -271,7 +271,8 @@ final class ProducerStates {
   ///
   /// @param tableAtBase when the store does not keep it
   /// @param mustBeWhole whether a batch that cannot be read is an error
-  ProducerState atEnd(SegmentId segment, long endOffset, byte @Nullable [] tableAtBase, boolean mustBeWhole)
+  ProducerState atEnd(
+      SegmentId segment, long endOffset, byte @Nullable [] tableAtBase, boolean mustBeWhole)
       throws StoreException {
     try {
       ProducerState table =
@@ -283,7 +284,8 @@ final class ProducerStates {
       table.beginSegment();
       if (!replay(table, segment, endOffset) && mustBeWhole) {
         throw new StoreException(
-            StoreException.Category.DAMAGED, "segment " + segment + " has batches that cannot be read");
+            StoreException.Category.DAMAGED,
+            "segment " + segment + " has batches that cannot be read");
       }
       return table;
     } catch (CompletionException | IllegalArgumentException e) {

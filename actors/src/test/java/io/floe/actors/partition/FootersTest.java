@@ -1,6 +1,5 @@
 package io.floe.actors.partition;
 
-import io.floe.model.batch.MarkerBatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import io.floe.model.TopicId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.Compression;
+import io.floe.model.batch.MarkerBatch;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.storage.DurabilityListener;
 import io.floe.storage.FenceRequest;
@@ -52,7 +52,12 @@ class FootersTest {
           .fence(List.of(new FenceRequest(SPEC, 1, new byte[0])))
           .toCompletableFuture()
           .get(10, TimeUnit.SECONDS);
-      fill(store, new BatchBuilder(Compression.NONE, 1 << 16).begin(100).append(1, null, ByteBuffer.wrap(new byte[] {1})).build());
+      fill(
+          store,
+          new BatchBuilder(Compression.NONE, 1 << 16)
+              .begin(100)
+              .append(1, null, ByteBuffer.wrap(new byte[] {1}))
+              .build());
     }
     try (SegmentStore store = SegmentStores.open(StoreSettings.of(dir))) {
       ReplicaStatus status = Objects.requireNonNull(store.status(SPEC.id()));

@@ -1,12 +1,9 @@
 package io.floe.actors.partition;
 
-import io.floe.consensus.replication.message.ReplicationMessage;
-import io.floe.transport.StreamKind;
-import io.floe.transport.Received;
-import java.time.Duration;
-import io.floe.actors.replication.DataPlane;
 import io.floe.actors.metrics.TrafficMetrics;
+import io.floe.actors.replication.DataPlane;
 import io.floe.consensus.replication.core.ProducerState;
+import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -27,11 +24,14 @@ import io.floe.model.metadata.WriterId;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
+import io.floe.transport.Received;
+import io.floe.transport.StreamKind;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -158,7 +158,8 @@ final class StoredPartition {
 
   ServedPartition serve(OutcomeLists lists) {
     TopicId topic = new TopicId(UUID.randomUUID());
-    SegmentSource peers = new PeerSegmentSource(SELF, _ -> isPeerUp, this::answerAsPeer, Runnable::run);
+    SegmentSource peers =
+        new PeerSegmentSource(SELF, _ -> isPeerUp, this::answerAsPeer, Runnable::run);
     return new ServedPartition(
         new PartitionState(new PartitionId(topic, 0), record()),
         new LocalSegmentSource(reads, SELF, peers, _ -> {}),
@@ -175,7 +176,8 @@ final class StoredPartition {
     long offset = fetch.fromOffset();
     reply.onAnswer(
         new ReplicationMessage.Fetched(0, fetch.segment(), offset, offset + 1, end(), 0),
-        new Bytes(node, StreamKind.DATA, 1, Objects.requireNonNull(batches.get(offset)).duplicate()));
+        new Bytes(
+            node, StreamKind.DATA, 1, Objects.requireNonNull(batches.get(offset)).duplicate()));
   }
 
   private record Bytes(NodeId peer, StreamKind stream, long sessionNumber, ByteBuffer bytes)

@@ -2,6 +2,7 @@ package io.floe.consensus.isolation;
 
 import io.floe.model.transaction.AbortedTransaction;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,12 +17,16 @@ import java.util.Map;
 ///
 /// Thread-safety: none.
 public final class AbortSearch {
+  private static final Comparator<Outcome> BY_FIRST_OFFSET =
+      Comparator.comparingLong(Outcome::firstOffset);
+
   private final long from;
   private final long to;
   private final long segmentEnd;
   private final Map<Long, Outcome> resolved;
   private final IsolationRules rules;
   private final List<Outcome> aborted = new ArrayList<>();
+  private final List<Outcome> lost = new ArrayList<>();
 
   /// First offsets, by producer id, of the transactions that end in a later segment.
   private final Map<Long, Long> pending = new LinkedHashMap<>();
@@ -87,6 +92,9 @@ public final class AbortSearch {
     if (outcome.kind() != Outcome.Kind.COMMIT) {
       aborted.add(outcome);
     }
+    if (outcome.kind() == Outcome.Kind.LOST) {
+      lost.add(outcome);
+    }
   }
 
   /// The next list cannot be had, so the read fails.
@@ -111,10 +119,8 @@ public final class AbortSearch {
   /// they would also skip that producer's next transaction.
   public long endOffset() {
     long end = to;
-    for (Outcome outcome : aborted) {
-      if (outcome.kind() == Outcome.Kind.LOST) {
-        end = Math.min(end, outcome.lastOffset() + 1);
-      }
+    for (Outcome outcome : lost) {
+      end = Math.min(end, outcome.lastOffset() + 1);
     }
     return end;
   }
@@ -127,14 +133,17 @@ public final class AbortSearch {
     if (aborted.isEmpty()) {
       return List.of();
     }
-    return aborted.stream()
-        .sorted(Comparator.comparingLong(Outcome::firstOffset))
-        .map(one -> new AbortedTransaction(one.producerId(), one.firstOffset(), one.lastOffset()))
-        .toList();
+    aborted.sort(BY_FIRST_OFFSET);
+    AbortedTransaction[] aborts = new AbortedTransaction[aborted.size()];
+    for (int i = 0; i < aborts.length; i++) {
+      Outcome one = aborted.get(i);
+      aborts[i] = new AbortedTransaction(one.producerId(), one.firstOffset(), one.lastOffset());
+    }
+    return List.of(aborts);
   }
 
   /// Those of them whose markers are lost.
   public List<Outcome> lost() {
-    return aborted.stream().filter(one -> one.kind() == Outcome.Kind.LOST).toList();
+    return Collections.unmodifiableList(lost);
   }
 }
