@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.Caller;
 import io.floe.api.transaction.OffsetsParticipant;
+import io.floe.api.transaction.TransactionConfig;
 import io.floe.api.transaction.TransactionException;
 import io.floe.api.transaction.Transactions;
 import io.floe.api.transaction.Verifier;
@@ -178,6 +179,11 @@ final class InMemoryTransactions implements Transactions {
   @Override
   public CompletionStage<Optional<TransactionDescription>> describe(Caller caller, String id) {
     throw new AssertionError("not used by the client");
+  }
+
+  @Override
+  public TransactionConfig config() {
+    throw new UnsupportedOperationException();
   }
 
   @Override

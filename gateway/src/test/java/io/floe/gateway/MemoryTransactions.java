@@ -3,6 +3,7 @@ package io.floe.gateway;
 import io.floe.api.Caller;
 import io.floe.api.log.MetadataView;
 import io.floe.api.transaction.OffsetsParticipant;
+import io.floe.api.transaction.TransactionConfig;
 import io.floe.api.transaction.TransactionException;
 import io.floe.api.transaction.TransactionalWrite;
 import io.floe.api.transaction.Transactions;
@@ -119,6 +120,11 @@ public final class MemoryTransactions implements Transactions, Verifier {
   public CompletionStage<Optional<TransactionDescription>> describe(Caller caller, String id) {
     return answer(
         descriptions.stream().filter(each -> each.transactionalId().equals(id)).findAny());
+  }
+
+  @Override
+  public TransactionConfig config() {
+    return new TransactionConfig(1, 1, 900_000, 604_800_000);
   }
 
   @Override

@@ -154,10 +154,11 @@ final class TransactionalCopiersMultiJvmTest {
           admin.describeTransactions(List.of(id)).description(id).get().coordinatorId();
       cluster.kill(coordinator);
       awaitProgress();
+      copiers.forEach(copier -> copier.program.close());
+      cluster.launch(coordinator).awaitReady(Nodes.READY_LIMIT);
       for (Copier copier : copiers) {
         copier.restart();
       }
-      cluster.launch(coordinator).awaitReady(Nodes.READY_LIMIT);
     }
     awaitProgress();
 

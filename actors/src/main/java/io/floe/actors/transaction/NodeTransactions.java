@@ -6,6 +6,7 @@ import io.floe.api.log.Log;
 import io.floe.api.log.MetadataView;
 import io.floe.api.peer.PeerService;
 import io.floe.api.transaction.OffsetsParticipant;
+import io.floe.api.transaction.TransactionConfig;
 import io.floe.api.transaction.TransactionException;
 import io.floe.api.transaction.TransactionalWrite;
 import io.floe.api.transaction.Transactions;
@@ -93,6 +94,16 @@ public final class NodeTransactions implements Transactions, Verifier {
   @Override
   public Transactions local() {
     return forwarding == null ? new NodeTransactions(view, topic, router, markers, this) : this;
+  }
+
+  @Override
+  public TransactionConfig config() {
+    TransactionSettings settings = topic.settings();
+    return new TransactionConfig(
+        settings.partitions(),
+        settings.replicationFactor(),
+        settings.coordinator().timeoutMillisMax(),
+        settings.coordinator().idExpirationMillis());
   }
 
   @Override

@@ -84,4 +84,8 @@ final class StateTopic {
     }
     return topic;
   }
+
+  TransactionSettings settings() {
+    return settings;
+  }
 }

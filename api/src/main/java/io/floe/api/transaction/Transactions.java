@@ -73,6 +73,9 @@ public interface Transactions {
 
   CompletionStage<Optional<TransactionDescription>> describe(Caller caller, String transactionalId);
 
+  /// This node's settings.
+  TransactionConfig config();
+
   /// For the group coordinator of this node. Never offered to a client.
   Verifier verifier();
 

@@ -57,7 +57,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -202,7 +201,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     offsets = new OffsetRequests(log, readers);
     topics = new TopicRequests(log, admin, settings, coordinator, node.security().quotas());
     metadata = new MetadataRequests(log, admin, settings, topics);
-    Supplier<Transactions> local = () -> node.transactions().local();
+    Transactions local = node.transactions().local();
     transactions = new TransactionRequests(log, local);
     transactionAdmin = new TransactionAdminRequests(log, local, readers);
     partitionProducers = new PartitionProducerRequests(log, local);
@@ -216,7 +215,11 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     partitionAdmin = new PartitionAdminRequests(log, admin, readers);
     configResources = new ConfigResourceRequests(log);
     configs =
-        new ConfigRequests(log, admin, new BrokerConfigs(log, settings), coordinator.configs());
+        new ConfigRequests(
+            log,
+            admin,
+            new BrokerConfigs(log, settings, node.transactions().config()),
+            coordinator.configs());
     replacedConfigs = new ReplaceConfigsRequests(configs, coordinator.configs());
     acls = new AclRequests(log, admin);
     users = new ScramRequests(log, admin);

@@ -242,7 +242,8 @@ final class ClusterAdminTest {
   }
 
   @Test
-  void hasNoFeaturesToUpgrade() throws Exception {
-    assertThat(admin.describeFeatures().featureMetadata().get().finalizedFeatures()).isEmpty();
+  void hasOnlyTheFeatureOfTransactions() throws Exception {
+    assertThat(admin.describeFeatures().featureMetadata().get().finalizedFeatures())
+        .containsOnlyKeys("transaction.version");
   }
 }

@@ -94,6 +94,12 @@ final class TransactionRequestsTest {
     assertThat(below.finalizedFeatures()).isEmpty();
     assertThat(below.finalizedFeaturesEpoch()).isLessThan(at.finalizedFeaturesEpoch());
     assertThat(produce(12, 0)).isEqualTo(Errors.INVALID_TXN_STATE);
+    assertThat(
+            client
+                .<ApiMessage>call(ApiKeys.DESCRIBE_CONFIGS, 4, Requests.describeConfigs(4, 4, "7"))
+                .toString())
+        .contains("node.id")
+        .doesNotContain("transaction.max.timeout.ms");
     assertThat(error(1, TransactionBodies.abortMarker("t"))).isEqualTo(Errors.UNSUPPORTED_VERSION);
   }
 

@@ -8,11 +8,14 @@ import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.FloeNode;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeSettings;
+import io.floe.api.Caller;
+import io.floe.api.admin.AdminResult;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.KafkaGateway;
 import io.floe.gateway.ListenSocket;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.settings.GatewaySettings;
+import io.floe.model.metadata.FeatureLevel;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +27,7 @@ import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.NodeApiVersions;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TransactionDescription;
@@ -35,6 +39,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -48,8 +53,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Kafka's Java clients in transactions on a real node. Each test has a topic of two partitions and
-/// a transactional id of the same name.
+/// Kafka's Java clients in transactions on a real node, which starts below their feature level.
+/// Each test has a topic of two partitions and a transactional id of the same name.
 @Timeout(120)
 final class TransactionalClientsTest {
   enum Protocol {
@@ -60,6 +65,7 @@ final class TransactionalClientsTest {
   private static FloeNode node;
   private static KafkaGateway gateway;
   private static Admin admin;
+  private static String failureBelowTheLevel;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
@@ -74,9 +80,21 @@ final class TransactionalClientsTest {
                 List.of(),
                 false,
                 new HostPort("127.0.0.1", socket.advertisedPort()),
-                ConfigFactory.parseString("floe.node.drain-timeout = 200 ms")));
+                ConfigFactory.parseString(
+                    "floe.node.drain-timeout = 200 ms, floe.transactions { max-timeout = 11 m, partitions = 2 }"
+                        + ", floe.metadata.initial-feature-level = 3")));
     ConsumerGroups groups = ConsumerGroups.start(node.log(), GatewayFixture.groupSettings(""));
     gateway = KafkaGateway.start(node.log(), settings, groups, socket);
+    failureBelowTheLevel =
+        String.valueOf(catchThrowable(() -> producer("early", Protocol.KIP_890).close()));
+    int level = FeatureLevel.TRANSACTIONS.number();
+    assertThat(
+            node.log()
+                .admin()
+                .finalizeUpgrade(Caller.NODE, level, false)
+                .toCompletableFuture()
+                .get())
+        .isInstanceOf(AdminResult.Done.class);
     admin = Admin.create(client(Map.of()));
   }
 
@@ -119,7 +137,12 @@ final class TransactionalClientsTest {
       ((ApiVersions) versions.get(producer))
           .update("none", new NodeApiVersions(List.of(), List.of(), List.of(), Long.MAX_VALUE));
     }
-    producer.initTransactions();
+    try {
+      producer.initTransactions();
+    } catch (KafkaException e) {
+      producer.close();
+      throw e;
+    }
     return producer;
   }
 
@@ -258,5 +281,22 @@ final class TransactionalClientsTest {
       assertThatThrownBy(producer::commitTransaction).isInstanceOf(ProducerFencedException.class);
     }
     assertThat(read(name, "read_committed")).isEmpty();
+  }
+
+  @Test
+  void theBrokersConfigsShowTheNodesSettings() throws Exception {
+    var broker =
+        new ConfigResource(ConfigResource.Type.BROKER, node.log().log().nodeId().toString());
+    Config config = admin.describeConfigs(List.of(broker)).all().get().get(broker);
+
+    assertThat(config.get("transaction.max.timeout.ms").value()).isEqualTo("660000");
+    assertThat(config.get("transaction.state.log.num.partitions").value()).isEqualTo("2");
+  }
+
+  @Test
+  void belowItsFeatureLevelAProducerIsToldWhatIsMissing() {
+    assertThat(failureBelowTheLevel)
+        .startsWith(KafkaException.class.getName())
+        .contains("needs feature level 4");
   }
 }

@@ -6,6 +6,7 @@ import static io.floe.model.security.AclOperation.WRITE;
 
 import io.floe.api.Caller;
 import io.floe.api.transaction.OffsetsParticipant;
+import io.floe.api.transaction.TransactionConfig;
 import io.floe.api.transaction.Transactions;
 import io.floe.api.transaction.Verifier;
 import io.floe.model.NodeId;
@@ -109,6 +110,11 @@ public final class GuardedTransactions implements Transactions {
         .need(caller, DESCRIBE, Resource.transactionalId(transactionalId))
         .then(() -> transactions.describe(caller, transactionalId))
         .thenApply(found -> found.map(each -> withVisiblePartitions(caller, each)));
+  }
+
+  @Override
+  public TransactionConfig config() {
+    return transactions.config();
   }
 
   @Override

@@ -123,7 +123,7 @@ class GuardRulesTest {
               "id epoch logStartOffset highWatermark logEndOffset confirmLeadership holders"
                   + " readableBytes awaitBeyond endOf keptEnd countInvalid countDelivered"
                   + " lastStableOffset exactLastStableOffset awaitStableBeyond",
-          "Transactions", "local verifier provideOffsets",
+          "Transactions", "local config verifier provideOffsets",
           "Groups", "admin",
           "GroupAdmin", "coordinators coordinator");
 

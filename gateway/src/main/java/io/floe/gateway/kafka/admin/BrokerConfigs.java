@@ -1,8 +1,10 @@
 package io.floe.gateway.kafka.admin;
 
 import io.floe.api.log.MetadataView;
+import io.floe.api.transaction.TransactionConfig;
 import io.floe.gateway.network.Listener;
 import io.floe.gateway.settings.GatewaySettings;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.TopicConfig;
@@ -21,12 +23,14 @@ import org.apache.kafka.common.utils.AppInfoParser;
 public final class BrokerConfigs {
   private final MetadataView log;
   private final List<Entry> entries;
+  private final TransactionConfig transactions;
 
   /// One setting.
   record Entry(String name, String value, ConfigType type, String describe) {}
 
-  public BrokerConfigs(MetadataView log, GatewaySettings settings) {
+  public BrokerConfigs(MetadataView log, GatewaySettings settings, TransactionConfig transactions) {
     this.log = log;
+    this.transactions = transactions;
     entries =
         List.of(
             new Entry(
@@ -143,6 +147,27 @@ public final class BrokerConfigs {
     return entries;
   }
 
+  private List<Entry> ofTransactions() {
+    return List.of(
+        number(
+            "transaction.max.timeout.ms",
+            transactions.timeoutMillisMax(),
+            "The longest timeout of a transaction (floe.transactions.max-timeout)."),
+        number(
+            "transaction.state.log.num.partitions",
+            transactions.partitions(),
+            "Partitions of __transaction_state (floe.transactions.partitions)."),
+        number(
+            "transaction.state.log.replication.factor",
+            transactions.replicationFactor(),
+            "Replication factor of __transaction_state (floe.transactions.replication-factor)."),
+        new Entry(
+            "transactional.id.expiration.ms",
+            Long.toString(transactions.idExpirationMillis()),
+            ConfigType.LONG,
+            "When an idle transactional id is forgotten (floe.transactions.id-expiration)."));
+  }
+
   /// Who this node is, by its record in the metadata.
   private static List<Entry> ofNode(MetadataView log) {
     String id = log.nodeId().toString();
@@ -181,6 +206,9 @@ public final class BrokerConfigs {
     List<Entry> all = new ArrayList<>(entries);
     all.addAll(ofTopics());
     all.addAll(ofNode(log));
+    if (log.metadata().featureLevel().isAtLeast(FeatureLevel.TRANSACTIONS)) {
+      all.addAll(ofTransactions());
+    }
     all.sort(Comparator.comparing(Entry::name));
     return all;
   }

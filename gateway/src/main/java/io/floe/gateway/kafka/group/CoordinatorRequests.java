@@ -10,7 +10,6 @@ import io.floe.model.metadata.NodeRecord;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
@@ -31,10 +30,9 @@ public final class CoordinatorRequests {
 
   private final MetadataView log;
   private final ConsumerGroups groups;
-  private final Supplier<Transactions> transactions;
+  private final Transactions transactions;
 
-  public CoordinatorRequests(
-      MetadataView log, ConsumerGroups groups, Supplier<Transactions> transactions) {
+  public CoordinatorRequests(MetadataView log, ConsumerGroups groups, Transactions transactions) {
     this.log = log;
     this.groups = groups;
     this.transactions = transactions;
@@ -49,9 +47,11 @@ public final class CoordinatorRequests {
     if (type == CoordinatorType.GROUP.id()) {
       findOfGroups(call, keys);
     } else if (type == CoordinatorType.TRANSACTION.id()) {
-      call.answerWhenAll(
-          keys.stream().map(id -> ofTransaction(call, id)).toList(),
-          found -> response(call, found));
+      call.inTurn(
+          () ->
+              call.answerWhenAll(
+                  keys.stream().map(id -> ofTransaction(call, id)).toList(),
+                  found -> response(call, found)));
     } else {
       // Listed as served all the same: librdkafka waits for ever for what it cannot ask for.
       call.refuse(Errors.UNSUPPORTED_VERSION.exception("share groups are not supported"));
@@ -82,7 +82,6 @@ public final class CoordinatorRequests {
           failed(id, new ApiError(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)));
     }
     return transactions
-        .get()
         .findCoordinator(call.caller(), id)
         .handle(
             (node, failure) ->

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
@@ -47,9 +46,9 @@ public final class PartitionProducerRequests {
 
   private final Log log;
   private final Partitions partitions;
-  private final Supplier<Transactions> transactions;
+  private final Transactions transactions;
 
-  public PartitionProducerRequests(Log log, Supplier<Transactions> transactions) {
+  public PartitionProducerRequests(Log log, Transactions transactions) {
     this.log = log;
     this.partitions = new Partitions(log);
     this.transactions = transactions;
@@ -168,7 +167,6 @@ public final class PartitionProducerRequests {
           completedFuture(Errors.INVALID_TOPIC_EXCEPTION);
       case Lookup.Served served ->
           transactions
-              .get()
               .verifier()
               .resolve(marker.producerId(), served.log().id())
               .thenCompose(

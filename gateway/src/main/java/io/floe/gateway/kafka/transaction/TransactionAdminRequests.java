@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
@@ -30,13 +29,12 @@ import org.apache.kafka.common.requests.ListTransactionsResponse;
 /// Thread-safety: stateless.
 public final class TransactionAdminRequests {
   private final MetadataView log;
-  private final Supplier<Transactions> transactions;
+  private final Transactions transactions;
   private final Executor workers;
 
   /// @param transactions this node's coordinators, which forward nothing
   /// @param workers filter listings, which can take long
-  public TransactionAdminRequests(
-      MetadataView log, Supplier<Transactions> transactions, Executor workers) {
+  public TransactionAdminRequests(MetadataView log, Transactions transactions, Executor workers) {
     this.log = log;
     this.transactions = transactions;
     this.workers = workers;
@@ -50,7 +48,7 @@ public final class TransactionAdminRequests {
   private void listNow(Call<ListTransactionsRequest> call) {
     ListingFilter filter = new ListingFilter(call.request().data(), System.currentTimeMillis());
     call.whenComplete(
-        transactions.get().list(call.caller()),
+        transactions.list(call.caller()),
         (all, failure) -> {
           if (failure == null) {
             call.runOn(workers, () -> call.answer(listed(call, filter, all)));
@@ -99,7 +97,6 @@ public final class TransactionAdminRequests {
       return CompletableFuture.completedFuture(failed(id, Errors.INVALID_REQUEST));
     }
     return transactions
-        .get()
         .describe(call.caller(), id)
         .handle(
             (found, failure) ->

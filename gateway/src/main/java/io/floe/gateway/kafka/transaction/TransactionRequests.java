@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
@@ -56,10 +55,10 @@ public final class TransactionRequests {
   private static final short EPOCH_BUMP_SINCE = 5;
 
   private final MetadataView log;
-  private final Supplier<Transactions> transactions;
+  private final Transactions transactions;
 
   /// @param transactions this node's coordinators, which forward nothing
-  public TransactionRequests(MetadataView log, Supplier<Transactions> transactions) {
+  public TransactionRequests(MetadataView log, Transactions transactions) {
     this.log = log;
     this.transactions = transactions;
   }
@@ -78,10 +77,8 @@ public final class TransactionRequests {
     answer(
         call,
         INIT_FENCED_SINCE,
-        transactions
-            .get()
-            .initProducer(
-                call.caller(), data.transactionalId(), data.transactionTimeoutMs(), current),
+        transactions.initProducer(
+            call.caller(), data.transactionalId(), data.transactionTimeoutMs(), current),
         producer ->
             new InitProducerIdResponse(
                 new InitProducerIdResponseData()
@@ -117,14 +114,12 @@ public final class TransactionRequests {
     answer(
         call,
         FENCED_SINCE,
-        transactions
-            .get()
-            .addPartitions(
-                call.caller(),
-                data.v3AndBelowTransactionalId(),
-                new ProducerIdentity(data.v3AndBelowProducerId(), data.v3AndBelowProducerEpoch()),
-                call.exchange().connectionNumber(),
-                partitions),
+        transactions.addPartitions(
+            call.caller(),
+            data.v3AndBelowTransactionalId(),
+            new ProducerIdentity(data.v3AndBelowProducerId(), data.v3AndBelowProducerEpoch()),
+            call.exchange().connectionNumber(),
+            partitions),
         _ -> added(data, _ -> Errors.NONE));
   }
 
@@ -153,14 +148,12 @@ public final class TransactionRequests {
     answer(
         call,
         FENCED_SINCE,
-        transactions
-            .get()
-            .addGroup(
-                call.caller(),
-                data.transactionalId(),
-                new ProducerIdentity(data.producerId(), data.producerEpoch()),
-                call.exchange().connectionNumber(),
-                data.groupId()),
+        transactions.addGroup(
+            call.caller(),
+            data.transactionalId(),
+            new ProducerIdentity(data.producerId(), data.producerEpoch()),
+            call.exchange().connectionNumber(),
+            data.groupId()),
         _ -> new AddOffsetsToTxnResponse(new AddOffsetsToTxnResponseData()));
   }
 
@@ -169,15 +162,13 @@ public final class TransactionRequests {
     answer(
         call,
         FENCED_SINCE,
-        transactions
-            .get()
-            .end(
-                call.caller(),
-                data.transactionalId(),
-                new ProducerIdentity(data.producerId(), data.producerEpoch()),
-                call.exchange().connectionNumber(),
-                data.committed(),
-                call.version() >= EPOCH_BUMP_SINCE),
+        transactions.end(
+            call.caller(),
+            data.transactionalId(),
+            new ProducerIdentity(data.producerId(), data.producerEpoch()),
+            call.exchange().connectionNumber(),
+            data.committed(),
+            call.version() >= EPOCH_BUMP_SINCE),
         next ->
             new EndTxnResponse(
                 new EndTxnResponseData().setProducerId(next.id()).setProducerEpoch(next.epoch())));
