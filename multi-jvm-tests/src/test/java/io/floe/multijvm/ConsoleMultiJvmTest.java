@@ -17,10 +17,12 @@ import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -201,6 +203,33 @@ final class ConsoleMultiJvmTest {
     browser.awaitColumn("Records", "Value", events(30, 130).reversed());
     browser.click("Pause");
     browser.awaitText(".summary", "Paused");
+  }
+
+  @Test
+  void showsAnOpenTransactionAndItsRecordsOnlyWhenAsked() throws Exception {
+    CONSOLE.createTopic("ledger", 1);
+    CONSOLE.produce("ledger", List.of("plain"));
+    Map<String, Object> settings =
+        Map.of("bootstrap.servers", CONSOLE.cluster().bootstrap(1), "transactional.id", "<b>/..");
+    try (var producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("ledger", "open")).get();
+
+      CONSOLE.open("topics/ledger");
+      browser.awaitColumn("Records", "Value", List.of("plain"));
+      browser.awaitText("main", "An open transaction holds back later records");
+      browser.choose("Isolation", "Uncommitted");
+      browser.awaitColumn("Records", "Value", List.of("open", "plain"));
+
+      CONSOLE.open("transactions");
+      browser.awaitColumn("Transactions", "State", List.of("Ongoing"));
+      browser.click("<b>/..");
+      browser.awaitColumn("Partitions", "Topic", List.of("ledger"));
+      producer.abortTransaction();
+      browser.awaitText("main", "Complete abort", "No partitions");
+    }
   }
 
   @Test
@@ -395,6 +424,7 @@ final class ConsoleMultiJvmTest {
             topic + "/groups",
             topic + "/settings",
             "groups",
+            "transactions",
             "groups/" + name,
             topic)) {
       CONSOLE.open(page);

@@ -3,7 +3,6 @@ package io.floe.gateway.group;
 import io.floe.api.Caller;
 import io.floe.api.group.CommitResult;
 import io.floe.api.group.CommittedOffset;
-import io.floe.api.group.GroupException;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.log.AppendResult;
@@ -21,8 +20,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -59,13 +58,21 @@ final class GroupNode implements AutoCloseable {
       join(log.nextProducerId(Caller.NODE));
     }
     groups = ConsumerGroups.start(log, GatewayFixture.groupSettings("checkpoint-bytes = 1 KiB"));
-    while (fetch(false).isEmpty()) {
+    while (!isLoaded()) {
       Thread.sleep(1);
     }
   }
 
   GroupNode(int partitions) throws InterruptedException {
     this(partitions, List.of(), new Resolution.Ongoing(0));
+  }
+
+  private boolean isLoaded() {
+    try {
+      return !fetch(false).isEmpty();
+    } catch (RetriableException _) {
+      return false;
+    }
   }
 
   static ProducerIdentity producer(long id) {
@@ -83,20 +90,6 @@ final class GroupNode implements AutoCloseable {
       return stage.toCompletableFuture().join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
-    }
-  }
-
-  /// Repeats a call while it fails retriably.
-  static <T> T retrying(Supplier<CompletionStage<T>> call) throws InterruptedException {
-    while (true) {
-      try {
-        return join(call.get());
-      } catch (GroupException e) {
-        if (!e.error().isRetriable()) {
-          throw e;
-        }
-        Thread.sleep(5);
-      }
     }
   }
 
@@ -118,8 +111,8 @@ final class GroupNode implements AutoCloseable {
     join(marker(producerId, 0, isCommit));
   }
 
-  /// The offset of each partition; -1 for none. Empty while the coordinator loads. It names no
-  /// topic id, which a copied log would not match.
+  /// The offset of each partition; -1 for none. It names no topic id, which a copied log would not
+  /// match.
   List<Long> fetch(boolean requireStable) {
     var topic =
         new OffsetFetchRequestTopics()
@@ -129,7 +122,8 @@ final class GroupNode implements AutoCloseable {
     return join(
             groups
                 .service()
-                .fetchOffsets(GroupRpc.context(ApiKeys.OFFSET_FETCH, (short) 9), query, requireStable))
+                .fetchOffsets(
+                    GroupRpc.context(ApiKeys.OFFSET_FETCH, (short) 9), query, requireStable))
         .topics()
         .stream()
         .flatMap(each -> each.partitions().stream())

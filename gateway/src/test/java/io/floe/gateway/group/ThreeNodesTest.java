@@ -25,11 +25,14 @@ import io.floe.api.group.Groups;
 import io.floe.api.group.Membership;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
+import io.floe.api.transaction.TransactionException;
+import io.floe.api.transaction.Transactions;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.transaction.ProducerIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,6 +52,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -169,6 +173,61 @@ final class ThreeNodesTest {
   private int coordinator(String group) {
     NodeRecord node = Objects.requireNonNull(groups.firstEntry().getValue()).coordinatorOf(group);
     return node == null ? -1 : node.id().value();
+  }
+
+  /// Asks until the transaction coordinator is there.
+  private static <T> T askTransactions(Supplier<CompletionStage<T>> question) throws Exception {
+    while (true) {
+      try {
+        return GroupNode.join(question.get());
+      } catch (TransactionException e) {
+        if (!e.error().isRetriable()) {
+          throw e;
+        }
+        Thread.sleep(50);
+      }
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void offsetsOfOpenTransactionsOutliveTheCoordinatorAndFollowTheirDecisions() throws Exception {
+    startThree();
+    createTopic("t", 1);
+    askUntil(() -> via(1).commit(Caller.ANONYMOUS, plain("g", 1)));
+    int ended = coordinator("g");
+    int via = ended % 3 + 1;
+    Transactions transactions = log(via).transactions();
+    Map<String, ProducerIdentity> producers = new TreeMap<>();
+    for (String id : List.of("commits", "aborts")) {
+      ProducerIdentity producer =
+          askTransactions(() -> transactions.initProducer(Caller.ANONYMOUS, id, 600_000, null));
+      producers.put(id, producer);
+      OffsetCommit commit = plain("g", 1 + producers.size());
+      askUntil(() -> via(via).commitInTransaction(Caller.ANONYMOUS, id, producer, commit));
+    }
+    OffsetQuery query = OffsetQuery.of("g", List.of(partition(0)));
+    assertThat(via(via).committed(Caller.ANONYMOUS, query))
+        .failsWithin(TIMEOUT)
+        .withThrowableThat()
+        .withMessageContaining("an open transaction holds an offset");
+
+    Objects.requireNonNull(groups.remove(ended)).close();
+    Objects.requireNonNull(nodes.remove(ended)).close();
+    for (var each : producers.entrySet()) {
+      String id = each.getKey();
+      askTransactions(
+          () ->
+              transactions.end(
+                  Caller.ANONYMOUS,
+                  id,
+                  each.getValue(),
+                  Transactions.NO_CONNECTION,
+                  id.equals("commits"),
+                  true));
+    }
+    assertThat(askUntil(() -> via(via).committed(Caller.ANONYMOUS, query)))
+        .isEqualTo(plain("g", 2).offsets());
   }
 
   @Test

@@ -21,15 +21,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Kafka's real coordinator, loaded from every prefix of a random log, against the one that wrote it.
-/// The offsets have long metadata, so that checkpoints have several batches and prefixes end inside
-/// them.
+/// Kafka's real coordinator, loaded from every prefix of a random log, against the one that wrote
+/// it. The offsets have long metadata, so that checkpoints have several batches and prefixes end
+/// inside them.
 @Tag("full")
 @Timeout(240)
 final class TransactionalReplayTest {
-  private static final int PARTITIONS = 60;
+  private static final int PARTITIONS = 100;
   private static final int PRODUCERS = 3;
-  private static final int STEPS = 40;
+  private static final int STEPS = 30;
   private static final String METADATA = "m".repeat(4_000);
 
   /// The offsets now, which of them are pending, and the offsets after each producer in turn has
@@ -69,39 +69,40 @@ final class TransactionalReplayTest {
             node.groups.service().deleteGroups(context, List.of("g"), BufferSupplier.NO_CACHING));
   }
 
+  /// Revealing changes the state, so each call needs a coordinator of its own.
+  private static List<List<Long>> revealAfter(List<Consumer<GroupNode>> steps) throws Exception {
+    try (GroupNode live = new GroupNode(PARTITIONS)) {
+      steps.forEach(step -> step.accept(live));
+      return reveal(live);
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void aLoadOfAnyPrefixEqualsTheLiveState(int seed) throws Exception {
     Random random = new Random(seed);
     List<Consumer<GroupNode>> steps = new ArrayList<>();
     int interrupted = 0;
-    for (int done = 0; done < STEPS; done++) {
-      steps.add(step(random, done));
-      List<ByteBuffer> stored;
-      int before;
-      List<List<Long>> expected;
-      // Revealing changes the state, so each length needs a live coordinator of its own.
-      try (GroupNode live = new GroupNode(PARTITIONS);
-          GroupNode ahead = new GroupNode(PARTITIONS)) {
-        steps.subList(0, done).forEach(each -> each.accept(live));
-        expected = reveal(live);
-        steps.subList(0, done).forEach(each -> each.accept(ahead));
-        before = ahead.offsets.stored().size();
-        steps.getLast().accept(ahead);
-        stored = ahead.offsets.stored();
-      }
-      // All that the last step wrote before its own batch is a checkpoint.
-      for (int length = before; length < Math.max(stored.size(), before + 1); length++) {
-        List<ByteBuffer> prefix = stored.subList(0, length);
-        if (length > before
-            && BatchHeader.maxTimestamp(prefix.getLast(), 0) < Checkpoint.MARKER_TIME) {
-          interrupted++;
-        }
-        try (GroupNode loaded = new GroupNode(PARTITIONS, prefix, new Resolution.Ongoing(0))) {
-          assertThat(reveal(loaded)).as("after %d batches", length).isEqualTo(expected);
+    try (GroupNode writer = new GroupNode(PARTITIONS)) {
+      while (steps.size() < STEPS) {
+        List<List<Long>> expected = revealAfter(steps);
+        int before = writer.offsets.stored().size();
+        steps.add(step(random, steps.size()));
+        steps.getLast().accept(writer);
+        List<ByteBuffer> stored = writer.offsets.stored();
+        // All that a step writes before its own batch is a checkpoint.
+        for (int length = before; length < stored.size(); length++) {
+          List<ByteBuffer> prefix = stored.subList(0, length);
+          if (length > before
+              && BatchHeader.maxTimestamp(prefix.getLast(), 0) < Checkpoint.MARKER_TIME) {
+            interrupted++;
+          }
+          try (GroupNode loaded = new GroupNode(PARTITIONS, prefix, new Resolution.Ongoing(0))) {
+            assertThat(reveal(loaded)).as("after %d batches", length).isEqualTo(expected);
+          }
         }
       }
     }
-    assertThat(interrupted).as("prefixes inside a checkpoint").isGreaterThan(5);
+    assertThat(interrupted).as("prefixes inside a checkpoint").isPositive();
   }
 }

@@ -8,6 +8,7 @@ import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
 import io.floe.gateway.MemoryLog;
 import io.floe.gateway.MemoryPartition;
+import io.floe.gateway.TransactionalBatches;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchValidation;
@@ -85,6 +86,33 @@ class LeadersTest {
     assertThat(timestamps(0L, 1L, 2L, 3L, 4L, 5L, 7L, 99L))
         .isEqualTo(Map.of(0L, 500L, 1L, 100L, 2L, 900L, 3L, 700L, 4L, 800L, 5L, 1_000L));
     assertThat(log.openSlices()).isZero();
+  }
+
+  @Test
+  void passesMarkersAndAbortedRecordsButNotAnOpenTransaction() {
+    TransactionalBatches transactions = new TransactionalBatches(partition);
+    transactions.append(1_005, "committed");
+    transactions.end(true);
+    assertThat(timestamps(5L, 6L)).isEqualTo(Map.of(5L, 1_005L, 6L, Lookup.NO_RECORD));
+    transactions.append(1_007, "aborted later");
+    assertThat(timestamps(6L)).isEqualTo(Map.of(6L, 1_007L));
+    transactions.end(false);
+    assertThat(timestamps(6L, 7L)).isEqualTo(Map.of(6L, Lookup.NO_RECORD, 7L, Lookup.NO_RECORD));
+    append(batch(1_009));
+    assertThat(timestamps(6L)).isEqualTo(Map.of(6L, 1_009L));
+    assertThat(log.openSlices()).isZero();
+  }
+
+  @Test
+  void passesALongRunInSeveralMeasurementsAndOnlyOnce() {
+    TransactionalBatches transactions = new TransactionalBatches(partition);
+    for (int i = 0; i < 40; i++) {
+      transactions.end(true);
+    }
+    assertThat(timestamps(5L)).isEmpty();
+    assertThat(timestamps(5L)).isEqualTo(Map.of(5L, Lookup.NO_RECORD));
+    partition.readAs(new LogRead.Failed("not read"));
+    assertThat(timestamps(5L)).isEqualTo(Map.of(5L, Lookup.NO_RECORD));
   }
 
   @Test

@@ -39,6 +39,12 @@ class TopicLagTest {
   }
 
   @Test
+  void offsetsWithoutARecordToReadAreNoLag() {
+    LogRange range = new LogRange(0, 10, Map.of(8L, Lookup.NO_RECORD));
+    assertThat(new TopicLag(TOPIC, Map.of(id(0), range), NOW).lag(0, 8L)).isEqualTo(Lag.NONE);
+  }
+
+  @Test
   void whatIsUnknownIsNotZeroAndNothingIsNegative() {
     LogRange range = new LogRange(0, 10, Map.of(4L, NOW + 500));
     TopicLag lag = new TopicLag(TOPIC, Map.of(id(0), range, id(1), range), NOW);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.api.log.LogRead;
 import io.floe.gateway.MemoryLog;
+import io.floe.gateway.TransactionalBatches;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.TopicId;
@@ -49,6 +50,30 @@ class WalrusCursorTest {
       for (int i = 0; i < records; i++) {
         assertThat(client.ask("PUT t " + i)).isEqualTo("OK");
       }
+    }
+  }
+
+  @Test
+  void readsCommittedAndPassesAbortedRecordsOnce() throws IOException {
+    TransactionalBatches transactions = new TransactionalBatches(nodes.log.memory("t", 0));
+    try (WalrusClient client = nodes.client()) {
+      for (int i = 0; i < 3; i++) {
+        assertThat(client.ask("GET t")).isEqualTo("OK " + i);
+      }
+      // More than one call may pass.
+      String large = "x".repeat(1 << 20);
+      for (int i = 0; i < 17; i++) {
+        transactions.append(1, large);
+      }
+      assertThat(client.ask("GET t")).isEqualTo("EMPTY");
+      transactions.end(false);
+      transactions.append(1, "later");
+      assertThat(client.ask("GET t")).isEqualTo("EMPTY");
+      assertThat(client.ask("GET t")).isEqualTo("EMPTY");
+      assertThat(nodes.cursors.saved).containsEntry("t", 21L);
+      transactions.end(true);
+      assertThat(client.ask("GET t")).isEqualTo("OK later");
+      assertThat(client.ask("GET t")).isEqualTo("EMPTY");
     }
   }
 

@@ -62,7 +62,7 @@ final class LatestValuesTest {
         return latest -> latest.put(bytes(key), null);
       }
       if (kind < 8) {
-        pending.computeIfAbsent(id, unused -> new HashMap<>()).put(key, offset);
+        pending.computeIfAbsent(id, _ -> new HashMap<>()).put(key, offset);
         return latest -> latest.putPending(bytes(key), bytes(offset), producer(id));
       }
       boolean isCommit = random.nextBoolean();
