@@ -18,7 +18,8 @@ Tasks for contributors; each prints the command that it runs.
                           the seeded simulation of a partition, of the metadata group (--raft) or of
                           the data plane of a cluster (--cluster):
                           one run with its story; --seeds A..B counts; --bug NAME plants a bug;
-                          --trace FILE (with --raft, --cluster) writes what was done
+                          --trace FILE (with --raft, --cluster) writes what was done;
+                          --cluster --transactions adds transactions
   sim                     the tests of the simulations
   spec [CONFIG...]        the TLA+ specification, large configurations (spec/README.md)
   spec trace FILE         checks a trace of Raft nodes, or of a partition, against the specification

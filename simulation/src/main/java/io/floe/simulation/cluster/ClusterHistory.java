@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The checkers of a cluster: all that was promised to anyone, and whether it is still true.
@@ -42,6 +43,7 @@ final class ClusterHistory {
   private final Map<PartitionId, Partition> partitions = new TreeMap<>();
   private MetadataState newest = MetadataState.EMPTY;
   private final Map<ClusterOutcome, Long> outcomes = new EnumMap<>(ClusterOutcome.class);
+  private ObjLongConsumer<SegmentDescription> onSeal = (_, _) -> {};
   private int acks;
   private int reads;
 
@@ -149,6 +151,16 @@ final class ClusterHistory {
 
   private Partition of(PartitionId id) {
     return partitions.computeIfAbsent(id, _ -> new Partition());
+  }
+
+  /// The listener hears each segment that is sealed without force, and its end offset.
+  void onSeal(ObjLongConsumer<SegmentDescription> listener) {
+    onSeal = listener;
+  }
+
+  /// The batches that a segment's writer has assigned, by base offset.
+  SortedMap<Long, StoredBatch> assigned(SegmentDescription segment) {
+    return Collections.unmodifiableSortedMap(of(segment).assigned);
   }
 
   /// First offset that nobody was ever shown.
@@ -573,6 +585,7 @@ final class ClusterHistory {
       }
     }
     expected.passOver(segment.baseOffset());
+    expected.beginSegment();
     check(
         Arrays.equals(expected.encode(), table),
         "I18 ProducerStateExact",
@@ -711,6 +724,7 @@ final class ClusterHistory {
         of.exposedEnd);
     check(of.sealed == null, "I6 SealOnce", "segment %s sealed twice", item.segment());
     of.sealed = sealed;
+    onSeal.accept(of.description, end);
     if (end == last.baseOffset()) {
       world.count(ClusterFault.EMPTY_SEGMENT_SEALED);
       return;

@@ -113,6 +113,12 @@ final class ClusterNetwork {
     world.soon(400 * World.MILLISECOND, this::heal);
   }
 
+  /// Cuts all links of a node for a while.
+  void isolate(int node, long nanos) {
+    part(1 << node);
+    world.after(nanos, this::heal);
+  }
+
   /// @param group the nodes on one side, as bits
   private void part(int group) {
     world.count(ClusterFault.GROUP_PARTITION);

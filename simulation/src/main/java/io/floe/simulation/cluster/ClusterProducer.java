@@ -219,6 +219,7 @@ final class ClusterProducer {
                         batch.content,
                         batch.batch,
                         used.number,
+                        AppendRole.PLAIN,
                         answer -> answered(used, batch, answer))))
         .run();
   }
@@ -258,7 +259,7 @@ final class ClusterProducer {
           beginAnewAfterLoss(used.node);
         }
       }
-      case Answer.Unknown unknown -> mustResend = true;
+      case Answer.Unknown _, Answer.NotVerified _ -> mustResend = true;
     }
   }
 }

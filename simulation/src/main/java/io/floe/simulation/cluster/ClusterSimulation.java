@@ -3,8 +3,6 @@ package io.floe.simulation.cluster;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataCommand.OpenFact;
-import io.floe.consensus.metadata.core.MetadataCommand.TrimItem;
 import io.floe.consensus.replication.core.WriterState;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -16,9 +14,10 @@ import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
-import io.floe.model.metadata.StoredProducers;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.simulation.World;
+import io.floe.simulation.transaction.TransactionBug;
+import io.floe.simulation.transaction.TransactionCase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +25,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// One run: three to five nodes with two partitions of three copies, their producers and consumers,
@@ -51,6 +51,8 @@ public final class ClusterSimulation {
   private final List<ClusterProducer> producers = new ArrayList<>();
   private final Map<PartitionId, ClusterConsumer> consumers = new TreeMap<>();
   private final ClusterNetwork network;
+  private final @Nullable ClusterTransactions transactions;
+  private final int partitionCount;
   final MetadataLog log;
   final int replicationFactor;
 
@@ -66,14 +68,24 @@ public final class ClusterSimulation {
   /// @param steps how many things happen before the calm
   /// @param bug a mistake to make, or null
   /// @param special what else is done, and what is given up for it
-  public record Plan(long seed, int steps, @Nullable ClusterBug bug, Special special) {
+  /// @param transactionBug a mistake in the cores of transactions
+  public record Plan(
+      long seed,
+      int steps,
+      @Nullable ClusterBug bug,
+      Special special,
+      TransactionBug transactionBug) {
+    public Plan(long seed, int steps, @Nullable ClusterBug bug, Special special) {
+      this(seed, steps, bug, special, TransactionBug.NONE);
+    }
+
     public Plan(long seed, int steps, @Nullable ClusterBug bug) {
       this(seed, steps, bug, Special.NONE);
     }
 
     /// The same with a mistake.
     public Plan with(ClusterBug planted) {
-      return new Plan(seed, steps, planted, special);
+      return new Plan(seed, steps, planted, special, transactionBug);
     }
   }
 
@@ -100,7 +112,10 @@ public final class ClusterSimulation {
     /// After the faults end, every segment and the writer must be where they were assigned.
     ASSIGNMENTS,
     /// Producers send their next batches to a new writer while earlier ones wait at the old one.
-    MOVING_PRODUCERS
+    MOVING_PRODUCERS,
+    /// Transactional clients and committed readers run, and records are deleted as with [#TRIMS].
+    /// See [ClusterTransactions].
+    TRANSACTIONS
   }
 
   /// What a run went through.
@@ -113,7 +128,8 @@ public final class ClusterSimulation {
       int read,
       int segments,
       Map<ClusterFault, Long> faults,
-      Map<ClusterOutcome, Long> outcomes) {}
+      Map<ClusterOutcome, Long> outcomes,
+      Map<TransactionCase, Long> transactionCases) {}
 
   ClusterSimulation(
       Plan plan, @Nullable Consumer<String> story, @Nullable Consumer<String> traceLines) {
@@ -138,7 +154,17 @@ public final class ClusterSimulation {
     if (plan.special() == Special.WRITTEN) {
       nodes.forEach(node -> node.store().syncLater(() -> mayLose(node)));
     }
-    mildness = 1 + world.below(4);
+    boolean hasTransactions = plan.special() == Special.TRANSACTIONS;
+    transactions =
+        hasTransactions
+            ? new ClusterTransactions(world, history, nodes, log, plan.transactionBug())
+            : null;
+    partitionCount = hasTransactions ? ClusterTransactions.PARTITIONS : PARTITIONS;
+    // A transaction takes many appends in a row.
+    mildness = hasTransactions ? 4 << world.below(4) : 1 + world.below(4);
+    if (hasTransactions) {
+      nodes.forEach(node -> node.store().mildness = mildness / 2);
+    }
   }
 
   /// Runs a plan to its end.
@@ -195,13 +221,17 @@ public final class ClusterSimulation {
     for (Map.Entry<PartitionId, PartitionRecord> each : partitions().entrySet()) {
       history.checkCopies(each.getKey(), each.getValue(), nodes);
     }
+    if (transactions != null) {
+      transactions.history.checkClients();
+    }
     return new Report(
         world.steps(),
         history.acks(),
         history.reads(),
         log.newest().segmentCount(),
         world.faults(),
-        history.outcomes());
+        history.outcomes(),
+        transactions == null ? Map.of() : transactions.history.cases());
   }
 
   void found() {
@@ -220,10 +250,16 @@ public final class ClusterSimulation {
         new MetadataCommand.CreateTopic(
             TOPIC,
             "simulated",
-            PARTITIONS,
+            partitionCount,
             replicationFactor,
             new TreeMap<String, String>(),
             MetadataCommand.Placing.SPREAD.preferring(assigned)));
+    if (transactions != null) {
+      // Plain batches lie between the transactional ones.
+      producers.add(new ClusterProducer(world, nodes, new PartitionId(TOPIC, 0), 1, false));
+      transactions.start();
+      return;
+    }
     for (int index = 0; index < PARTITIONS; index++) {
       addClients(new PartitionId(TOPIC, index));
     }
@@ -273,7 +309,7 @@ public final class ClusterSimulation {
     if (world.below(2) == 0) {
       PartitionRecord partition =
           Objects.requireNonNull(
-              log.newest().partition(new PartitionId(TOPIC, world.below(PARTITIONS))));
+              log.newest().partition(new PartitionId(TOPIC, world.below(partitionCount))));
       return nodes.get(partition.last().writer().node().value() - 1);
     }
     return nodes.get(world.below(nodes.size()));
@@ -330,6 +366,9 @@ public final class ClusterSimulation {
     if (plan.special() == Special.TRIMS && world.strikes(30)) {
       trim();
     }
+    if (transactions != null) {
+      disturbTransactions();
+    }
     if (strikes(700)) {
       wipe(anyone());
     }
@@ -358,6 +397,22 @@ public final class ClusterSimulation {
             node.inThisLife(() -> node.seals().force(id)).run();
           }
         });
+  }
+
+  /// These faults stay frequent in mild runs, where transactions follow each other closely.
+  private void disturbTransactions() {
+    if (world.strikes(400)) {
+      trim();
+    }
+    if (world.strikes(600)) {
+      roll();
+    }
+    if (world.strikes(6_000)) {
+      // The node hears neither its peers nor the metadata, so it goes on as a deposed leader.
+      SimulatedHost node = anyone();
+      node.keepUninformed(UNINFORMED_NANOS);
+      network.isolate(node.nodeId().value(), UNINFORMED_NANOS);
+    }
   }
 
   private void moveUnheard() {
@@ -401,7 +456,7 @@ public final class ClusterSimulation {
   }
 
   private void roll() {
-    PartitionId partition = new PartitionId(TOPIC, world.below(PARTITIONS));
+    PartitionId partition = new PartitionId(TOPIC, world.below(partitionCount));
     roll(partition, world.below(3) == 0);
   }
 
@@ -430,41 +485,9 @@ public final class ClusterSimulation {
   private void trim() {
     PartitionId id = new PartitionId(TOPIC, world.below(PARTITIONS));
     SimulatedHost node = anyone();
-    node.inThisLife(
-            () -> {
-              WriterShell writer = node.writer(id);
-              PartitionRecord partition = node.metadata().partition(id);
-              if (writer == null || partition == null) {
-                return;
-              }
-              long begin = partition.logStartOffset();
-              long end = writer.core.highWatermark();
-              if (end < begin) {
-                return;
-              }
-              long target =
-                  world.below(3) == 0 ? end : begin + world.below((int) (end - begin) + 1);
-              SegmentRecord written = writer.core.segment();
-              boolean isBegun = end > written.baseOffset();
-              boolean isEmpty = writer.core.endOffset() == written.baseOffset();
-              OpenFact open =
-                  isBegun
-                      ? new OpenFact(written.id(), true, null)
-                      : isEmpty
-                          ? new OpenFact(
-                              written.id(),
-                              false,
-                              StoredProducers.of(writer.core.encodeProducers()))
-                          : null;
-              node.submit(
-                  new MetadataCommand.TrimPartitions(List.of(new TrimItem(id, -1, target, open))),
-                  decision -> {
-                    if (decision instanceof Decision.Refused) {
-                      world.count(ClusterFault.TRIM_REFUSED);
-                    }
-                  });
-            })
-        .run();
+    LongBinaryOperator target =
+        (begin, end) -> world.below(3) == 0 ? end : begin + world.below((int) (end - begin) + 1);
+    node.inThisLife(() -> Trims.request(node, id, target)).run();
   }
 
   /// Whether a store's copies may be lost: then still fewer than Qa of each segment are.
@@ -586,6 +609,10 @@ public final class ClusterSimulation {
 
   /// What is not as it should be in the end; empty when all is well.
   private String unsettled() {
+    String unfinished = transactions == null ? "" : transactions.unsettled();
+    if (!unfinished.isEmpty()) {
+      return unfinished;
+    }
     for (ClusterProducer producer : producers) {
       if (!producer.isIdle()) {
         return producer.toString();

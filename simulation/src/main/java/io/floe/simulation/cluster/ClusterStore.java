@@ -44,6 +44,10 @@ final class ClusterStore {
   private final boolean canRewriteDamage;
 
   final TreeMap<SegmentId, ReplicaFile> files = new TreeMap<>();
+
+  /// Divides the rate at which the disk fills up, hangs and fails.
+  int mildness = 1;
+
   private StoreIncarnation incarnation;
   private long life;
   private boolean isSyncing;
@@ -119,7 +123,7 @@ final class ClusterStore {
     if (hasFailed || file.fenceWanted > 0 || file.isSealed()) {
       return AppendQueue.Space.FAILED;
     }
-    if (world.strikes(25)) {
+    if (world.strikes(25 * mildness)) {
       switch (world.below(16)) {
         case 0 -> {
           world.count(ClusterFault.DISK_HUNG);
@@ -275,7 +279,7 @@ final class ClusterStore {
 
   private void endSync() {
     isSyncing = false;
-    if (world.strikes(600) && mayLoseAcked()) {
+    if (world.strikes(600 * mildness) && mayLoseAcked()) {
       world.count(ClusterFault.SYNC_ERROR);
       world.tell(() -> "disk " + node + ": sync failed");
       hasFailed = true;

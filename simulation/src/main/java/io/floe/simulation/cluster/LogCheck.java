@@ -41,6 +41,9 @@ final class LogCheck {
         "content %s is in the log twice, the second time at %s",
         batch.content(),
         batch.baseOffset());
+    if (batch.info().kind().isMarker()) {
+      return; // It takes no sequence.
+    }
     String producer = batch.info().producerId() + "/" + batch.info().producerEpoch();
     // Of whom all was lost nobody knows any more where it was.
     int unknown = hasGap ? batch.info().baseSequence() : 0;

@@ -138,6 +138,11 @@ final class ReplicaFile {
     return at;
   }
 
+  /// The table in the footer, or null if this replica is not sealed and sound.
+  byte @Nullable [] tableAtEnd() {
+    return isSealed() && table != null && bad.isEmpty() ? tableAt(sealedEnd).encode() : null;
+  }
+
   @Override
   public String toString() {
     return "file of "

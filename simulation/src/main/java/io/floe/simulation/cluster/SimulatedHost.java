@@ -7,6 +7,7 @@ import io.floe.consensus.replication.core.AppendRefusal;
 import io.floe.consensus.replication.core.FollowerEvent;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.StartupRecovery;
+import io.floe.consensus.replication.core.TransactionGateRules;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.WriterSettings;
@@ -31,6 +32,7 @@ import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.StoredProducers;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.metadata.WriterId;
+import io.floe.model.transaction.TransactionError;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterNetwork.Payload;
 import java.util.ArrayDeque;
@@ -74,6 +76,10 @@ final class SimulatedHost implements ClusterStore.Listener {
   final PlantedBugs bugs;
   final @Nullable ClusterBug bug;
   WriterBug writerBug = WriterBug.NONE;
+
+  /// Null in a run without transactions.
+  @Nullable ClusterTransactions transactions;
+
   private final int id;
   private final List<SimulatedHost> nodes;
   private final ClusterNetwork network;
@@ -121,13 +127,16 @@ final class SimulatedHost implements ClusterStore.Listener {
   private boolean isRunning;
 
   /// What a producer asks for.
-  record Request(long content, BatchInfo batch, long connection, Consumer<Answer> onAnswer) {}
+  record Request(
+      long content, BatchInfo batch, long connection, AppendRole role, Consumer<Answer> onAnswer) {}
 
   /// What it hears.
   sealed interface Answer {
     record Acked(long baseOffset) implements Answer {}
 
     record Refused(AppendRefusal reason) implements Answer {}
+
+    record NotVerified(TransactionError error) implements Answer {}
 
     record Unknown() implements Answer {}
   }
@@ -559,7 +568,7 @@ final class SimulatedHost implements ClusterStore.Listener {
       case ReplicationMessage.FetchTable m -> {
         ReplicaFile file = store.file(m.segment());
         byte[] table =
-            file == null ? null : m.requestId() == TABLE_AT_END ? tableAtEnd(file) : file.table;
+            file == null ? null : m.requestId() == TABLE_AT_END ? file.tableAtEnd() : file.table;
         if (table != null) {
           send(
               from,
@@ -987,6 +996,7 @@ final class SimulatedHost implements ClusterStore.Listener {
 
   private static byte[] passedOver(ProducerState table, long toOffset) {
     table.passOver(toOffset);
+    table.beginSegment();
     return table.encode();
   }
 
@@ -1003,8 +1013,8 @@ final class SimulatedHost implements ClusterStore.Listener {
         && before.core.endOffset() == segment.baseOffset()
         && before.record.writer().equals(segment.writer())
         && before.record.epoch() == segment.epoch()) {
-      byte[] table = before.core.encodeProducers();
-      write(pid, segment, before.core.successor(segment), table);
+      WriterCore successor = before.core.successor(segment);
+      write(pid, segment, successor, successor.encodeProducers());
       return;
     }
     byte[] table = localTable(SegmentDescription.of(pid, segment));
@@ -1035,16 +1045,14 @@ final class SimulatedHost implements ClusterStore.Listener {
         TABLE_TIMEOUT_NANOS,
         inThisLife(
             () -> {
-              if (awaitedTables.remove(before, pid) && isToBeWritten(pid, segment)) {
-                beginWriting(pid, segment);
+              // A later segment may wait for the same table by now.
+              PartitionRecord now = metadata().partition(pid);
+              if (awaitedTables.remove(before, pid)
+                  && now != null
+                  && isToBeWritten(pid, now.last())) {
+                beginWriting(pid, now.last());
               }
             }));
-  }
-
-  private static byte @Nullable [] tableAtEnd(ReplicaFile file) {
-    return file.isSealed() && file.table != null && file.bad.isEmpty()
-        ? file.tableAt(file.sealedEnd).encode()
-        : null;
   }
 
   private void tableArrived(SegmentId before, ProducerState table) {
@@ -1068,7 +1076,9 @@ final class SimulatedHost implements ClusterStore.Listener {
   private void writeAfter(PartitionId pid, SegmentRecord segment, byte[] tableAtBase) {
     byte[] table = bugs.asBug(tableAtBase, segment.baseOffset());
     ProducerState decoded = ProducerState.decode(table);
-    WriterCore core = new WriterCore(segment, decoded, SETTINGS, this::trace);
+    TransactionGateRules rules =
+        transactions == null ? TransactionGateRules.SAFE : transactions.rules.gate();
+    WriterCore core = new WriterCore(segment, decoded, SETTINGS, this::trace, rules);
     write(pid, segment, core, table);
   }
 

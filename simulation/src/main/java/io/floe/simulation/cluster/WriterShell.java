@@ -31,6 +31,7 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.batch.BatchKind;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
@@ -62,7 +63,7 @@ final class WriterShell implements WriterEffects {
 
   private static final long TICK_NANOS_MAX = 10 * World.MILLISECOND;
 
-  /// About twelve batches. The second partition also rolls by its record count and rotates writers.
+  /// About twelve batches. Partitions 1 and 2 also roll by record count and rotate writers.
   private static final PartitionSettings BY_SIZE = new PartitionSettings(3_000, 200);
 
   private static final PartitionSettings ROTATED =
@@ -82,6 +83,7 @@ final class WriterShell implements WriterEffects {
   private final DiskStallDetector diskStall;
   private final WriterAuthority authority;
   private final WriterChecks checks;
+  private final @Nullable WriterTransactions transactions;
   private final Map<Integer, Sender> senders = new TreeMap<>();
   private final Map<Long, Arrival> requests = new TreeMap<>();
 
@@ -235,12 +237,14 @@ final class WriterShell implements WriterEffects {
         senders.put(i, new Sender(i));
       }
     }
-    settings = partition.index() == 0 ? BY_SIZE : ROTATED;
+    settings = partition.index() % 3 == 0 ? BY_SIZE : ROTATED;
     rules = new BuggyWriterRules(node.writerBug);
     diskStall = new DiskStallDetector(DISK_STALL_NANOS, TICK_NANOS_MAX, rules, world.nowNanos());
     authority = new WriterAuthority(node.writerId(), rules);
     authority.writerStarted(record);
     checks = new WriterChecks(node);
+    ClusterTransactions cluster = node.transactions;
+    transactions = cluster == null ? null : new WriterTransactions(cluster, node, this, file);
     resume(core);
   }
 
@@ -327,6 +331,10 @@ final class WriterShell implements WriterEffects {
 
   void request(SimulatedHost.Request request) {
     if (node.bug == ClusterBug.DUPLICATE_ACKED_BEFORE_COMMIT && ackEarly(request)) {
+      return;
+    }
+    if (request.role() instanceof AppendRole.InEpoch(int epoch) && epoch != segment.epoch()) {
+      request.onAnswer().accept(new SimulatedHost.Answer.Refused(AppendRefusal.NOT_WRITER));
       return;
     }
     appends.append(new Arrival(++arrivals, request), world.nowNanos());
@@ -456,6 +464,12 @@ final class WriterShell implements WriterEffects {
     }
 
     @Override
+    public boolean endsTransaction(Arrival arrival) {
+      BatchInfo batch = arrival.request().batch();
+      return batch.kind().isMarker() && core.hasOpenTransaction(batch.producerId());
+    }
+
+    @Override
     public AppendQueue.Space reserve(Arrival arrival) {
       AppendQueue.Space space = node.store().reserve(file);
       wasDiskFull = space == AppendQueue.Space.NO_SPACE;
@@ -484,7 +498,7 @@ final class WriterShell implements WriterEffects {
       events.step(
           isOutOfSpace
               ? new WriterEvent.AppendWithoutSpace(token, request.batch())
-              : new WriterEvent.Append(token, request.batch(), request.connection()));
+              : request.role().event(token, request.batch(), request.connection()));
     }
   }
 
@@ -630,15 +644,36 @@ final class WriterShell implements WriterEffects {
     }
   }
 
-  private SimulatedHost.Request take(long token) {
+  @Override
+  public WriterTransactions transactions() {
+    return Objects.requireNonNull(transactions);
+  }
+
+  /// Offers a held request again, before all that wait.
+  void release(long token) {
+    appends.release(Objects.requireNonNull(requests.remove(token)));
+  }
+
+  /// Adds a request from within an effect.
+  void requeue(SimulatedHost.Request request) {
+    appends.requeue(new Arrival(++arrivals, request));
+  }
+
+  SimulatedHost.Request peek(long token) {
+    return Objects.requireNonNull(requests.get(token)).request();
+  }
+
+  SimulatedHost.Request take(long token) {
     return Objects.requireNonNull(requests.remove(token)).request();
   }
 
   @Override
   public void write(long token, long baseOffset, int epoch) {
     Arrival arrival = Objects.requireNonNull(requests.get(token));
-    checks.written(arrival.number());
     SimulatedHost.Request request = arrival.request();
+    if (request.batch().kind() == BatchKind.PLAIN) {
+      checks.written(arrival.number()); // Others may wait for a coordinator.
+    }
     if (node.isMetadataAway()) {
       writtenWhileAway.add(token);
     }
@@ -646,6 +681,9 @@ final class WriterShell implements WriterEffects {
     node.history.assigned(segment, node.writerId(), batch);
     node.checkHeardOf(segment);
     node.store().append(file, batch);
+    if (transactions != null) {
+      transactions.written(batch);
+    }
     long end = batch.endOffset();
     node.history.trace.accepted(node.nodeId().value(), segment.id(), end);
     long bytes = file.sizeBytes();
@@ -655,6 +693,9 @@ final class WriterShell implements WriterEffects {
   @Override
   public void advanceHighWatermark(long highWatermark) {
     node.history.trace.highWatermark(segment, highWatermark);
+    if (transactions != null) {
+      transactions.committed(highWatermark);
+    }
     senders
         .values()
         .forEach(sender -> sender.step(new FollowerEvent.HighWatermarkAdvanced(highWatermark)));
@@ -669,7 +710,9 @@ final class WriterShell implements WriterEffects {
       world.count(ClusterFault.ACKED_WHILE_METADATA_AWAY);
     }
     SimulatedHost.Request request = take(token);
-    if (baseOffset == WriterEffects.FORGOTTEN_OFFSET) {
+    if (isDuplicate && request.batch().kind().isMarker()) {
+      request.onAnswer().accept(new SimulatedHost.Answer.Acked(baseOffset)); // It was not written.
+    } else if (baseOffset == WriterEffects.FORGOTTEN_OFFSET) {
       world.count(ClusterFault.ANSWERED_WITHOUT_OFFSET);
       ack(request, node.history.placeOf(segment, request.content()));
     } else {

@@ -10,6 +10,8 @@ import io.floe.simulation.cluster.ClusterSimulation;
 import io.floe.simulation.raft.RaftBug;
 import io.floe.simulation.raft.RaftFault;
 import io.floe.simulation.raft.RaftSimulation;
+import io.floe.simulation.transaction.TransactionBug;
+import io.floe.simulation.transaction.TransactionCase;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -37,17 +39,17 @@ import org.jspecify.annotations.Nullable;
 /// runs the metadata group instead of a partition, `--cluster` the data plane of a whole cluster.
 ///
 /// Options: `--steps N` (default 3000) before the calm, `--crash-at N` (of a partition only),
-/// `--bug NAME` (see [PlantedBug], [RaftBug], [ClusterBug]), `--trace FILE` (of `--raft --seed N`:
-/// what the members did, of `--cluster --seed N`: what was done with the first partition, for
-/// `./floe dev spec trace FILE`), `--trims`, `--forced-seals`, `--written`, `--single-replica`,
-/// `--uninformed-writers`, `--moving-producers`, `--drains`, `--assignments` (of `--cluster`, see
-/// [ClusterSimulation.Special]), `--quiet`.
+/// `--bug NAME` (see [PlantedBug], [RaftBug], [ClusterBug], [TransactionBug]), `--trace FILE` (of
+/// `--raft --seed N`: what the members did, of `--cluster --seed N`: what was done with the first
+/// partition, for `./floe dev spec trace FILE`), `--trims`, `--forced-seals`, `--written`,
+/// `--single-replica`, `--uninformed-writers`, `--moving-producers`, `--drains`, `--assignments`,
+/// `--transactions` (of `--cluster`, see [ClusterSimulation.Special]), `--quiet`.
 public final class SimulationCommand {
   private static final String USAGE =
       "usage: [--raft | --cluster] --seed N | --seeds A..B [--steps N] [--crash-at N] [--bug NAME]"
           + " [--trace FILE] [--quiet]"
           + " [--trims | --forced-seals | --written | --uninformed-writers | --drains"
-          + " | --single-replica | --assignments | --moving-producers]";
+          + " | --single-replica | --assignments | --moving-producers | --transactions]";
 
   /// So many seeds must have gone through everything.
   private static final int SEEDS_OF_A_SET = 100;
@@ -140,6 +142,10 @@ public final class SimulationCommand {
         beSpecial(ClusterSimulation.Special.SINGLE_REPLICA);
         continue;
       }
+      if (option.equals("--transactions")) {
+        beSpecial(ClusterSimulation.Special.TRANSACTIONS);
+        continue;
+      }
       if (option.equals("--written")) {
         beSpecial(ClusterSimulation.Special.WRITTEN);
         continue;
@@ -183,6 +189,7 @@ public final class SimulationCommand {
             && special != ClusterSimulation.Special.DRAINS
             && special != ClusterSimulation.Special.ASSIGNMENTS
             && special != ClusterSimulation.Special.SINGLE_REPLICA
+            && special != ClusterSimulation.Special.TRANSACTIONS
             && special != ClusterSimulation.Special.WRITTEN;
     if (!isSpecified && traceFile != null) {
       throw new IllegalArgumentException("--trace: the specification knows nothing of " + special);
@@ -199,6 +206,12 @@ public final class SimulationCommand {
   }
 
   private List<String> namesOfBugs() {
+    if (special == ClusterSimulation.Special.TRANSACTIONS) {
+      return Arrays.stream(TransactionBug.values())
+          .filter(each -> each != TransactionBug.NONE)
+          .map(Enum::name)
+          .toList();
+    }
     Enum<?>[] bugs =
         isRaft ? RaftBug.values() : isCluster ? ClusterBug.values() : PlantedBug.values();
     return Arrays.stream(bugs).map(Enum::name).toList();
@@ -223,6 +236,18 @@ public final class SimulationCommand {
       RaftSimulation.Plan plan = new RaftSimulation.Plan(seed, steps, planted);
       RaftSimulation.Report report = withTrace(trace -> RaftSimulation.run(plan, story, trace));
       return Ran.of(report.steps(), report.operations(), RaftFault.values(), report.faults());
+    }
+    if (special == ClusterSimulation.Special.TRANSACTIONS) {
+      TransactionBug planted = bug == null ? TransactionBug.NONE : TransactionBug.valueOf(bug);
+      ClusterSimulation.Report report =
+          ClusterSimulation.run(
+              new ClusterSimulation.Plan(seed, steps, null, special, planted), story);
+      Map<TransactionCase, Long> seen = report.transactionCases();
+      TransactionCase[] shown =
+          Arrays.stream(TransactionCase.values())
+              .filter(each -> !each.isRare() || seen.containsKey(each))
+              .toArray(TransactionCase[]::new);
+      return Ran.of(report.steps(), report.acked(), shown, seen);
     }
     if (isCluster) {
       ClusterBug planted = bug == null ? null : ClusterBug.valueOf(bug);
@@ -268,6 +293,7 @@ public final class SimulationCommand {
       case UNINFORMED_WRITERS -> "--cluster --uninformed-writers ";
       case DRAINS -> "--cluster --drains ";
       case ASSIGNMENTS -> "--cluster --assignments ";
+      case TRANSACTIONS -> "--cluster --transactions ";
       case MOVING_PRODUCERS -> "--cluster --moving-producers ";
     };
   }
@@ -342,7 +368,7 @@ public final class SimulationCommand {
         happened,
         done,
         isRaft ? "operations of clients" : "batches acknowledged");
-    faults.forEach((fault, count) -> out.printf("  %-34s %,9d%n", fault, count));
+    faults.forEach((fault, count) -> out.printf("  %-42s %,9d%n", fault, count));
     boolean isComplete = !faults.containsValue(0L);
     if (!isComplete && lastSeed - firstSeed + 1 >= SEEDS_OF_A_SET) {
       out.println("what is 0 was not tested: this set of seeds proves less than it should");

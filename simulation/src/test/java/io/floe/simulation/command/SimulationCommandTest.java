@@ -89,6 +89,16 @@ class SimulationCommandTest {
   }
 
   @Test
+  void runsTransactionsAndPlantsTheirBugs() {
+    String seed = "--cluster --transactions --seed 1 --steps 1000 --quiet";
+    assertThat(run(seed.split(" ", -1))).isZero();
+    assertThat(output()).contains("every promise kept", "COMMITTED_WITH_KIP_890");
+    assertThat(run((seed + " --bug open_transaction_evicted").split(" ", -1))).isEqualTo(1);
+    assertThat(output()).contains("BROKEN I22", "--cluster --transactions --seed 1 --steps 1000");
+    assertThat(run("--cluster", "--seed", "1", "--bug", "number_ignored")).isEqualTo(2);
+  }
+
+  @Test
   void refusesOptionsThatMakeNoSense() {
     assertThat(run("--raft", "--seed", "1", "--bug", "torn_batch_kept")).isEqualTo(2);
     assertThat(run("--raft", "--seed", "1", "--crash-at", "5")).isEqualTo(2);

@@ -299,7 +299,7 @@ final class TransactionGate {
     BatchInfo marker = append.batch();
     long producerId = marker.producerId();
     Open current = open.get(producerId);
-    if (current != null && current.number == NO_NUMBER) {
+    if (current != null && current.number == NO_NUMBER && !rules.acknowledgesMismatch()) {
       if (markers.offer(new Request(append.token(), marker, null))) {
         effects.transactions().held(append.token());
       } else {

@@ -20,7 +20,8 @@ public class TransactionGateRules {
     return openNumber == markerNumber;
   }
 
-  /// Whether a marker of another transaction than the open one is acknowledged (I24).
+  /// Whether a marker is acknowledged although the open transaction has another number, or none yet
+  /// (I24).
   protected boolean acknowledgesMismatch() {
     return false;
   }
