@@ -3,6 +3,7 @@ package io.floe.cli.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeConfig;
@@ -29,7 +30,7 @@ final class TransactionsOnANodeTest {
   @Test
   void listsAndDescribesTransactionsAsTheyBeginAndEnd(@TempDir Path directory) throws Exception {
     HostPort any = new HostPort("127.0.0.1", 0);
-    NodeConfig config = NodeConfig.of(ConfigFactory.empty());
+    Config config = NodeConfig.of(ConfigFactory.empty());
     ServerSettings settings =
         new ServerSettings(directory, null, any, List.of(), false, any, true, config)
             .withKafka(any)

@@ -5,13 +5,12 @@ import io.floe.model.batch.BatchInfo;
 
 /// What a request to append says beside its batch.
 sealed interface AppendRole {
-  AppendRole PLAIN = new Plain();
 
   record Plain() implements AppendRole {}
 
   record InTransaction(String transactionalId, boolean addsPartition) implements AppendRole {}
 
-  /// @param number of the transaction that the marker ends
+  /// The marker of the transaction with this number.
   record AsMarker(int number) implements AppendRole {}
 
   /// A coordinator's write to its own log, which the writer of another epoch refuses.

@@ -219,7 +219,7 @@ final class ClusterProducer {
                         batch.content,
                         batch.batch,
                         used.number,
-                        AppendRole.PLAIN,
+                        new AppendRole.Plain(),
                         answer -> answered(used, batch, answer))))
         .run();
   }

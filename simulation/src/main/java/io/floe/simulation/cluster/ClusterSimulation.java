@@ -499,7 +499,10 @@ public final class ClusterSimulation {
         for (ReplicaId replica : listed) {
           lost += !replica.equals(victim.replica()) && isLost(segment, replica) ? 1 : 0;
         }
-        if (listed.contains(victim.replica()) && lost + 1 >= segment.ackQuorum()) {
+        // A finished repair may still take the place of a listed replica.
+        ReplicaFile file = victim.store().file(segment.id());
+        boolean counts = listed.contains(victim.replica()) || (file != null && file.isSealed());
+        if (counts && lost + 1 >= segment.ackQuorum()) {
           return false;
         }
       }
