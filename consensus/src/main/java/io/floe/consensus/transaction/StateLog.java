@@ -174,6 +174,6 @@ final class StateLog {
   }
 
   private static int sizeBytes(TransactionRecord record) {
-    return RECORD_OVERHEAD_BYTES + TransactionRecordCodec.sizeBytes(record);
+    return RECORD_OVERHEAD_BYTES + TransactionRecordCodec.sizeBytesMax(record);
   }
 }

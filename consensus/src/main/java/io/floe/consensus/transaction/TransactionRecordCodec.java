@@ -8,6 +8,7 @@ import io.floe.model.transaction.TransactionState;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,28 +50,28 @@ public final class TransactionRecordCodec {
 
   private TransactionRecordCodec() {}
 
-  static int sizeBytes(TransactionRecord record) {
+  /// The size if every partition were of another topic, which takes no pass over them.
+  static int sizeBytesMax(TransactionRecord record) {
     return 2
         + switch (record) {
           case TransactionEntry entry ->
               idBytes(entry.transactionalId())
                   + ENTRY_FIXED_BYTES
-                  + TOPIC_BYTES * countsByTopic(entry).size()
-                  + Integer.BYTES * entry.partitions().size();
+                  + (TOPIC_BYTES + Integer.BYTES) * entry.partitions().size();
           case TransactionRecord.Expired(String id) -> idBytes(id);
           case TransactionRecord.NextProducer _ -> Long.BYTES;
         };
   }
 
   public static byte[] encode(TransactionRecord record) {
-    ByteBuffer out = ByteBuffer.allocate(sizeBytes(record)).put((byte) VERSION.number());
+    ByteBuffer out = ByteBuffer.allocate(sizeBytesMax(record)).put((byte) VERSION.number());
     switch (record) {
       case TransactionEntry entry -> putEntry(out.put(ENTRY), entry);
       case TransactionRecord.Expired(String id) -> putId(out.put(EXPIRED), id);
       case TransactionRecord.NextProducer(long sequence) ->
           out.put(NEXT_PRODUCER).putLong(sequence);
     }
-    return out.array();
+    return Arrays.copyOf(out.array(), out.position());
   }
 
   /// Reads a record.

@@ -59,7 +59,7 @@ final class TransactionTable {
     Row row = rows.computeIfAbsent(entry.transactionalId(), _ -> new Row(entry));
     unindex(row);
     row.entry = entry;
-    row.sizeBytes = TransactionRecordCodec.sizeBytes(entry);
+    row.sizeBytes = TransactionRecordCodec.sizeBytesMax(entry);
     sizeBytes += row.sizeBytes;
     byProducerId.put(entry.producer().id(), row);
     byProducerId.put(entry.transactionProducer().id(), row);
