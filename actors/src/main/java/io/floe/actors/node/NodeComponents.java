@@ -186,7 +186,7 @@ final class NodeComponents {
             id -> NativeRole.of(cluster, id),
             SecuritySettings.of(context.getSystem().settings().config()).cluster(),
             node ->
-                NodeTransactions.start(
+                NodeTransactions.create(
                     node,
                     TransactionSettings.of(context.getSystem().settings().config()),
                     this::spawnWatched));
@@ -202,6 +202,7 @@ final class NodeComponents {
     spawnWatched(
         StatusExchange.create(shared, parts.directory(), plane.calls(), log::metadata, status::set),
         "status");
+    log.transactions().start();
     reachable(reachable);
     replicationMetrics.sealedAtStart(plan.toSeal().size());
     registerMetrics(parts);

@@ -6,6 +6,7 @@ import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.partition.PartitionDirectory;
 import io.floe.actors.partition.ReplicaPartitions;
+import io.floe.actors.transaction.NodeTransactions;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.group.Groups;
@@ -16,7 +17,6 @@ import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
 import io.floe.api.tls.TlsFiles;
-import io.floe.api.transaction.Transactions;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.LivenessView;
@@ -61,7 +61,7 @@ final class NodeLog implements LogService, Log {
   private final Function<NodeId, @Nullable HostPort> nativeAddresses;
   private final @Nullable TlsFiles clusterTls;
 
-  private final Transactions transactions;
+  private final NodeTransactions transactions;
   private volatile Groups groups = Groups.NONE;
   private volatile MetadataState metadata;
   private volatile Set<NodeId> live = Set.of();
@@ -81,7 +81,7 @@ final class NodeLog implements LogService, Log {
       ReplicationOperations replication,
       Function<NodeId, @Nullable HostPort> nativeAddresses,
       @Nullable TlsFiles clusterTls,
-      Function<LogService, Transactions> startTransactions) {
+      Function<LogService, NodeTransactions> createTransactions) {
     this.clusterTls = clusterTls;
     this.peers = peers;
     this.metrics = metrics;
@@ -106,7 +106,7 @@ final class NodeLog implements LogService, Log {
             status,
             replication,
             peers);
-    this.transactions = startTransactions.apply(this);
+    this.transactions = createTransactions.apply(this);
   }
 
   void publish(MetadataState applied) {
@@ -216,7 +216,7 @@ final class NodeLog implements LogService, Log {
   }
 
   @Override
-  public Transactions transactions() {
+  public NodeTransactions transactions() {
     return transactions;
   }
 

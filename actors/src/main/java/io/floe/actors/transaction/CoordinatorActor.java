@@ -87,7 +87,6 @@ final class CoordinatorActor extends AbstractMatchingBehavior<CoordinatorActor.C
     super(context);
     this.timers = timers;
     this.parts = parts;
-    followMetadata();
   }
 
   static Behavior<Command> create(Parts parts) {

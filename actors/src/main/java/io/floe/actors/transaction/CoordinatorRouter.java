@@ -50,6 +50,18 @@ final class CoordinatorRouter {
     this.actor = actor;
   }
 
+  void start() {
+    peers.serve(PeerService.TRANSACTIONS, (_, request, reply) -> serve(request, reply));
+    view.onMetadataChange(this::wakeIfUsed);
+    wakeIfUsed();
+  }
+
+  private void wakeIfUsed() {
+    if (StateTopic.in(view.metadata()) != null) {
+      actor.tell(CoordinatorActor.Wake.METADATA_CHANGED);
+    }
+  }
+
   /// The node that leads a partition of the topic, or null if none does now.
   @Nullable NodeId leader(int index) {
     MetadataState state = view.metadata();
@@ -86,7 +98,7 @@ final class CoordinatorRouter {
     return result.orTimeout(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  void serve(ByteBuffer request, PeerRpc.Reply reply) {
+  private void serve(ByteBuffer request, PeerRpc.Reply reply) {
     CompletableFuture.completedStage(request)
         .thenCompose(bytes -> answer(PeerMessages.readRequest(bytes)))
         .exceptionally(

@@ -4,7 +4,6 @@ import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.log.Log;
 import io.floe.api.log.MetadataView;
-import io.floe.api.peer.PeerService;
 import io.floe.api.transaction.OffsetsParticipant;
 import io.floe.api.transaction.TransactionConfig;
 import io.floe.api.transaction.TransactionException;
@@ -67,8 +66,9 @@ public final class NodeTransactions implements Transactions, Verifier {
     this.forwarding = forwarding;
   }
 
-  /// Starts the node's coordinators. They do nothing until `__transaction_state` exists.
-  public static Transactions start(LogService node, TransactionSettings settings, Spawner spawner) {
+  /// Makes the node's coordinators, which do nothing until [#start].
+  public static NodeTransactions create(
+      LogService node, TransactionSettings settings, Spawner spawner) {
     Log log = node.log();
     MarkerSender markers = new MarkerSender(log, node.peers());
     TransactionMetrics metrics = new TransactionMetrics();
@@ -78,17 +78,14 @@ public final class NodeTransactions implements Transactions, Verifier {
             CoordinatorActor.create(
                 new CoordinatorActor.Parts(log, node.admin(), settings, markers, metrics)),
             "transactions");
-    log.onMetadataChange(
-        () -> {
-          if (StateTopic.in(log.metadata()) != null) {
-            actor.tell(CoordinatorActor.Wake.METADATA_CHANGED);
-          }
-        });
     CoordinatorRouter router = new CoordinatorRouter(log, node.peers(), markers, actor);
-    node.peers()
-        .serve(PeerService.TRANSACTIONS, (_, request, reply) -> router.serve(request, reply));
     return new NodeTransactions(
         log, new StateTopic(log, node.admin(), settings), router, markers, null);
+  }
+
+  /// Starts coordinating and writing markers. A partition may call [#verifier] from now on.
+  public void start() {
+    router.start();
   }
 
   @Override

@@ -75,6 +75,7 @@ class CoordinatorActorTest {
         KIT.spawn(
             CoordinatorActor.create(
                 new CoordinatorActor.Parts(log, null, settings, null, new TransactionMetrics())));
+    actor.tell(CoordinatorActor.Wake.METADATA_CHANGED);
     awaitLoaded();
   }
 
