@@ -85,6 +85,7 @@ final class CoordinatorActor extends AbstractMatchingBehavior<CoordinatorActor.C
   private CoordinatorActor(
       ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
     super(context);
+    context.setLoggerName(CoordinatorActor.class);
     this.timers = timers;
     this.parts = parts;
   }

@@ -240,7 +240,7 @@ class TransactionCoreTest {
     rig.wallMillis += 2 * EXPIRATION_MILLIS;
     rig.failOver();
     rig.pass(IdExpiration.GRACE_MILLIS - 1);
-    rig.identity(init(producer));
+    assertThat(rig.identity(init(producer))).isEqualTo(atEpoch(producer, 1));
     rig.wallMillis += 2 * EXPIRATION_MILLIS;
     rig.pass(1);
     rig.pass(2 * IdExpiration.GRACE_MILLIS);
