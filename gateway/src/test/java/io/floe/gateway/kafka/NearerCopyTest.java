@@ -151,7 +151,10 @@ final class NearerCopyTest {
   void aCopyThatIsBehindTheClientSendsItBack() throws Exception {
     becomeCopy(Duration.ZERO);
     partition.endAt(2);
-    PartitionData behind = fetch(3, "rack-a", partition.epoch());
+    assertThat(error(fetch(15, request(3, "rack-a", partition.epoch()))))
+        .as("a client whose redirect has expired would reset its position if it were out of range")
+        .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    PartitionData behind = fetch(14, request(3, "rack-a", partition.epoch()));
     assertThat(error(behind)).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
     assertThat(behind.highWatermark()).as("or clients would reset").isEqualTo(-1);
     // Without a known epoch it may be a client that takes this node for the leader.
@@ -176,7 +179,7 @@ final class NearerCopyTest {
     becomeCopy(Duration.ofMinutes(1));
     long begin = System.nanoTime();
     assertThat(error(fetch(VERSION, request(3, "rack-a", partition.epoch()).setMaxWaitMs(20_000))))
-        .isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
+        .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));
     assertThat(fetch(0, "rack-a", partition.epoch()).records().sizeInBytes())
         .as("what it has it serves")
@@ -187,7 +190,8 @@ final class NearerCopyTest {
   void aCopyWhoseWriterIsDownSendsClientsAtItsEndBack() throws Exception {
     becomeCopy(Duration.ZERO);
     fixture.log.down(OTHER);
-    assertThat(error(fetch(3, "rack-a", partition.epoch()))).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
+    assertThat(error(fetch(3, "rack-a", partition.epoch())))
+        .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     assertThat(fetch(0, "rack-a", partition.epoch()).records().sizeInBytes()).isPositive();
   }
 

@@ -1,6 +1,5 @@
 package io.floe.gateway.kafka.fetch;
 
-import io.floe.api.Caller;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
@@ -26,10 +25,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// If the writer is in another rack than the client, the client is sent to a live follower in its
 /// rack that has the requested record. A follower serves what it knows to be committed. A follower
-/// that is behind the client, has no leader, or has not advanced for a while returns
-/// OFFSET_OUT_OF_RANGE, which sends a redirected client back to the leader. Any other client would
-/// reset its position, so only a client that knows the current leader epoch gets that error. A
-/// client that checks no epoch gets NOT_LEADER_OR_FOLLOWER.
+/// that is behind the client, has no leader, or has not advanced for a while sends the client back
+/// with NOT_LEADER_OR_FOLLOWER.
+///
+/// Older clients leave a follower only on OFFSET_OUT_OF_RANGE. That error is a last resort: a
+/// client that was not redirected, or whose redirect expires during the fetch, resets its position.
+/// Only an older client that knows the current leader epoch gets it.
 ///
 /// Thread-safety: stateless.
 final class FetchTargets {
@@ -38,6 +39,10 @@ final class FetchTargets {
 
   /// First version in which a client can be sent to a replica.
   static final short FOLLOWER_SINCE = 11;
+
+  /// Clients that send this version (Java since 3.5, librdkafka since 2.5) leave a follower on
+  /// NOT_LEADER_OR_FOLLOWER.
+  private static final short LEAVES_FOLLOWER_SINCE = 15;
 
   private static final int UNCHECKED_EPOCH = -1;
 
@@ -93,7 +98,7 @@ final class FetchTargets {
       case Lookup.NotServed not -> {
         Target.Follower replica =
             not.error() == Errors.NOT_LEADER_OR_FOLLOWER && version >= FOLLOWER_SINCE
-                ? follower(call.caller(), part, isById, rack, not)
+                ? follower(call, part, isById, rack, not)
                 : null;
         yield replica == null ? new Target.Refused(not.error(), not) : replica;
       }
@@ -134,12 +139,14 @@ final class FetchTargets {
   }
 
   private Target.@Nullable Follower follower(
-      Caller caller, FetchPart part, boolean isById, String rack, Lookup.NotServed not) {
+      Call<FetchRequest> call, FetchPart part, boolean isById, String rack, Lookup.NotServed not) {
     MetadataState state = log.metadata();
     TopicRecord topic =
         isById ? state.topic(Topology.topicId(part.topicId())) : state.topic(part.topicName());
     PartitionReplica replica =
-        topic == null ? null : log.replica(caller, new PartitionId(topic.id(), part.index()));
+        topic == null
+            ? null
+            : log.replica(call.caller(), new PartitionId(topic.id(), part.index()));
     if (replica == null) {
       return null;
     }
@@ -151,7 +158,7 @@ final class FetchTargets {
     return new Target.Follower(
         replica.log(),
         isStuck,
-        knowsLeader
+        knowsLeader && call.version() < LEAVES_FOLLOWER_SINCE
             ? new Target.Refused(Errors.OFFSET_OUT_OF_RANGE, null)
             : new Target.Refused(not.error(), not));
   }
