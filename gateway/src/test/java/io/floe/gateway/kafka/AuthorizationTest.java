@@ -25,16 +25,20 @@ import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.security.Access;
+import io.floe.gateway.MemoryTransactions;
 import io.floe.gateway.kafka.AuthorizingGateway.Checks;
 import io.floe.gateway.kafka.access.Rights;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
 import io.floe.model.security.Acl;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.PatternType;
 import io.floe.model.security.Permission;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ResourceType;
+import io.floe.model.transaction.TransactionDescription;
+import io.floe.model.transaction.TransactionState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,6 +49,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -66,6 +71,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -312,6 +318,27 @@ final class AuthorizationTest {
     assertThat(rights.mayUseTopic("t")).isFalse();
     assertThat(rights.mayUseGroup("g")).isFalse();
     assertThat(rights.mayUseTransaction("tx")).isFalse();
+  }
+
+  @Test
+  void transactionsNameOnlyTheIdsAndTopicsThatTheClientMayDescribe() throws IOException {
+    List<PartitionId> both =
+        Stream.of(id, hiddenId).map(each -> new PartitionId(Topology.topicId(each), 0)).toList();
+    node.log.transactions.descriptions =
+        Stream.of("tx", HIDDEN)
+            .map(
+                name ->
+                    new TransactionDescription(
+                        name, MemoryTransactions.PRODUCER, TransactionState.ONGOING, 1, 1, both))
+            .toList();
+    node.grant(allow(WRITE, T), allow(WRITE, Resource.transactionalId("tx")));
+
+    assertThat(node.ask(new ListTransactionsRequestData()).toString())
+        .contains("'tx'")
+        .doesNotContain(HIDDEN);
+    assertThat(node.ask(TransactionBodies.describe("tx")).toString())
+        .contains("topic='t'")
+        .doesNotContain(HIDDEN);
   }
 
   // Produce and fetch
