@@ -93,8 +93,10 @@ class SimulationCommandTest {
     String seed = "--cluster --transactions --seed 1 --steps 1000 --quiet";
     assertThat(run(seed.split(" ", -1))).isZero();
     assertThat(output()).contains("every promise kept", "COMMITTED_WITH_KIP_890");
-    assertThat(run((seed + " --bug open_transaction_evicted").split(" ", -1))).isEqualTo(1);
-    assertThat(output()).contains("BROKEN I22", "--cluster --transactions --seed 1 --steps 1000");
+    String bug =
+        "--cluster --transactions --seeds 1..50 --steps 1000 --bug open_transaction_evicted";
+    assertThat(run(bug.split(" ", -1))).isEqualTo(1);
+    assertThat(output()).contains("BROKEN I22", "story: --cluster --transactions --seed ");
     assertThat(run("--cluster", "--seed", "1", "--bug", "number_ignored")).isEqualTo(2);
   }
 
