@@ -465,6 +465,7 @@ class TransactionalTest extends StreamFixture {
   @Test
   void aRestartAbortsThePendingOffsetsThatWouldHoldItBack() {
     in.fill(3, 1);
+    get(client.client().refreshed());
     ProducerIdentity crashed = get(client.client().initTransactions("a", 60_000));
     get(
         log.groups.commitInTransaction(
