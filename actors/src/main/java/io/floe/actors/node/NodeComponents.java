@@ -1,6 +1,5 @@
 package io.floe.actors.node;
 
-import io.floe.actors.admin.TransactionHealth;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
@@ -16,6 +15,7 @@ import io.floe.actors.partition.Partitions;
 import io.floe.actors.partition.ReplicaPartitions;
 import io.floe.actors.partition.Retention;
 import io.floe.actors.partition.StatusExchange;
+import io.floe.actors.partition.TransactionHealth;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ReadableEnds;
 import io.floe.actors.replication.Replication;

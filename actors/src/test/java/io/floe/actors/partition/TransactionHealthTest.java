@@ -3,7 +3,6 @@ package io.floe.actors.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.floe.actors.admin.TransactionHealth;
 import io.floe.api.admin.ClusterHealth.Finding;
 import io.floe.api.admin.ClusterHealth.Severity;
 import io.floe.api.metrics.Metric;

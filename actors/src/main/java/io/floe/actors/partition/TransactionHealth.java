@@ -1,6 +1,5 @@
-package io.floe.actors.admin;
+package io.floe.actors.partition;
 
-import io.floe.actors.partition.PartitionTransactions;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterHealth.Finding;
 import io.floe.api.admin.ClusterHealth.Severity;
