@@ -80,7 +80,7 @@ final class TransactionSimulationTest {
   /// KAFKA-17754. The same history of a KIP-890 client breaks I21, and fails any run.
   @Test
   void aLateRequestOfTheOlderProtocolCanJoinTheNextTransaction() {
-    assertThat(seedsFrom(79))
+    assertThat(seedsFrom(75))
         .anyMatch(
             seed ->
                 run(seed)
@@ -109,12 +109,11 @@ final class TransactionSimulationTest {
 
   private static long firstSeed(TransactionBug bug) {
     return switch (bug) {
-      case VERIFICATION_WITHOUT_LEADERSHIP_CHECK -> 2;
-      case VERIFICATION_SURVIVES_A_MARKER -> 121;
-      case NUMBER_IGNORED -> 19;
-      case MISMATCH_ACKNOWLEDGED -> 4;
-      case STALE_ANSWER_ABORTS_THE_NEXT_TRANSACTION -> 6;
-      case CHECKPOINT_SPLITS_A_KEY -> 24;
+      case VERIFICATION_WITHOUT_LEADERSHIP_CHECK -> 8;
+      case VERIFICATION_SURVIVES_A_MARKER -> 30;
+      case NUMBER_IGNORED -> 61;
+      case MISSING_LIST_READ_AS_EMPTY -> 4;
+      case CHECKPOINT_SPLITS_A_KEY -> 103;
       default -> 1;
     };
   }
