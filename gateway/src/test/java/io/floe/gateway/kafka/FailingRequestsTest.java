@@ -15,6 +15,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -57,7 +58,8 @@ final class FailingRequestsTest {
 
   private void assertFails(ApiKeys api, int version, ApiMessage request) throws Exception {
     assertAnswered(Errors.UNKNOWN_SERVER_ERROR, api, version, request);
-    assertAnswered(Errors.NONE, ApiKeys.API_VERSIONS, 3, Requests.apiVersions());
+    // The connection goes on. This request does not read the metadata, which some tests break.
+    assertAnswered(Errors.NONE, ApiKeys.LIST_TRANSACTIONS, 2, new ListTransactionsRequestData());
   }
 
   private void breakOnReadThreads(String method) {
