@@ -191,7 +191,8 @@ final class ClusterFixtureWriter implements AutoCloseable {
 
   private void useLevelFour(KafkaClients kafka, String topic) throws Exception {
     if (level >= 4) {
-      create(kafka, topic, 1, Map.of("floe.segment.records", "7"));
+      // Leaves a commit, two aborts and an open transaction in the open segment.
+      create(kafka, topic, 1, Map.of("floe.segment.records", "8"));
       contents.addAll(TransactionContents.write(kafka, topic, true));
     }
   }
