@@ -102,7 +102,6 @@ final class TransactionLoad implements AutoCloseable {
     for (int i = 0; i < transactions; i++) {
       write(producer, topic);
       if (i % ABORT_EVERY == 0) {
-        producer.flush();
         producer.abortTransaction();
       } else {
         producer.commitTransaction();
@@ -116,6 +115,8 @@ final class TransactionLoad implements AutoCloseable {
     for (int i = 0; i < RECORDS; i++) {
       producer.send(new ProducerRecord<>(topic, i % PARTITIONS, null, value));
     }
+    // Without this, Kafka's producer now and then sends the commit before the records.
+    producer.flush();
   }
 
   /// Reads a topic that [#fill] wrote from its start, again and again. The first pass does not
