@@ -22,11 +22,23 @@ public record PartitionRecord(
     PVector<SegmentRecord> chain,
     PVector<ForcedGap> gaps,
     @Nullable StoredProducers producersAtStart,
-    ReplicaAssignment assignment) {
+    ReplicaAssignment assignment,
+    CompactionState compaction) {
   public PartitionRecord {
     if (chain.isEmpty()) {
       throw new IllegalArgumentException("partition " + index + " has no segment");
     }
+  }
+
+  /// Of a partition that was never compacted.
+  public PartitionRecord(
+      int index,
+      long logStartOffset,
+      PVector<SegmentRecord> chain,
+      PVector<ForcedGap> gaps,
+      @Nullable StoredProducers producersAtStart,
+      ReplicaAssignment assignment) {
+    this(index, logStartOffset, chain, gaps, producersAtStart, assignment, CompactionState.NONE);
   }
 
   /// Without gaps, and placed automatically.
@@ -35,7 +47,8 @@ public record PartitionRecord(
   }
 
   public PartitionRecord withAssignment(ReplicaAssignment other) {
-    return new PartitionRecord(index, logStartOffset, chain, gaps, producersAtStart, other);
+    return new PartitionRecord(
+        index, logStartOffset, chain, gaps, producersAtStart, other, compaction);
   }
 
   /// The last segment: the open one, or the one that is being sealed.

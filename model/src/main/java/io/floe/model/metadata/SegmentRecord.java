@@ -2,6 +2,7 @@ package io.floe.model.metadata;
 
 import io.floe.model.SegmentId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One segment of a partition's chain.
 ///
@@ -9,6 +10,8 @@ import java.util.List;
 /// @param baseOffset its first offset (B)
 /// @param replicas stores that hold it while it is open; never changes
 /// @param ackQuorum how many of them must have synced a record before it is acknowledged (Qa)
+/// @param rewritten null unless the segment is the output of a rewrite. Its epoch is then that of
+///   its oldest input, its batches may have later ones, and offsets may have no record
 public record SegmentRecord(
     SegmentId id,
     int epoch,
@@ -16,7 +19,8 @@ public record SegmentRecord(
     WriterId writer,
     List<ReplicaId> replicas,
     int ackQuorum,
-    SegmentState state) {
+    SegmentState state,
+    @Nullable RecordAges rewritten) {
   public SegmentRecord {
     replicas = List.copyOf(replicas);
     if (baseOffset < 0 || epoch < 0 || ackQuorum < 1 || ackQuorum > replicas.size()) {
@@ -32,6 +36,26 @@ public record SegmentRecord(
               + " of "
               + replicas.size());
     }
+  }
+
+  /// A segment that a writer appends to.
+  public SegmentRecord(
+      SegmentId id,
+      int epoch,
+      long baseOffset,
+      WriterId writer,
+      List<ReplicaId> replicas,
+      int ackQuorum,
+      SegmentState state) {
+    this(id, epoch, baseOffset, writer, replicas, ackQuorum, state, null);
+  }
+
+  public SegmentRecord withState(SegmentState other) {
+    return new SegmentRecord(id, epoch, baseOffset, writer, replicas, ackQuorum, other, rewritten);
+  }
+
+  public boolean isRewritten() {
+    return rewritten != null;
   }
 
   /// The stores that hold it now: its final replicas once it is sealed.

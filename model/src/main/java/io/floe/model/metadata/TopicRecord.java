@@ -54,6 +54,13 @@ public record TopicRecord(
     return List.of(config(TopicConfigs.CLEANUP_POLICY).split(",", -1)).contains("delete");
   }
 
+  /// Whether its `cleanup.policy` has `compact`. Internal topics are bounded by checkpoints
+  /// instead.
+  public boolean isCompacted() {
+    return !isInternal()
+        && List.of(config(TopicConfigs.CLEANUP_POLICY).split(",", -1)).contains("compact");
+  }
+
   /// Whether a record is acknowledged when the ack quorum has written it, and synced later.
   public boolean isSyncedLater() {
     return config(TopicConfigs.FLOE_DURABILITY).equals(TopicConfigs.WRITTEN);
