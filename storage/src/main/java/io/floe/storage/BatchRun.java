@@ -13,13 +13,20 @@ import java.nio.ByteBuffer;
 /// @param endOffset offset after the last valid one
 /// @param digest chain digest at `endOffset`
 /// @param maxTimestamp largest one of the valid ones, -1 without
+/// @param lastEpoch of the last valid one; without one, the epoch that was asked for
 public record BatchRun(
-    Finding finding, int batches, int sizeBytes, long endOffset, long digest, long maxTimestamp) {
+    Finding finding,
+    int batches,
+    int sizeBytes,
+    long endOffset,
+    long digest,
+    long maxTimestamp,
+    int lastEpoch) {
 
   /// What is wrong with a batch.
   public enum Finding {
     VALID,
-    /// The buffer ends inside it, or it has no record.
+    /// The buffer ends inside it, or it covers no offset.
     SIZE,
     MAGIC,
     /// It does not begin where the one before it ended.
@@ -40,6 +47,15 @@ public record BatchRun(
   /// @param epoch that each must have
   /// @param digestBefore chain digest at `baseOffset`
   public static BatchRun verify(ByteBuffer batches, long baseOffset, int epoch, long digestBefore) {
+    return verify(batches, baseOffset, epoch, false, digestBefore);
+  }
+
+  /// The same for any segment.
+  ///
+  /// @param isRewritten whether epochs may rise from `epoch`
+  public static BatchRun verify(
+      ByteBuffer batches, long baseOffset, int epoch, boolean isRewritten, long digestBefore) {
+    int lastEpoch = epoch;
     int at = batches.position();
     int count = 0;
     long offset = baseOffset;
@@ -47,21 +63,23 @@ public record BatchRun(
     long maxTimestamp = -1;
     Finding finding = Finding.VALID;
     while (at < batches.limit()) {
-      finding = check(batches, at, offset, epoch);
+      finding = check(batches, at, offset, lastEpoch, isRewritten);
       if (finding != Finding.VALID) {
         break;
       }
       int sizeBytes = BatchHeader.sizeBytes(batches, at);
-      digest = ChainDigest.next(digest, offset, epoch, sizeBytes, BatchHeader.crc(batches, at));
+      lastEpoch = BatchHeader.epoch(batches, at);
+      digest = ChainDigest.next(digest, offset, lastEpoch, sizeBytes, BatchHeader.crc(batches, at));
       maxTimestamp = Math.max(maxTimestamp, BatchHeader.maxTimestamp(batches, at));
       offset = BatchHeader.nextOffset(batches, at);
       at += sizeBytes;
       count++;
     }
-    return new BatchRun(finding, count, at - batches.position(), offset, digest, maxTimestamp);
+    return new BatchRun(
+        finding, count, at - batches.position(), offset, digest, maxTimestamp, lastEpoch);
   }
 
-  private static Finding check(ByteBuffer bytes, int at, long offset, int epoch) {
+  private static Finding check(ByteBuffer bytes, int at, long offset, int epoch, boolean mayRise) {
     int left = bytes.limit() - at;
     if (!isWhole(bytes, at, left)) {
       return Finding.SIZE;
@@ -72,7 +90,8 @@ public record BatchRun(
     if (BatchHeader.baseOffset(bytes, at) != offset) {
       return Finding.OFFSET;
     }
-    if (BatchHeader.epoch(bytes, at) != epoch) {
+    int found = BatchHeader.epoch(bytes, at);
+    if (mayRise ? found < epoch : found != epoch) {
       return Finding.EPOCH;
     }
     int sizeBytes = BatchHeader.sizeBytes(bytes, at);
@@ -81,7 +100,7 @@ public record BatchRun(
         : Finding.CRC;
   }
 
-  /// Whether a whole batch with a record begins there.
+  /// Whether a whole batch that covers an offset begins there.
   public static boolean isWhole(ByteBuffer bytes, int at, int left) {
     if (left < BatchHeader.SIZE_BYTES) {
       return false;

@@ -53,6 +53,7 @@ final class IncomingReplica implements SegmentCopy {
   private long position;
   private long endOffset;
   private long digest;
+  private int epoch;
   private long maxTimestamp = SparseIndex.NO_TIMESTAMP;
   private long indexedPosition = -1;
 
@@ -67,6 +68,7 @@ final class IncomingReplica implements SegmentCopy {
     this.indexIntervalBytes = indexIntervalBytes;
     this.installer = installer;
     this.endOffset = spec.baseOffset();
+    this.epoch = spec.epoch();
     this.digest = ChainDigest.start(spec.id().value());
   }
 
@@ -87,7 +89,7 @@ final class IncomingReplica implements SegmentCopy {
     if (failed != null) {
       return CompletableFuture.failedFuture(failed);
     }
-    BatchRun run = BatchRun.verify(batches, endOffset, spec.epoch(), digest);
+    BatchRun run = BatchRun.verify(batches, endOffset, epoch, spec.isRewritten(), digest);
     if (!run.isValid()) {
       failed =
           new StoreException(
@@ -110,6 +112,7 @@ final class IncomingReplica implements SegmentCopy {
     position += sizeBytes;
     endOffset = run.endOffset();
     digest = run.digest();
+    epoch = run.lastEpoch();
     maxTimestamp = Math.max(maxTimestamp, run.maxTimestamp());
     int whole = (int) AlignedMemory.roundDown(filled, Disk.BLOCK_BYTES);
     carried = filled;
@@ -147,7 +150,11 @@ final class IncomingReplica implements SegmentCopy {
       }
       running =
           ChainDigest.next(
-              running, offset, spec.epoch(), sizeBytes, BatchHeader.crc(batches, from));
+              running,
+              offset,
+              BatchHeader.epoch(batches, from),
+              sizeBytes,
+              BatchHeader.crc(batches, from));
       timestamp = Math.max(timestamp, BatchHeader.maxTimestamp(batches, from));
       offset = BatchHeader.nextOffset(batches, from);
       at += sizeBytes;

@@ -18,13 +18,14 @@ import java.util.UUID;
 ///   +----+----------------+-----------+-------------+-------+-----+----------------
 /// ```
 ///
-/// `flags`: 1 = hot, 2 = synced later.
+/// `flags`: 1 = hot, 2 = synced later, 4 = rewritten.
 public record SegmentDescriptor(
     SegmentSpec spec, @SuppressWarnings("ArrayRecordComponent") byte[] producerState) {
   static final int SPEC_BYTES = 41;
 
   private static final int FLAG_HOT = 1;
   private static final int FLAG_SYNCED_LATER = 2;
+  private static final int FLAG_REWRITTEN = 4;
 
   public byte[] encode() {
     ByteBuffer payload = ByteBuffer.allocate(SPEC_BYTES + producerState.length);
@@ -47,7 +48,10 @@ public record SegmentDescriptor(
     target.putLong(topic.getMostSignificantBits()).putLong(topic.getLeastSignificantBits());
     target.putInt(spec.partition().index()).putLong(spec.baseOffset()).putInt(spec.epoch());
     target.put(
-        (byte) ((spec.isHot() ? FLAG_HOT : 0) | (spec.isSyncedLater() ? FLAG_SYNCED_LATER : 0)));
+        (byte)
+            ((spec.isHot() ? FLAG_HOT : 0)
+                | (spec.isSyncedLater() ? FLAG_SYNCED_LATER : 0)
+                | (spec.isRewritten() ? FLAG_REWRITTEN : 0)));
   }
 
   static SegmentSpec spec(ByteBuffer source) {
@@ -63,6 +67,7 @@ public record SegmentDescriptor(
         baseOffset,
         epoch,
         (flags & FLAG_HOT) != 0,
-        (flags & FLAG_SYNCED_LATER) != 0);
+        (flags & FLAG_SYNCED_LATER) != 0,
+        (flags & FLAG_REWRITTEN) != 0);
   }
 }
