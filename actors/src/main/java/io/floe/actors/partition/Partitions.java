@@ -79,6 +79,10 @@ public final class Partitions {
         case MetadataEvent.SegmentsGivenUp given -> chainChanged(given.partition());
         case MetadataEvent.ReplicaReplaced replaced -> chainChanged(replaced.partition());
         case MetadataEvent.PartitionsTrimmed trimmed -> trimmed.applied().forEach(this::trimmed);
+        case MetadataEvent.RewriteCommitted committed -> chainChanged(committed.partition());
+        case MetadataEvent.CleanOffsetAdvanced advanced -> chainChanged(advanced.partition());
+        case MetadataEvent.RewriteBegun begun -> {}
+        case MetadataEvent.RewriteCancelled cancelled -> {}
         case MetadataEvent.ClusterFounded founded -> {}
         case MetadataEvent.FeatureLevelRaised raised -> {}
         case MetadataEvent.NodeRegistered registered -> {}

@@ -4,6 +4,7 @@ import io.floe.consensus.recovery.HeldReplica.End;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.CompactionState;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.RecoveryReport;
@@ -292,7 +293,8 @@ final class SurvivingChain {
         listed != null && listed.chain().getFirst().id().equals(first.id())
             ? listed.producersAtStart()
             : null,
-        listed == null ? ReplicaAssignment.AUTOMATIC : listed.assignment());
+        listed == null ? ReplicaAssignment.AUTOMATIC : listed.assignment(),
+        listed == null ? CompactionState.NONE : listed.compaction());
   }
 
   /// The segment that a hole's gap names.

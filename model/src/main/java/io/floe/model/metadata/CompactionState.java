@@ -37,6 +37,10 @@ public record CompactionState(
   /// A finished pass. The sizes are those of the segments that it covered.
   public record Pass(long finishedMillis, long durationMillis, long bytesBefore, long bytesAfter) {}
 
+  public CompactionState withPending(@Nullable PendingRewrite other) {
+    return new CompactionState(generation, cleanOffset, firstTombstone, marks, other, lastPass);
+  }
+
   /// The offset below which tombstones have been clean for `retentionMillis`.
   public long tombstonesExpiredBelow(long nowMillis, long retentionMillis) {
     long offset = 0;

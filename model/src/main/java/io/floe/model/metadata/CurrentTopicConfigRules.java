@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// Kafka parses them. A value is refused if accepting it would promise something that Floe does not
 /// do.
 final class CurrentTopicConfigRules extends TopicConfigRules {
-  static final TopicConfigRules INSTANCE = new CurrentTopicConfigRules();
+  static final TopicConfigRules INSTANCE = new CurrentTopicConfigRules(false);
+
+  /// From [FeatureLevel#COMPACTION] on.
+  static final TopicConfigRules WITH_COMPACTION = new CurrentTopicConfigRules(true);
 
   static final List<TopicConfig> REMOVED_IN_KAFKA_4 =
       List.of(
@@ -26,8 +29,22 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
   private static final Pattern KAFKA_VERSION =
       Pattern.compile("[0-9]{1,2}(\\.[0-9]{1,2}){1,3}(-IV[0-9])?");
 
-  private CurrentTopicConfigRules() {
+  private final boolean checksCompactionLags;
+
+  private CurrentTopicConfigRules(boolean checksCompactionLags) {
     super(Stream.concat(TopicConfigs.ALL.stream(), IgnoredTopicConfigs.ALL.stream()).toList());
+    this.checksCompactionLags = checksCompactionLags;
+  }
+
+  @Override
+  public @Nullable String combinationProblem(TopicRecord topic) {
+    String problem = super.combinationProblem(topic);
+    long minLag = topic.number(TopicConfigs.MIN_COMPACTION_LAG_MS);
+    long maxLag = topic.number(TopicConfigs.MAX_COMPACTION_LAG_MS);
+    return problem == null && checksCompactionLags && maxLag < minLag
+        ? "max.compaction.lag.ms=%s is less than min.compaction.lag.ms=%s of topic %s"
+            .formatted(maxLag, minLag, topic.name())
+        : problem;
   }
 
   @Override

@@ -27,10 +27,16 @@ public enum FeatureLevel {
       "The cluster stores users, ACLs and quotas."),
 
   TRANSACTIONS(
-      4, "Producers can use transactions, whose state is kept in the topic __transaction_state.");
+      4, "Producers can use transactions, whose state is kept in the topic __transaction_state."),
+
+  COMPACTION(
+      5,
+      "The metadata log and its snapshots use format version 9.",
+      "Topics whose cleanup.policy has compact are compacted, which removes records.",
+      "A topic's max.compaction.lag.ms may not be below its min.compaction.lag.ms.");
 
   /// The highest level that this release supports.
-  public static final FeatureLevel HIGHEST = TRANSACTIONS;
+  public static final FeatureLevel HIGHEST = COMPACTION;
 
   private final int number;
 

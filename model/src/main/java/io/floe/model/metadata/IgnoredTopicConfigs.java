@@ -1,6 +1,5 @@
 package io.floe.model.metadata;
 
-import static io.floe.model.metadata.TopicConfig.ValueType.DOUBLE;
 import static io.floe.model.metadata.TopicConfig.ValueType.INT;
 import static io.floe.model.metadata.TopicConfig.ValueType.LIST;
 import static io.floe.model.metadata.TopicConfig.ValueType.LONG;
@@ -14,7 +13,6 @@ import java.util.List;
 final class IgnoredTopicConfigs {
   private static final String NO_EFFECT = "No effect in Floe: ";
 
-  private static final String COMPACTION = "logs are not compacted yet.";
   private static final String SYNCS = "floe.durability controls syncs.";
   private static final String INDEX = "the index of a segment needs no tuning.";
   private static final String THROTTLES = "replication is not throttled by topic.";
@@ -32,7 +30,6 @@ final class IgnoredTopicConfigs {
 
   static final List<TopicConfig> ALL =
       List.of(
-          atLeast("delete.retention.ms", LONG, 86_400_000, 0, COMPACTION),
           atLeast(
               "file.delete.delay.ms", LONG, 60_000, 0, "the node decides when to remove files."),
           atLeast("flush.messages", LONG, Long.MAX_VALUE, 1, SYNCS),
@@ -42,12 +39,8 @@ final class IgnoredTopicConfigs {
           LEADER_THROTTLED_REPLICAS,
           atLeast("local.retention.bytes", LONG, -2, -2, TIERED),
           atLeast("local.retention.ms", LONG, -2, -2, TIERED),
-          atLeast("max.compaction.lag.ms", LONG, Long.MAX_VALUE, 1, COMPACTION),
           MESSAGE_DOWNCONVERSION_ENABLE,
           MESSAGE_FORMAT_VERSION,
-          new TopicConfig(
-              "min.cleanable.dirty.ratio", DOUBLE, "0.5", 0, 1, List.of(), NO_EFFECT + COMPACTION),
-          atLeast("min.compaction.lag.ms", LONG, 0, 0, COMPACTION),
           TopicConfig.flag("preallocate", false, NO_EFFECT + "the node allocates space as needed."),
           TopicConfig.flag("remote.log.copy.disable", false, NO_EFFECT + TIERED),
           TopicConfig.flag("remote.log.delete.on.disable", false, NO_EFFECT + TIERED),

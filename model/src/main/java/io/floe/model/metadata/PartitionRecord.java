@@ -30,20 +30,21 @@ public record PartitionRecord(
     }
   }
 
-  /// Of a partition that was never compacted.
-  public PartitionRecord(
-      int index,
-      long logStartOffset,
-      PVector<SegmentRecord> chain,
-      PVector<ForcedGap> gaps,
-      @Nullable StoredProducers producersAtStart,
-      ReplicaAssignment assignment) {
-    this(index, logStartOffset, chain, gaps, producersAtStart, assignment, CompactionState.NONE);
+  /// Without gaps, placed automatically, and never compacted.
+  public PartitionRecord(int index, long logStartOffset, PVector<SegmentRecord> chain) {
+    this(
+        index,
+        logStartOffset,
+        chain,
+        TreePVector.empty(),
+        null,
+        ReplicaAssignment.AUTOMATIC,
+        CompactionState.NONE);
   }
 
-  /// Without gaps, and placed automatically.
-  public PartitionRecord(int index, long logStartOffset, PVector<SegmentRecord> chain) {
-    this(index, logStartOffset, chain, TreePVector.empty(), null, ReplicaAssignment.AUTOMATIC);
+  public PartitionRecord withChain(PVector<SegmentRecord> other) {
+    return new PartitionRecord(
+        index, logStartOffset, other, gaps, producersAtStart, assignment, compaction);
   }
 
   public PartitionRecord withAssignment(ReplicaAssignment other) {
@@ -51,13 +52,37 @@ public record PartitionRecord(
         index, logStartOffset, chain, gaps, producersAtStart, other, compaction);
   }
 
+  public PartitionRecord withCompaction(CompactionState other) {
+    return new PartitionRecord(
+        index, logStartOffset, chain, gaps, producersAtStart, assignment, other);
+  }
+
   /// The last segment: the open one, or the one that is being sealed.
   public SegmentRecord last() {
     return chain.get(chain.size() - 1);
   }
 
-  /// Where a segment stands in the chain, or -1. O(log n): ids ascend along the chain.
+  /// Where a segment stands in the chain, or -1. O(log n) until the partition is compacted, and
+  /// then O(n), because a rewritten segment has a higher id than the segments after it.
   public int indexOf(SegmentId id) {
+    if (compaction.generation() == 0) {
+      return binarySearch(id);
+    }
+    int index = chain.size() - 1;
+    if (chain.get(index).id().equals(id)) {
+      return index;
+    }
+    int found = binarySearch(id);
+    if (found >= 0) {
+      return found;
+    }
+    while (index >= 0 && !chain.get(index).id().equals(id)) {
+      index--;
+    }
+    return index;
+  }
+
+  private int binarySearch(SegmentId id) {
     int low = 0;
     int high = chain.size() - 1;
     while (low <= high) {

@@ -34,8 +34,9 @@ public final class TopicConfigs {
           ValueType.LIST,
           "delete",
           List.of("delete", "compact"),
-          "What happens to old records: delete whole segments, or keep the last record of each key."
-              + " compact is kept and not done yet: with compact alone, records stay for ever.");
+          "What happens to old records: delete removes whole segments by retention.ms and"
+              + " retention.bytes, compact keeps the latest record of each key, and compact,delete"
+              + " does both. Compaction needs feature level 5.");
   public static final TopicConfig COMPRESSION_GZIP_LEVEL =
       TopicConfig.number(
           "compression.gzip.level",
@@ -70,6 +71,15 @@ public final class TopicConfigs {
           -131_072,
           22,
           "The level for batches that the node compresses with zstd.");
+  public static final TopicConfig DELETE_RETENTION_MS =
+      TopicConfig.number(
+          "delete.retention.ms",
+          ValueType.LONG,
+          86_400_000,
+          0,
+          Long.MAX_VALUE,
+          "Milliseconds that a compacted topic keeps a tombstone after compaction first reached it."
+              + " A consumer that takes longer to read the topic may miss a deletion.");
   public static final TopicConfig FLOE_DURABILITY =
       TopicConfig.word(
           "floe.durability",
@@ -97,6 +107,15 @@ public final class TopicConfigs {
           List.of("none", AT_EACH_ROLL),
           "Who writes the segment after a full one: the same node, or with roll the next live node"
               + " in the order of ids. Each change makes clients refresh their metadata.");
+  public static final TopicConfig MAX_COMPACTION_LAG_MS =
+      TopicConfig.number(
+          "max.compaction.lag.ms",
+          ValueType.LONG,
+          Long.MAX_VALUE,
+          1,
+          Long.MAX_VALUE,
+          "Milliseconds after which a record of a compacted topic is due for compaction, whatever"
+              + " the dirty ratio. The open segment is sealed for it if necessary.");
   public static final TopicConfig MAX_DECOMPRESSED_MESSAGE_BYTES =
       TopicConfig.number(
           "max.decompressed.message.bytes",
@@ -138,6 +157,25 @@ public final class TopicConfigs {
           List.of("CreateTime", LOG_APPEND_TIME),
           "Whether records keep their producer's timestamps, or get the time at which the writer"
               + " appends them.");
+  public static final TopicConfig MIN_CLEANABLE_DIRTY_RATIO =
+      new TopicConfig(
+          "min.cleanable.dirty.ratio",
+          ValueType.DOUBLE,
+          "0.5",
+          0,
+          1,
+          List.of(),
+          "The share of a partition's sealed bytes that must be new since the last compaction for"
+              + " the next one to start. A lower value saves space and costs more I/O.");
+  public static final TopicConfig MIN_COMPACTION_LAG_MS =
+      TopicConfig.number(
+          "min.compaction.lag.ms",
+          ValueType.LONG,
+          0,
+          0,
+          Long.MAX_VALUE,
+          "Milliseconds for which compaction leaves a record alone. A segment is compacted only"
+              + " when its newest record is older.");
   public static final TopicConfig MIN_INSYNC_REPLICAS =
       TopicConfig.number(
           "min.insync.replicas",
@@ -204,15 +242,19 @@ public final class TopicConfigs {
           COMPRESSION_LZ4_LEVEL,
           COMPRESSION_TYPE,
           COMPRESSION_ZSTD_LEVEL,
+          DELETE_RETENTION_MS,
           FLOE_DURABILITY,
           FLOE_SEGMENT_RECORDS,
           FLOE_WRITER_ROTATION,
+          MAX_COMPACTION_LAG_MS,
           MAX_DECOMPRESSED_MESSAGE_BYTES,
           MAX_MESSAGE_BYTES,
           MESSAGE_TIMESTAMP_AFTER_MAX_MS,
           MESSAGE_TIMESTAMP_BEFORE_MAX_MS,
           MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS,
           MESSAGE_TIMESTAMP_TYPE,
+          MIN_CLEANABLE_DIRTY_RATIO,
+          MIN_COMPACTION_LAG_MS,
           MIN_INSYNC_REPLICAS,
           REMOTE_STORAGE_ENABLE,
           RETENTION_BYTES,

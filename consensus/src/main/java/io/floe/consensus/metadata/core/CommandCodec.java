@@ -25,6 +25,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.BeginSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSealItem;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeals;
 import io.floe.consensus.metadata.core.MetadataCommand.CancelReassignments;
+import io.floe.consensus.metadata.core.MetadataCommand.CompactionCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.CreatePartitions;
 import io.floe.consensus.metadata.core.MetadataCommand.CreateTopic;
 import io.floe.consensus.metadata.core.MetadataCommand.DeleteTopic;
@@ -63,7 +64,7 @@ import java.util.List;
 ///   0         1      2
 ///   +---------+------+----------------------------------------------
 ///   | version | type | fields of the type
-///   |  1 – 8  |      |
+///   |  1 – 9  |      |
 ///   +---------+------+----------------------------------------------
 ///
 ///   type  command              fields
@@ -105,6 +106,8 @@ import java.util.List;
 ///   25    ElectPreferredLeaders  uuid, indexes
 ///   since version 8, which is feature level 3:
 ///   26–29 users, ACLs, quotas  see [SecurityCodec]
+///   since version 9, which is feature level 5:
+///   30–33 compaction           see [CompactionCodec]
 ///
 ///   placing: u8 rule (2 spread), nodes to avoid; since version 7 also the assigned node lists.
 ///   Types 3 and 5 mean the first rule, by which those entries were judged; type 2 replaces any
@@ -211,6 +214,7 @@ public final class CommandCodec {
         c.items().forEach(item -> writeTrim(out, item));
       }
       case SecurityCommand c -> SecurityCodec.writeCommand(out, c);
+      case CompactionCommand c -> CompactionCodec.writeCommand(out, c);
     }
     return out.toBytes();
   }
@@ -218,6 +222,7 @@ public final class CommandCodec {
   /// The lowest feature level at which every node can read the command.
   public static FeatureLevel levelOf(MetadataCommand command) {
     return switch (versionOf(command)) {
+      case MetadataCodec.VERSION_9 -> FeatureLevel.COMPACTION;
       case MetadataCodec.VERSION_8 -> FeatureLevel.SECURITY;
       case MetadataCodec.VERSION_7 -> FeatureLevel.TOPIC_SETTINGS;
       default -> FeatureLevel.INITIAL;
@@ -244,6 +249,7 @@ public final class CommandCodec {
       case AlterTopicConfigs alter ->
           alter.replicationFactor() == null ? MetadataCodec.VERSION_1 : MetadataCodec.VERSION_6;
       case SecurityCommand _ -> MetadataCodec.VERSION_8;
+      case CompactionCommand _ -> MetadataCodec.VERSION_9;
       default -> MetadataCodec.VERSION_1;
     };
   }
@@ -356,6 +362,10 @@ public final class CommandCodec {
       case 27 -> new MetadataCommand.CreateAcls(SecurityCodec.readAcls(in));
       case 28 -> new MetadataCommand.DeleteAcls(SecurityCodec.readFilter(in));
       case 29 -> SecurityCodec.readAlterQuotas(in);
+      case 30 -> CompactionCodec.readBegin(in);
+      case 31 -> CompactionCodec.readCommit(in);
+      case 32 -> CompactionCodec.readCancel(in);
+      case 33 -> CompactionCodec.readAdvance(in);
       default -> throw new MalformedBytes("unknown type " + type + " of a metadata command");
     };
   }

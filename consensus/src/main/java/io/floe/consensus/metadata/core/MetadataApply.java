@@ -3,6 +3,7 @@ package io.floe.consensus.metadata.core;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.MetadataEvent.ClusterFounded;
+import io.floe.consensus.metadata.core.MetadataEvent.CompactionEvent;
 import io.floe.consensus.metadata.core.MetadataEvent.FeatureLevelRaised;
 import io.floe.consensus.metadata.core.MetadataEvent.GroupConfigsAltered;
 import io.floe.consensus.metadata.core.MetadataEvent.NodeDrainingSet;
@@ -119,6 +120,11 @@ final class MetadataApply {
         draft.nextProducerId += allocated.count();
       }
       case SecurityEvent change -> draft.security = secured(state.security(), change);
+      case CompactionEvent change -> {
+        TopicRecord topic = topic(draft, change.partition().topic(), event);
+        PartitionRecord partition = partition(topic, change.partition(), event);
+        putPartition(draft, topic, CompactionApply.apply(draft, partition, change));
+      }
     }
     return draft.done();
   }
@@ -295,7 +301,7 @@ final class MetadataApply {
     if (endOffset == last.baseOffset()) {
       chain = partition.chain().with(lastIndex, next);
     } else {
-      SegmentRecord sealed = withState(last, item.sealed());
+      SegmentRecord sealed = last.withState(item.sealed());
       draft.count(sealed, 1);
       chain = partition.chain().with(lastIndex, sealed).plus(next);
     }
@@ -314,7 +320,8 @@ final class MetadataApply {
             chain,
             gaps,
             partition.producersAtStart(),
-            partition.assignment()));
+            partition.assignment(),
+            partition.compaction()));
   }
 
   private static void givenUp(Draft draft, SegmentsGivenUp given) {
@@ -349,7 +356,8 @@ final class MetadataApply {
             chain,
             partition.gaps().plus(place, gap),
             first == 0 ? null : partition.producersAtStart(),
-            partition.assignment()));
+            partition.assignment(),
+            partition.compaction()));
   }
 
   private static void trimmed(Draft draft, Trimmed item) {
@@ -374,7 +382,8 @@ final class MetadataApply {
             chain,
             partition.gaps(),
             item.producersAtStart(),
-            partition.assignment()));
+            partition.assignment(),
+            partition.compaction()));
   }
 
   private static void sealingBegun(
@@ -389,7 +398,7 @@ final class MetadataApply {
         topic,
         partition,
         partition.chain().size() - 1,
-        withState(last, new SegmentState.Sealing(attempt, sealer)));
+        last.withState(new SegmentState.Sealing(attempt, sealer)));
   }
 
   private static void replicaReplaced(Draft draft, ReplicaReplaced replaced) {
@@ -408,8 +417,7 @@ final class MetadataApply {
         topic,
         partition,
         index,
-        withState(
-            segment,
+        segment.withState(
             new SegmentState.Sealed(sealed.endOffset(), sealed.digest(), after, sealed.damaged())));
   }
 
@@ -431,16 +439,7 @@ final class MetadataApply {
       Draft draft, TopicRecord topic, PartitionRecord partition, int index, SegmentRecord after) {
     draft.count(partition.chain().get(index), -1);
     draft.count(after, 1);
-    putPartition(
-        draft,
-        topic,
-        new PartitionRecord(
-            partition.index(),
-            partition.logStartOffset(),
-            partition.chain().with(index, after),
-            partition.gaps(),
-            partition.producersAtStart(),
-            partition.assignment()));
+    putPartition(draft, topic, partition.withChain(partition.chain().with(index, after)));
   }
 
   private static void putPartition(Draft draft, TopicRecord topic, PartitionRecord changed) {
@@ -462,17 +461,6 @@ final class MetadataApply {
       check(segment.epoch() == draft.nextEpoch, ALLOCATED_IN_ORDER, segment);
       draft.nextEpoch++;
     }
-  }
-
-  private static SegmentRecord withState(SegmentRecord segment, SegmentState state) {
-    return new SegmentRecord(
-        segment.id(),
-        segment.epoch(),
-        segment.baseOffset(),
-        segment.writer(),
-        segment.replicas(),
-        segment.ackQuorum(),
-        state);
   }
 
   private static TopicRecord topic(Draft draft, TopicId id, Object event) {

@@ -2,6 +2,7 @@ package io.floe.consensus.metadata.core;
 
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.MetadataEvent.ClusterFounded;
+import io.floe.consensus.metadata.core.MetadataEvent.CompactionEvent;
 import io.floe.consensus.metadata.core.MetadataEvent.FeatureLevelRaised;
 import io.floe.consensus.metadata.core.MetadataEvent.GroupConfigsAltered;
 import io.floe.consensus.metadata.core.MetadataEvent.NodeDrainingSet;
@@ -39,6 +40,7 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.RecordAges;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -60,7 +62,7 @@ import org.pcollections.TreePMap;
 ///   0         1      2
 ///   +---------+------+----------------------------------------------
 ///   | version | type | fields of the type
-///   |  1 – 8  |      |
+///   |  1 – 9  |      |
 ///   +---------+------+----------------------------------------------
 ///
 ///   type  event                   fields
@@ -96,6 +98,8 @@ import org.pcollections.TreePMap;
 ///   23    ReplicasAssigned        see [AssignmentCodec]
 ///   since version 8, which is feature level 3:
 ///   26–30 users, ACLs and quotas  see [SecurityCodec]
+///   since version 9, which is feature level 5:
+///   31–34 compaction              see [CompactionCodec]
 ///
 ///   text       u16 length, UTF-8          uuid      i64 high, i64 low
 ///   partition  uuid, i32 index            replica   i32 node, i64 store incarnation
@@ -111,6 +115,8 @@ import org.pcollections.TreePMap;
 ///    record    replicas, u16 ack quorum, u8 state: 0 open
 ///                                                  1 sealing, i64 attempt, i32 sealer
 ///                                                  2 sealed, as above
+///                                                  3 sealed and rewritten, sealed, ages;
+///                                                    since version 9
 ///   reason     1 to 14, in the order of [Refusal.Reason]
 /// ```
 ///
@@ -139,6 +145,9 @@ public final class MetadataCodec {
 
   /// Only for clusters at [FeatureLevel#SECURITY] or above.
   static final int VERSION_8 = 8;
+
+  /// Only for clusters at [FeatureLevel#COMPACTION] or above.
+  static final int VERSION_9 = 9;
 
   /// Smallest size of a stored segment record: what bounds a hostile count of them.
   static final int SEGMENT_BYTES_MIN = 8 + 4 + 8 + 4 + 8 + 2 + 2 + 1;
@@ -217,6 +226,7 @@ public final class MetadataCodec {
         writeGap(out.i64(e.first().value()), e.gap());
       }
       case SecurityEvent e -> SecurityCodec.writeEvent(out, e);
+      case CompactionEvent e -> CompactionCodec.writeEvent(out, e);
     }
     return out.toBytes();
   }
@@ -234,6 +244,7 @@ public final class MetadataCodec {
       case TopicConfigsAltered altered ->
           altered.replicationFactor() == null ? VERSION_1 : VERSION_6;
       case SecurityEvent _ -> VERSION_8;
+      case CompactionEvent _ -> VERSION_9;
       default -> VERSION_1;
     };
   }
@@ -280,9 +291,9 @@ public final class MetadataCodec {
     if (version < VERSION_1) {
       throw new MalformedBytes("metadata of format version " + version);
     }
-    if (version > VERSION_8) {
+    if (version > VERSION_9) {
       throw new MalformedBytes(
-          "metadata of format version " + version + "; this program reads versions 1 to 8",
+          "metadata of format version " + version + "; this program reads versions 1 to 9",
           UnsupportedLevel.ofFormat(version));
     }
   }
@@ -324,6 +335,12 @@ public final class MetadataCodec {
       case 29 ->
           new MetadataEvent.QuotasSet(SecurityCodec.readEntity(in), SecurityCodec.readQuotas(in));
       case 30 -> new MetadataEvent.UserDeleted(in.text());
+      case 31 -> new MetadataEvent.RewriteBegun(readPartition(in), CompactionCodec.readRewrite(in));
+      case 32 ->
+          new MetadataEvent.RewriteCancelled(readPartition(in), CompactionCodec.readRewrite(in));
+      case 33 -> CompactionCodec.readCommitted(in);
+      case 34 ->
+          new MetadataEvent.CleanOffsetAdvanced(readPartition(in), CompactionCodec.readState(in));
       default -> throw new MalformedBytes("unknown type " + type + " of a metadata event");
     };
   }
@@ -549,27 +566,40 @@ public final class MetadataCodec {
       case SegmentState.Open open -> out.u8(0);
       case SegmentState.Sealing sealing ->
           out.u8(1).i64(sealing.attempt()).i32(sealing.sealer().value());
-      case SegmentState.Sealed sealed -> writeSealed(out.u8(2), sealed);
+      case SegmentState.Sealed sealed -> {
+        RecordAges ages = segment.rewritten();
+        writeSealed(out.u8(ages == null ? 2 : 3), sealed);
+        if (ages != null) {
+          CompactionCodec.writeAges(out, ages);
+        }
+      }
     }
   }
 
   static SegmentRecord readSegment(ByteReader in) {
+    SegmentId id = new SegmentId(in.i64());
+    int epoch = in.i32();
+    long baseOffset = in.i64();
+    WriterId writer = new WriterId(new NodeId(in.i32()), new ProcessIncarnation(in.i64()));
+    List<ReplicaId> replicas = readReplicas(in);
+    int ackQuorum = in.u16();
+    int state = in.u8();
     return new SegmentRecord(
-        new SegmentId(in.i64()),
-        in.i32(),
-        in.i64(),
-        new WriterId(new NodeId(in.i32()), new ProcessIncarnation(in.i64())),
-        readReplicas(in),
-        in.u16(),
-        readSegmentState(in));
+        id,
+        epoch,
+        baseOffset,
+        writer,
+        replicas,
+        ackQuorum,
+        readSegmentState(in, state),
+        state == 3 ? CompactionCodec.readAges(in) : null);
   }
 
-  private static SegmentState readSegmentState(ByteReader in) {
-    int state = in.u8();
+  private static SegmentState readSegmentState(ByteReader in, int state) {
     return switch (state) {
       case 0 -> new SegmentState.Open();
       case 1 -> new SegmentState.Sealing(in.i64(), new NodeId(in.i32()));
-      case 2 -> readSealed(in);
+      case 2, 3 -> readSealed(in);
       default -> throw new MalformedBytes("unknown state " + state + " of a segment");
     };
   }

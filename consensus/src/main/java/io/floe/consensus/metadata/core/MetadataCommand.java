@@ -6,9 +6,11 @@ import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.CompactionState;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.RecordAges;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.StoredProducers;
 import io.floe.model.metadata.WriterId;
@@ -413,4 +415,70 @@ public sealed interface MetadataCommand {
       removed = TreePSet.from(removed);
     }
   }
+
+  /// A step of a compaction pass. All but [CancelRewrite] require a compacted topic that is still
+  /// at `topicVersion`, the version whose settings the pass read.
+  sealed interface CompactionCommand extends MetadataCommand {
+    PartitionId partition();
+  }
+
+  /// Allocates the id of a segment that is to replace neighbouring sealed segments, and records it
+  /// as the partition's pending rewrite.
+  ///
+  /// @param generation the partition's, as the pass knows it
+  /// @param first the first input. No input is damaged, and no forced gap lies between two
+  /// @param owner a registered process
+  /// @param targets registered stores, the owner's among them
+  /// @param supersedes the output of the pending rewrite that this one ends, if there is one
+  record BeginRewrite(
+      PartitionId partition,
+      long topicVersion,
+      long generation,
+      SegmentId first,
+      SegmentId last,
+      WriterId owner,
+      List<ReplicaId> targets,
+      @Nullable SegmentId supersedes)
+      implements CompactionCommand {
+    public BeginRewrite {
+      targets = List.copyOf(targets);
+    }
+  }
+
+  /// Replaces the inputs of the pending rewrite by its output, and raises the clean offset to the
+  /// output's end.
+  ///
+  /// @param holders the targets that have synced the output with this digest. One that is no longer
+  ///   registered is left out, and the rest must be [RewriteDecision#holdersRequired] or more
+  record CommitRewrite(
+      PartitionId partition,
+      long topicVersion,
+      SegmentId output,
+      long digest,
+      List<ReplicaId> holders,
+      RecordAges ages,
+      CleanStep step)
+      implements CompactionCommand {
+    public CommitRewrite {
+      holders = List.copyOf(holders);
+    }
+  }
+
+  /// Ends a pending rewrite without effect. It changes nothing if that rewrite is not pending, so
+  /// its success does not prove that the output was not committed.
+  record CancelRewrite(PartitionId partition, SegmentId output) implements CompactionCommand {}
+
+  /// Records that a pass found nothing to change up to `offset`, the end of a sealed segment.
+  /// Refused while a rewrite is pending.
+  record AdvanceCleanOffset(
+      PartitionId partition, long topicVersion, long generation, long offset, CleanStep step)
+      implements CompactionCommand {}
+
+  /// What a pass reports with each of its steps.
+  ///
+  /// @param timeMillis the proposer's clock, in milliseconds since 1970
+  /// @param firstTombstone the first tombstone that the pass has kept so far, or
+  ///   [CompactionState#NO_TOMBSTONE]
+  /// @param finished set on the last step of a pass
+  record CleanStep(long timeMillis, long firstTombstone, CompactionState.@Nullable Pass finished) {}
 }

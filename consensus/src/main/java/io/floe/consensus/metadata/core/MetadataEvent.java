@@ -5,9 +5,11 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.CompactionState;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PendingRewrite;
 import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
@@ -216,4 +218,34 @@ public sealed interface MetadataEvent {
   /// The quotas that an entity has from now on; with none it is forgotten.
   record QuotasSet(QuotaEntity entity, PSortedMap<QuotaKind, Double> quotas)
       implements SecurityEvent {}
+
+  /// A change by compaction.
+  sealed interface CompactionEvent extends MetadataEvent {
+    PartitionId partition();
+  }
+
+  /// A rewrite is pending, and its output has an id.
+  record RewriteBegun(PartitionId partition, PendingRewrite rewrite) implements CompactionEvent {}
+
+  /// A pending rewrite ended without effect, so its targets delete the output. When another change
+  /// ends it, such as a trim or the deletion of the topic, this event comes first in that entry.
+  record RewriteCancelled(PartitionId partition, PendingRewrite rewrite)
+      implements CompactionEvent {}
+
+  /// The output of the pending rewrite took the place of its inputs.
+  ///
+  /// @param output its `replicas` are the rewrite's targets, and its `holders` those that keep it
+  /// @param inputs in offset order
+  record RewriteCommitted(PartitionId partition, SegmentRecord output, List<SegmentId> inputs)
+      implements CompactionEvent {
+    public RewriteCommitted {
+      inputs = List.copyOf(inputs);
+    }
+  }
+
+  /// A step of a pass was recorded. It directly precedes a [RewriteCommitted], or stands alone.
+  ///
+  /// @param compaction the partition's from now on, of the next generation
+  record CleanOffsetAdvanced(PartitionId partition, CompactionState compaction)
+      implements CompactionEvent {}
 }

@@ -7,6 +7,7 @@ import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.PendingRewrite;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
@@ -49,6 +50,14 @@ public final class MetadataInvariants {
         check(partition.index() == index, IN_STEP, id);
         checkChain(id, partition);
         checkAssignment(topic, id, partition.assignment().preferred());
+        CompactionInvariants.checkState(state, topic, partition);
+        PendingRewrite pending = partition.compaction().pending();
+        check(
+            pending == null
+                || (segmentIds.add(pending.output().value())
+                    && pending.output().value() < state.nextSegmentId()),
+            ONE_WRITER,
+            id);
         partitions++;
         for (SegmentRecord segment : partition.chain()) {
           segments++;
@@ -92,6 +101,7 @@ public final class MetadataInvariants {
 
   private static void checkChain(PartitionId id, PartitionRecord partition) {
     SegmentRecord before = null;
+    SegmentRecord original = null;
     for (SegmentRecord segment : partition.chain()) {
       check(
           new TreeSet<>(segment.replicas().stream().map(r -> r.node()).toList()).size()
@@ -116,6 +126,10 @@ public final class MetadataInvariants {
       if (before != null) {
         checkSuccessor(partition, before, segment);
       }
+      if (!segment.isRewritten()) {
+        checkOriginalOrder(original, segment);
+        original = segment;
+      }
       before = segment;
     }
     check(!partition.last().isSealed(), CHAIN, id);
@@ -135,8 +149,15 @@ public final class MetadataInvariants {
                 || partition.afterGaps(sealed.endOffset()) == segment.baseOffset()),
         CHAIN,
         segment);
-    check(before.id().compareTo(segment.id()) < 0, CHAIN, segment);
     check(before.epoch() <= segment.epoch(), CHAIN, segment);
+  }
+
+  /// Rewritten segments are exempt: they get their ids later, and any process may write them.
+  private static void checkOriginalOrder(@Nullable SegmentRecord before, SegmentRecord segment) {
+    if (before == null) {
+      return;
+    }
+    check(before.id().compareTo(segment.id()) < 0, CHAIN, segment);
     // Only one process ever writes under an epoch.
     check(
         before.epoch() < segment.epoch() || before.writer().equals(segment.writer()),
@@ -191,14 +212,21 @@ public final class MetadataInvariants {
     if (isSame(earlier, later)) {
       return;
     }
-    List<SegmentRecord> left = earlier == null ? List.of() : left(earlier, later);
+    boolean isOneEvent = after.version() <= before.version() + 1;
+    List<SegmentRecord> outputs =
+        earlier == null
+            ? List.of()
+            : CompactionInvariants.checkStep(before, earlier, later, isOneEvent);
+    List<SegmentRecord> left = earlier == null ? List.of() : left(earlier, later, outputs);
+    List<SegmentRecord> chain = new ArrayList<>(later.chain());
+    chain.removeAll(outputs);
     int known = left.size();
     check(
         earlier == null || later.gaps().containsAll(earlier.gaps()),
         CHAIN,
         "gaps of partition " + later.index());
-    for (int i = 0; i < later.chain().size(); i++) {
-      SegmentRecord segment = later.chain().get(i);
+    for (int i = 0; i < chain.size(); i++) {
+      SegmentRecord segment = chain.get(i);
       SegmentRecord same = i < known ? left.get(i) : null;
       if (same == null || !same.id().equals(segment.id())) {
         check(segment.id().value() >= before.nextSegmentId(), ONE_WRITER, segment);
@@ -210,13 +238,14 @@ public final class MetadataInvariants {
                 && same.baseOffset() == segment.baseOffset()
                 && same.writer().equals(segment.writer())
                 && same.replicas().equals(segment.replicas())
-                && same.ackQuorum() == segment.ackQuorum(),
+                && same.ackQuorum() == segment.ackQuorum()
+                && Objects.equals(same.rewritten(), segment.rewritten()),
             ONE_WRITER,
             segment);
         checkSegmentStateStep(same.state(), segment.state());
         // In a step of several events copies may have gone since.
         check(
-            after.version() > before.version() + 1
+            !isOneEvent
                 || same.isSealed()
                 || !(segment.state() instanceof SegmentState.Sealed sealed)
                 || sealed.replicas().size() >= segment.ackQuorum()
@@ -225,11 +254,12 @@ public final class MetadataInvariants {
             segment);
       }
     }
-    check(later.chain().size() >= known, SEALED_ONCE, "chain of partition " + later.index());
+    check(chain.size() >= known, SEALED_ONCE, "chain of partition " + later.index());
   }
 
-  /// The earlier chain without what was trimmed or given up since.
-  private static List<SegmentRecord> left(PartitionRecord earlier, PartitionRecord later) {
+  /// The earlier chain without what was trimmed, given up or rewritten since.
+  private static List<SegmentRecord> left(
+      PartitionRecord earlier, PartitionRecord later, List<SegmentRecord> outputs) {
     List<SegmentRecord> left = new ArrayList<>();
     int trimmed = checkTrim(earlier, later);
     for (SegmentRecord segment : earlier.chain().subList(trimmed, earlier.chain().size())) {
@@ -240,7 +270,8 @@ public final class MetadataInvariants {
                       gap ->
                           gap.fromOffset() <= segment.baseOffset()
                               && sealed.endOffset() <= gap.toOffset());
-      if (!isGivenUp) {
+      if (!isGivenUp
+          && outputs.stream().noneMatch(output -> CompactionInvariants.covers(output, segment))) {
         left.add(segment);
       }
     }
@@ -252,7 +283,8 @@ public final class MetadataInvariants {
     long lowest = earlier.logStartOffset();
     for (SegmentRecord segment : later.chain()) {
       // A seal below a log start says that the records there are lost.
-      if (segment.id().compareTo(earlier.last().id()) > 0) {
+      if (segment.baseOffset() >= earlier.last().baseOffset()
+          && !segment.id().equals(earlier.last().id())) {
         lowest = Math.min(lowest, segment.baseOffset());
       }
     }
@@ -260,7 +292,7 @@ public final class MetadataInvariants {
     int trimmed = 0;
     for (SegmentRecord segment : earlier.chain()) {
       // The last one may have left as it held nothing.
-      if (segment.id().compareTo(later.chain().get(0).id()) >= 0 || !segment.isSealed()) {
+      if (segment.baseOffset() >= later.chain().get(0).baseOffset() || !segment.isSealed()) {
         break;
       }
       check(TrimDecision.isBelow(segment, later.logStartOffset()), LOG_START, segment);

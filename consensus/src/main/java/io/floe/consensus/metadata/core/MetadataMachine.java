@@ -18,6 +18,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.AssignReplicas;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeals;
 import io.floe.consensus.metadata.core.MetadataCommand.CancelReassignments;
+import io.floe.consensus.metadata.core.MetadataCommand.CompactionCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.MetadataCommand.CreatePartitions;
 import io.floe.consensus.metadata.core.MetadataCommand.CreateTopic;
@@ -80,6 +81,10 @@ public final class MetadataMachine {
     if (tooEarly != null) {
       return new Decision.Refused(tooEarly);
     }
+    return RewriteCancellations.addedTo(state, decideAtLevel(state, command));
+  }
+
+  private static Decision decideAtLevel(MetadataState state, MetadataCommand command) {
     return switch (command) {
       case FoundCluster found -> found(state, found);
       case RaiseFeatureLevel raise -> FeatureLevelDecision.decide(state, raise);
@@ -103,6 +108,7 @@ public final class MetadataMachine {
       case SetDraining set -> setDraining(state, set);
       case AllocateProducerIds allocate -> allocateProducerIds(state, allocate);
       case SecurityCommand security -> SecurityDecision.decide(state, security);
+      case CompactionCommand compaction -> CompactionDecision.decide(state, compaction);
     };
   }
 

@@ -5,6 +5,7 @@ import io.floe.model.TopicId;
 import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
 import io.floe.model.bytes.MalformedBytes;
+import io.floe.model.metadata.CompactionState;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataState;
@@ -42,7 +43,7 @@ import org.pcollections.TreePVector;
 ///   0         1
 ///   +---------+-----------------------------------------------------
 ///   | version | pieces of this chunk …
-///   |  1 – 8  |
+///   |  1 – 9  |
 ///   +---------+-----------------------------------------------------
 ///
 ///   kind  piece       fields
@@ -63,6 +64,7 @@ import org.pcollections.TreePVector;
 ///   12    user        user, see [SecurityCodec]; since version 8
 ///   13    acl         acl; since version 8
 ///   14    quotas      entity, quotas; since version 8
+///   15    compaction  of the partition before it, see [CompactionCodec]; since version 9
 /// ```
 ///
 /// Every piece begins with its kind (u8); the other forms are those of [MetadataCodec]. A chunk
@@ -85,6 +87,7 @@ public final class MetadataSnapshot {
   private static final int USER = 12;
   private static final int ACL = 13;
   private static final int QUOTAS = 14;
+  private static final int COMPACTION = 15;
 
   private final Consumer<byte[]> chunks;
   private final int version;
@@ -103,6 +106,9 @@ public final class MetadataSnapshot {
 
   /// The lowest version that can say all of a state.
   private static int versionOf(MetadataState state) {
+    if (state.featureLevel().isAtLeast(FeatureLevel.COMPACTION) && hasCompaction(state)) {
+      return MetadataCodec.VERSION_9;
+    }
     if (!state.security().equals(SecurityState.EMPTY)) {
       return MetadataCodec.VERSION_8;
     }
@@ -127,6 +133,12 @@ public final class MetadataSnapshot {
       }
     }
     return version;
+  }
+
+  private static boolean hasCompaction(MetadataState state) {
+    return state.topics().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .anyMatch(partition -> !partition.compaction().equals(CompactionState.NONE));
   }
 
   private void write(MetadataState state) {
@@ -179,6 +191,9 @@ public final class MetadataSnapshot {
       }
       if (!partition.assignment().isAutomatic()) {
         AssignmentCodec.writeAssignment(piece(ASSIGNMENT), partition.assignment());
+      }
+      if (!partition.compaction().equals(CompactionState.NONE)) {
+        CompactionCodec.writeState(piece(COMPACTION), partition.compaction());
       }
       StoredProducers producers = partition.producersAtStart();
       if (producers != null) {
@@ -275,6 +290,7 @@ public final class MetadataSnapshot {
         case GAP -> openTopic().addGap(MetadataCodec.readGap(in));
         case PRODUCERS -> openTopic().addProducers(StoredProducers.of(in.bytes()));
         case ASSIGNMENT -> openTopic().addAssignment(AssignmentCodec.readAssignment(in));
+        case COMPACTION -> openTopic().addCompaction(CompactionCodec.readState(in));
         case USER -> {
           UserRecord user = SecurityCodec.readUser(in);
           users = users.plus(user.name(), user);
@@ -304,7 +320,8 @@ public final class MetadataSnapshot {
           shared(writers, segment.writer()),
           shared(replicas, segment.replicas()),
           segment.ackQuorum(),
-          state);
+          state,
+          segment.rewritten());
     }
 
     private static <T> T shared(Map<T, T> known, T value) {
@@ -374,6 +391,7 @@ public final class MetadataSnapshot {
     private PVector<ForcedGap> gaps = TreePVector.empty();
     private @Nullable StoredProducers producers;
     private ReplicaAssignment assignment = ReplicaAssignment.AUTOMATIC;
+    private CompactionState compaction = CompactionState.NONE;
 
     OpenTopic(
         TopicId id,
@@ -422,6 +440,13 @@ public final class MetadataSnapshot {
       assignment = assigned;
     }
 
+    void addCompaction(CompactionState state) {
+      if (!hasPartition) {
+        throw new MalformedBytes("metadata snapshot: compaction without a partition");
+      }
+      compaction = state;
+    }
+
     private void finishPartition() {
       if (hasPartition) {
         if (!chain.isEmpty()) {
@@ -431,7 +456,14 @@ public final class MetadataSnapshot {
         partitions =
             partitions.plus(
                 new PartitionRecord(
-                    partitions.size(), logStartOffset, chain, gaps, producers, assignment));
+                    partitions.size(),
+                    logStartOffset,
+                    chain,
+                    gaps,
+                    producers,
+                    assignment,
+                    compaction));
+        compaction = CompactionState.NONE;
         assignment = ReplicaAssignment.AUTOMATIC;
         gaps = TreePVector.empty();
         producers = null;
