@@ -79,7 +79,8 @@ public record BatchRun(
         finding, count, at - batches.position(), offset, digest, maxTimestamp, lastEpoch);
   }
 
-  private static Finding check(ByteBuffer bytes, int at, long offset, int epoch, boolean mayRise) {
+  /// Verifies the one batch at `at`, as [#verify] does.
+  public static Finding check(ByteBuffer bytes, int at, long offset, int epoch, boolean mayRise) {
     int left = bytes.limit() - at;
     if (!isWhole(bytes, at, left)) {
       return Finding.SIZE;

@@ -46,9 +46,4 @@ public record SegmentSpec(
       SegmentId id, PartitionId partition, long baseOffset, int epoch) {
     return new SegmentSpec(id, partition, baseOffset, epoch, false, false, true);
   }
-
-  /// Whether a batch of this segment may have that epoch.
-  public boolean allowsEpoch(int batchEpoch) {
-    return isRewritten ? batchEpoch >= epoch : batchEpoch == epoch;
-  }
 }

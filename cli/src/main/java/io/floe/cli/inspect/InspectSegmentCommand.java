@@ -199,7 +199,7 @@ final class InspectSegmentCommand implements Callable<Integer> {
                   batch.position(),
                   batch.sizeBytes(),
                   batch.baseOffset(),
-                  batch.count(),
+                  batch.records(),
                   batch.epoch(),
                   codec(batch),
                   batch.maxTimestamp() < 0 ? "" : Instant.ofEpochMilli(batch.maxTimestamp()),
@@ -217,6 +217,7 @@ final class InspectSegmentCommand implements Callable<Integer> {
             json.writeNumberField("sizeBytes", batch.sizeBytes());
             json.writeNumberField("baseOffset", batch.baseOffset());
             json.writeNumberField("count", batch.count());
+            json.writeNumberField("records", batch.records());
             json.writeNumberField("epoch", batch.epoch());
             json.writeStringField("codec", codec(batch));
             json.writeNumberField("baseTimestamp", batch.baseTimestamp());
@@ -357,10 +358,11 @@ final class InspectSegmentCommand implements Callable<Integer> {
             ? ""
             : String.format(
                 Locale.ROOT,
-                ": topic %s, partition %d, epoch %d",
+                ": topic %s, partition %d, epoch %d%s",
                 identity.partition().topic(),
                 identity.partition().index(),
-                identity.epoch());
+                identity.epoch(),
+                identity.isRewritten() ? " or later, rewritten by compaction" : "");
     out.line(report.file() + who);
     String until =
         switch (report.endSource()) {
@@ -414,6 +416,7 @@ final class InspectSegmentCommand implements Callable<Integer> {
             json.writeStringField("topic", identity.partition().topic().toString());
             json.writeNumberField("partition", identity.partition().index());
             json.writeNumberField("epoch", identity.epoch());
+            json.writeBooleanField("rewritten", identity.isRewritten());
           }
           json.writeNumberField("batches", report.batches());
           json.writeNumberField("baseOffset", report.baseOffset());

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds record batches, one after another, in memory that it keeps.
 ///
-/// Call [#begin], any of the setters, [#append] for each record, then [#build].
+/// Call [#begin], any of the setters, [#append] or [#copy] for each record, then [#build].
 ///
 /// Units: timestamps in milliseconds since the epoch, sizes in bytes.
 ///
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: none. Errors: misuse is an [IllegalStateException] or [IllegalArgumentException].
 public final class BatchBuilder {
-  /// The sequence and the producer epoch of a batch without producer id.
+  /// In place of a sequence, an epoch or a timestamp that a batch does not have.
   private static final int NONE = -1;
 
   private static final int VARINT_BYTES_MAX = 5;
@@ -37,6 +37,7 @@ public final class BatchBuilder {
   private short producerEpoch;
   private int baseSequence;
   private int count;
+  private int lastOffsetDelta;
   private long baseTimestamp;
   private long maxTimestamp;
   private long appendTime;
@@ -62,6 +63,7 @@ public final class BatchBuilder {
     producerEpoch = NONE;
     baseSequence = NONE;
     count = 0;
+    lastOffsetDelta = -1;
     return this;
   }
 
@@ -100,6 +102,11 @@ public final class BatchBuilder {
     return count;
   }
 
+  /// The offset after the last record; the base offset without one.
+  public long nextOffset() {
+    return baseOffset + lastOffsetDelta + 1;
+  }
+
   public boolean isEmpty() {
     return count == 0;
   }
@@ -126,15 +133,12 @@ public final class BatchBuilder {
       @Nullable ByteBuffer key,
       @Nullable ByteBuffer value,
       List<RecordHeader> headers) {
-    if (count == 0) {
-      baseTimestamp = timestamp;
-      maxTimestamp = timestamp;
-    }
-    long timestampDelta = timestamp - baseTimestamp;
+    long timestampDelta = timestampDelta(timestamp);
+    int offsetDelta = lastOffsetDelta + 1;
     int bodyBytes =
         1
             + varlongSize(timestampDelta)
-            + varintSize(count)
+            + varintSize(offsetDelta)
             + nullableSize(key)
             + nullableSize(value)
             + varintSize(headers.size());
@@ -144,11 +148,7 @@ public final class BatchBuilder {
       bodyBytes = Math.addExact(bodyBytes, varintSize(keyBytes) + keyBytes);
       bodyBytes = Math.addExact(bodyBytes, nullableSize(header.value()));
     }
-    plain.ensureRoom(Math.addExact(bodyBytes, VARINT_BYTES_MAX));
-    writeVarint(bodyBytes);
-    plain.write(0);
-    writeVarlong(timestampDelta);
-    writeVarint(count);
+    beginRecord(bodyBytes, timestamp, offsetDelta);
     writeNullable(key);
     writeNullable(value);
     writeVarint(headers.size());
@@ -159,33 +159,105 @@ public final class BatchBuilder {
       plain.write(headerKey, 0, headerKey.length);
       writeNullable(header.value());
     }
-    maxTimestamp = Math.max(maxTimestamp, timestamp);
-    count++;
     return this;
+  }
+
+  /// Adds the cursor's current record with its offset, its timestamp and the bytes of its key,
+  /// value and headers. The offsets between it and the previous record stay without a record.
+  public BatchBuilder copy(RecordCursor record) {
+    long distance = record.offset() - baseOffset;
+    if (distance <= lastOffsetDelta || distance >= Integer.MAX_VALUE) {
+      throw new IllegalArgumentException(
+          "offset "
+              + record.offset()
+              + " cannot follow "
+              + (nextOffset() - 1)
+              + " in a batch from "
+              + baseOffset);
+    }
+    int offsetDelta = (int) distance;
+    int contentBytes = record.contentSize();
+    int bodyBytes =
+        1
+            + varlongSize(timestampDelta(record.timestamp()))
+            + varintSize(offsetDelta)
+            + varintSize(record.keySize())
+            + contentBytes;
+    beginRecord(bodyBytes, record.timestamp(), offsetDelta);
+    writeVarint(record.keySize());
+    record.buffer().get(record.contentPosition(), plain.array(), plain.size(), contentBytes);
+    plain.resize(plain.size() + contentBytes);
+    return this;
+  }
+
+  private long timestampDelta(long timestamp) {
+    return count == 0 ? 0 : timestamp - baseTimestamp;
+  }
+
+  /// Counts a record, makes room for it, and writes the fields before its key.
+  private void beginRecord(int bodyBytes, long timestamp, int offsetDelta) {
+    if (count == 0) {
+      baseTimestamp = timestamp;
+      maxTimestamp = timestamp;
+    }
+    plain.ensureRoom(Math.addExact(bodyBytes, VARINT_BYTES_MAX));
+    writeVarint(bodyBytes);
+    plain.write(0);
+    writeVarlong(timestamp - baseTimestamp);
+    writeVarint(offsetDelta);
+    maxTimestamp = Math.max(maxTimestamp, timestamp);
+    lastOffsetDelta = offsetDelta;
+    count++;
   }
 
   /// Ends the batch: compresses it, writes the header and the CRC.
   public ByteBuffer build() {
+    return build(compression, Compressor.defaultLevel(compression));
+  }
+
+  /// As [#build()], with another codec than the builder's. A batch may be built more than once.
+  ///
+  /// Errors: [CodecUnavailableException].
+  ///
+  /// @param level as in Kafka's `compression.*.level`
+  public ByteBuffer build(Compression codec, int level) {
     if (count == 0) {
       throw new IllegalStateException("a batch needs a record");
     }
     GrowingBytes result = plain;
-    if (compression != Compression.NONE) {
+    if (codec != Compression.NONE) {
       compressed.resize(BatchHeader.SIZE_BYTES);
       Compressor.compress(
-          compression,
+          codec,
+          level,
           plain.array(),
           BatchHeader.SIZE_BYTES,
           plain.size() - BatchHeader.SIZE_BYTES,
           compressed);
       result = compressed;
     }
+    return finish(result, codec);
+  }
+
+  /// Ends a batch that has no record and covers this many offsets.
+  public ByteBuffer buildEmpty(int offsets) {
+    if (count != 0 || offsets < 1) {
+      throw new IllegalStateException(
+          "an empty batch of " + offsets + " offsets has " + count + " records");
+    }
+    lastOffsetDelta = offsets - 1;
+    baseTimestamp = NONE;
+    maxTimestamp = NONE;
+    return finish(plain, Compression.NONE);
+  }
+
+  private ByteBuffer finish(GrowingBytes result, Compression codec) {
     int sizeBytes = result.size();
     ByteBuffer batch = ByteBuffer.wrap(result.array(), 0, sizeBytes).slice();
     batch.putInt(BatchHeader.LENGTH, sizeBytes - BatchHeader.LENGTH_PREFIX_BYTES);
     batch.put(BatchHeader.MAGIC, BatchHeader.MAGIC_V2);
-    batch.putShort(BatchHeader.ATTRIBUTES, (short) (flags | compression.id()));
-    batch.putInt(BatchHeader.LAST_OFFSET_DELTA, count - 1);
+    batch.putShort(BatchHeader.ATTRIBUTES, (short) (flags | codec.id()));
+    batch.putInt(BatchHeader.LAST_OFFSET_DELTA, lastOffsetDelta);
     batch.putLong(BatchHeader.BASE_TIMESTAMP, baseTimestamp);
     batch.putLong(
         BatchHeader.MAX_TIMESTAMP,

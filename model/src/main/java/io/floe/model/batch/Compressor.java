@@ -10,10 +10,11 @@ import net.jpountz.lz4.LZ4Compressor;
 import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.xxhash.XXHashFactory;
 import org.xerial.snappy.Snappy;
+import org.xerial.snappy.SnappyError;
 
 /// Compresses the records of a batch in the framing that Kafka's clients read.
 ///
-/// Thread-safety: stateless.
+/// Thread-safety: stateless. Errors: [CodecUnavailableException].
 final class Compressor {
   static {
     var unused = NativeCodecs.prepare();
@@ -29,17 +30,13 @@ final class Compressor {
 
   private Compressor() {}
 
-  /// Appends the compressed bytes to `target`, at the codec's default level.
-  static void compress(
-      Compression compression, byte[] source, int offset, int length, GrowingBytes target) {
-    int level =
-        switch (compression) {
-          case GZIP -> Deflater.DEFAULT_COMPRESSION;
-          case LZ4 -> LZ4_FAST_LEVEL;
-          case ZSTD -> Zstd.defaultCompressionLevel();
-          case NONE, SNAPPY -> 0;
-        };
-    compress(compression, level, source, offset, length, target);
+  static int defaultLevel(Compression compression) {
+    return switch (compression) {
+      case GZIP -> Deflater.DEFAULT_COMPRESSION;
+      case LZ4 -> LZ4_FAST_LEVEL;
+      case ZSTD -> Zstd.defaultCompressionLevel();
+      case NONE, SNAPPY -> 0;
+    };
   }
 
   /// Appends the compressed bytes to `target`. Levels are those of Kafka's `compression.*.level`.
@@ -61,6 +58,8 @@ final class Compressor {
     } catch (IOException e) {
       // No sink here can fail.
       throw new UncheckedIOException(e);
+    } catch (LinkageError | SnappyError e) {
+      throw new CodecUnavailableException(compression, e);
     }
   }
 

@@ -2,7 +2,6 @@ package io.floe.model.batch;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.xerial.snappy.SnappyError;
 
 /// Validates the records of a batch and copies the batch with another codec, decompressing it once.
 ///
@@ -84,17 +83,13 @@ public final class Recompression {
     ByteBuffer source =
         records.hasArray() ? records : ByteBuffer.allocate(length).put(records).flip();
     GrowingBytes compressed = new GrowingBytes(0);
-    try {
-      Compressor.compress(
-          target.compression(),
-          target.level(),
-          source.array(),
-          source.arrayOffset(),
-          length,
-          compressed);
-    } catch (LinkageError | SnappyError e) {
-      throw new CodecUnavailableException(target.compression(), e);
-    }
+    Compressor.compress(
+        target.compression(),
+        target.level(),
+        source.array(),
+        source.arrayOffset(),
+        length,
+        compressed);
     return ByteBuffer.wrap(compressed.array(), 0, compressed.size());
   }
 }

@@ -278,6 +278,22 @@ public final class RecordCursor {
     copy(valueStart, valueSize, target);
   }
 
+  /// The memory that holds the batch's uncompressed records. Read it only by absolute positions.
+  public ByteBuffer buffer() {
+    return buffer;
+  }
+
+  /// Where the record's content begins in [#buffer()]: the bytes of its key, followed by the
+  /// encoded value and headers. The content does not depend on the record's place in a batch.
+  public int contentPosition() {
+    return keyStart;
+  }
+
+  /// Bytes from [#contentPosition()] to the end of the record.
+  public int contentSize() {
+    return recordEnd - keyStart;
+  }
+
   public int headerCount() {
     return headerCount;
   }

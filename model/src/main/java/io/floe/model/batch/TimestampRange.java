@@ -6,10 +6,14 @@ import org.jspecify.annotations.Nullable;
 /// The smallest and the largest timestamp of a batch's records, in milliseconds since the epoch.
 public record TimestampRange(long min, long max) {
 
-  /// Decodes the batch at `position`. Returns null when its records cannot be decoded.
+  /// Decodes the batch at `position`. Returns null when it has no records or they cannot be
+  /// decoded.
   ///
   /// Errors: [CodecUnavailableException].
   public static @Nullable TimestampRange ofRecords(ByteBuffer buffer, int position) {
+    if (BatchHeader.recordCount(buffer, position) == 0) {
+      return null;
+    }
     try {
       return SharedReaders.read(buffer, position, TimestampRange::of);
     } catch (InvalidBatchException e) {

@@ -47,7 +47,8 @@ class RecordValidationTest {
     byte[] records = new byte[plain.limit() - BatchHeader.SIZE_BYTES];
     plain.get(BatchHeader.SIZE_BYTES, records);
     GrowingBytes body = new GrowingBytes(0);
-    Compressor.compress(compression, records, 0, records.length, body);
+    Compressor.compress(
+        compression, Compressor.defaultLevel(compression), records, 0, records.length, body);
     ByteBuffer batch = ByteBuffer.allocate(BatchHeader.SIZE_BYTES + body.size());
     batch.put(0, plain, 0, BatchHeader.SIZE_BYTES);
     batch.put(BatchHeader.SIZE_BYTES, body.array(), 0, body.size());

@@ -119,6 +119,7 @@ final class StoreOpener {
         StoreCheckpoint.load(layout.checkpoint()),
         settings.indexIntervalBytes());
     journal.eraseTornBlocks();
+    deleteScratchFiles();
     held.addSealed(recovery.sealed());
     marks.adopt(recovery.marks());
     recovery.recovered().forEach(this::adopt);
@@ -132,6 +133,16 @@ final class StoreOpener {
         marks,
         fences,
         List.copyOf(recovered));
+  }
+
+  private void deleteScratchFiles() throws IOException {
+    if (Files.isDirectory(layout.scratch())) {
+      try (Stream<Path> files = Files.list(layout.scratch())) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          Files.deleteIfExists(file);
+        }
+      }
+    }
   }
 
   /// Creates an empty store. Its identity is written last, so a crash leaves none.

@@ -166,9 +166,7 @@ public final class OpenFileCache implements MaintenanceThread.Duty {
               new ByteWindow(
                   (position, target) -> disk.read(file, position, target), windowBytes, List.of()),
               durable.position(),
-              last.offset(),
-              tail.spec().epoch(),
-              last.digest(),
+              tail.spec(),
               settings.indexIntervalBytes());
       scan.jump(last.position(), last.offset(), last.digest());
       while (!scan.isAtLimit() && scan.next() == SegmentScan.Finding.VALID) {

@@ -2,6 +2,7 @@ package io.floe.storage.format;
 
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.ChainDigest;
+import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,9 +14,8 @@ import java.nio.ByteBuffer;
 public final class SegmentScan {
   public static final int WINDOW_BYTES = 1 << 20;
 
-  /// In place of an epoch: batches may have any, and leave offsets out, as in a log that no store
-  /// of ours wrote.
-  public static final int FOREIGN = Integer.MIN_VALUE;
+  /// In place of the epoch of a [#foreign] log.
+  private static final int FOREIGN = Integer.MIN_VALUE;
 
   /// What is wrong with the bytes at [#position()].
   public enum Finding {
@@ -30,7 +30,12 @@ public final class SegmentScan {
   }
 
   private final ByteWindow window;
+
+  /// In a rewritten segment, the lowest that a batch may have. A batch is not compared with the one
+  /// before it, whose epoch may be the damaged one: only the digest can tell.
   private final int epoch;
+
+  private final boolean isRewritten;
   private final int indexIntervalBytes;
   private SparseIndex index = new SparseIndex();
 
@@ -41,17 +46,37 @@ public final class SegmentScan {
   private long maxTimestamp = SparseIndex.NO_TIMESTAMP;
   private long indexedPosition = -1;
 
-  public SegmentScan(
+  /// Scans a segment from its first batch.
+  public SegmentScan(ByteWindow window, long limit, SegmentSpec spec, int indexIntervalBytes) {
+    this(
+        window,
+        limit,
+        spec.baseOffset(),
+        spec.epoch(),
+        spec.isRewritten(),
+        ChainDigest.start(spec.id().value()),
+        indexIntervalBytes);
+  }
+
+  /// Scans a log that no store wrote, whose batches may have any epoch and leave offsets out.
+  public static SegmentScan foreign(ByteWindow window, long limit, int indexIntervalBytes) {
+    return new SegmentScan(
+        window, limit, 0, FOREIGN, false, ChainDigest.start(0), indexIntervalBytes);
+  }
+
+  private SegmentScan(
       ByteWindow window,
       long limit,
       long baseOffset,
       int epoch,
+      boolean isRewritten,
       long digest,
       int indexIntervalBytes) {
     this.window = window;
     this.limit = limit;
     this.offset = baseOffset;
     this.epoch = epoch;
+    this.isRewritten = isRewritten;
     this.digest = digest;
     this.indexIntervalBytes = indexIntervalBytes;
   }
@@ -155,7 +180,8 @@ public final class SegmentScan {
     if (BatchHeader.magic(bytes, start) != BatchHeader.MAGIC_V2) {
       return Finding.MAGIC;
     }
-    if (epoch != FOREIGN && BatchHeader.epoch(bytes, start) != epoch) {
+    int found = BatchHeader.epoch(bytes, start);
+    if (epoch != FOREIGN && (isRewritten ? found < epoch : found != epoch)) {
       return Finding.EPOCH;
     }
     long baseOffset = BatchHeader.baseOffset(bytes, start);

@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 /// segments/<2 hex>/<id>.copy     data of a copy on its way in
 /// segments/<2 hex>/<id>.copied   footer of a copy that is whole: it counts from now on
 /// pool/<number>.log        files to be used again
+/// scratch/                 temporary files of compaction; emptied when the store opens
 /// ```
 ///
 /// Ids are allocated in order, and 256 neighbours share a directory: opening many segments at once
@@ -76,6 +77,10 @@ public record StoreLayout(Path directory) {
 
   public Path pool() {
     return directory.resolve("pool");
+  }
+
+  public Path scratch() {
+    return directory.resolve("scratch");
   }
 
   public Path segmentDirectory(SegmentId id) {

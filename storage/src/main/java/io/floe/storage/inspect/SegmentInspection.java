@@ -4,7 +4,6 @@ import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
 import io.floe.model.batch.BatchHeader;
-import io.floe.model.batch.ChainDigest;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
 import io.floe.storage.format.ByteWindow;
@@ -57,12 +56,14 @@ public final class SegmentInspection {
   /// A batch that was found.
   ///
   /// @param count offsets that it takes
+  /// @param records fewer than `count` after compaction
   /// @param producerId -1 without a producer
   public record Batch(
       long position,
       int sizeBytes,
       long baseOffset,
       int count,
+      int records,
       int epoch,
       long baseTimestamp,
       long maxTimestamp,
@@ -90,7 +91,8 @@ public final class SegmentInspection {
       long position, long endPosition, long fromOffset, long toOffset, String kind) {}
 
   /// Which segment a file holds, as its footer or descriptor says.
-  public record Identity(SegmentId segment, PartitionId partition, int epoch) {}
+  public record Identity(
+      SegmentId segment, PartitionId partition, int epoch, boolean isRewritten) {}
 
   /// What says where a segment ends.
   public enum EndSource {
@@ -364,15 +366,12 @@ public final class SegmentInspection {
         if (size > fileBytes) {
           problems.add("the file has " + fileBytes + " bytes and should have " + size);
         }
+        long limit = size < 0 ? fileBytes : size;
         SegmentScan scan =
-            new SegmentScan(
-                window,
-                size < 0 ? fileBytes : size,
-                known == null ? 0 : baseOffset,
-                known == null ? SegmentScan.FOREIGN : known.epoch(),
-                ChainDigest.start(known == null ? 0 : known.id().value()),
-                INDEX_INTERVAL_BYTES);
-        scanAll(scan, window, end, size < 0 ? fileBytes : size, size < 0);
+            known == null
+                ? SegmentScan.foreign(window, limit, INDEX_INTERVAL_BYTES)
+                : new SegmentScan(window, limit, known, INDEX_INTERVAL_BYTES);
+        scanAll(scan, window, end, limit, size < 0);
         if (size >= 0) {
           tailBytes = Math.max(0, fileBytes - size);
           compare(scan);
@@ -391,7 +390,9 @@ public final class SegmentInspection {
       boolean isKnown = source != EndSource.BATCHES;
       return new Report(
           log,
-          known == null ? null : new Identity(known.id(), known.partition(), known.epoch()),
+          known == null
+              ? null
+              : new Identity(known.id(), known.partition(), known.epoch(), known.isRewritten()),
           batches,
           baseOffset,
           isKnown ? knownEnd() : scannedEnd,
@@ -446,6 +447,7 @@ public final class SegmentInspection {
               BatchHeader.sizeBytes(bytes, at),
               BatchHeader.baseOffset(bytes, at),
               BatchHeader.lastOffsetDelta(bytes, at) + 1,
+              BatchHeader.recordCount(bytes, at),
               BatchHeader.epoch(bytes, at),
               BatchHeader.baseTimestamp(bytes, at),
               BatchHeader.maxTimestamp(bytes, at),
@@ -528,6 +530,9 @@ public final class SegmentInspection {
   }
 
   /// Makes what a footer says, except the producer table, from the data.
+  ///
+  /// Only the footer said whether the segment was rewritten, so it counts as such if its epochs
+  /// rise. An epoch that falls is damage.
   public static SegmentFooter rebuild(SegmentId id, Path log, int indexIntervalBytes)
       throws IOException, StoreException {
     try (FileChannel channel = FileChannel.open(log, StandardOpenOption.READ)) {
@@ -541,31 +546,27 @@ public final class SegmentInspection {
       }
       long baseOffset = BatchHeader.baseOffset(window.bytes(), 0);
       int epoch = BatchHeader.epoch(window.bytes(), 0);
-      SegmentScan scan =
-          new SegmentScan(
-              window,
-              channel.size(),
-              baseOffset,
-              epoch,
-              ChainDigest.start(id.value()),
-              indexIntervalBytes);
+      PartitionId unknown = new PartitionId(new TopicId(new UUID(0, 0)), 0);
+      SegmentSpec rewritten = SegmentSpec.rewritten(id, unknown, baseOffset, epoch);
+      SegmentScan scan = new SegmentScan(window, channel.size(), rewritten, indexIntervalBytes);
+      int lastEpoch = epoch;
       while (!scan.isAtLimit()) {
+        long position = scan.position();
+        long offset = scan.offset();
         SegmentScan.Finding finding = scan.next();
+        if (finding == SegmentScan.Finding.VALID) {
+          int previous = lastEpoch;
+          lastEpoch = BatchHeader.epoch(window.bytes(), window.at(position));
+          finding = lastEpoch < previous ? SegmentScan.Finding.EPOCH : finding;
+        }
         if (finding != SegmentScan.Finding.VALID) {
           throw new StoreException(
               StoreException.Category.DAMAGED,
-              log
-                  + " is damaged at position "
-                  + scan.position()
-                  + ", offset "
-                  + scan.offset()
-                  + ": "
-                  + finding);
+              log + " is damaged at position " + position + ", offset " + offset + ": " + finding);
         }
       }
-      PartitionId unknown = new PartitionId(new TopicId(new UUID(0, 0)), 0);
       return new SegmentFooter(
-          new SegmentSpec(id, unknown, baseOffset, epoch, false),
+          lastEpoch > epoch ? rewritten : new SegmentSpec(id, unknown, baseOffset, epoch, false),
           scan.offset(),
           scan.position(),
           scan.digest(),

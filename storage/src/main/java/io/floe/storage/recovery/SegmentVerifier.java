@@ -368,13 +368,7 @@ final class SegmentVerifier {
       long to = Math.max(from, wantedEnd());
       this.window = new ByteWindow(log.source(from, to), windowBytes(to - from), overlays);
       this.scan =
-          new SegmentScan(
-              window,
-              last == null ? 0 : last.position(),
-              spec.baseOffset(),
-              spec.epoch(),
-              ChainDigest.start(spec.id().value()),
-              indexIntervalBytes);
+          new SegmentScan(window, last == null ? 0 : last.position(), spec, indexIntervalBytes);
     }
 
     /// The position up to which the file is read.

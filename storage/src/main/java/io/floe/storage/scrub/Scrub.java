@@ -118,9 +118,7 @@ final class Scrub {
                   SegmentScan.WINDOW_BYTES,
                   List.of()),
               footer.sizeBytes(),
-              footer.spec().baseOffset(),
-              footer.spec().epoch(),
-              io.floe.model.batch.ChainDigest.start(footer.spec().id().value()),
+              footer.spec(),
               Integer.MAX_VALUE);
     }
 

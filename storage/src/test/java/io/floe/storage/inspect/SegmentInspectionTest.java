@@ -116,7 +116,7 @@ class SegmentInspectionTest {
     assertThat(sealed.identity())
         .isEqualTo(
             new SegmentInspection.Identity(
-                new SegmentId(2), TestLog.spec(2).partition(), TestLog.EPOCH));
+                new SegmentId(2), TestLog.spec(2).partition(), TestLog.EPOCH, false));
   }
 
   @Test
