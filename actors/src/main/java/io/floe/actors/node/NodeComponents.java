@@ -9,6 +9,8 @@ import io.floe.actors.metrics.StoreMetrics;
 import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.metrics.TransportMetrics;
 import io.floe.actors.partition.Footers;
+import io.floe.actors.partition.MetadataFreshness;
+import io.floe.actors.partition.MetadataProbe;
 import io.floe.actors.partition.PartitionShared;
 import io.floe.actors.partition.PartitionTransactions;
 import io.floe.actors.partition.Partitions;
@@ -142,8 +144,12 @@ final class NodeComponents {
             replicationMetrics,
             partitionTransactions);
     ReadableEnds readable = new ReadableEnds();
-    ReplicaPartitions replicas = new ReplicaPartitions(shared, readable);
-    partitions = new Partitions(shared, parts.directory(), replicas, this::spawnWatched, metadata);
+    MetadataFreshness freshness = new MetadataFreshness(metadata, System::nanoTime);
+    spawnWatched(MetadataProbe.create(freshness, metadataLog), "metadata-probe");
+    ReplicaPartitions replicas = new ReplicaPartitions(shared, readable, freshness);
+    partitions =
+        new Partitions(
+            shared, parts.directory(), replicas, freshness, this::spawnWatched, metadata);
     Replication.Writers writers = new LocalWriters(guardian);
     replication =
         new Replication(

@@ -7,6 +7,7 @@ import io.floe.consensus.isolation.AbortSearch;
 import io.floe.consensus.isolation.IsolationRules;
 import io.floe.consensus.isolation.Outcome;
 import io.floe.consensus.isolation.OutcomeList;
+import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.transaction.AbortedTransaction;
 import io.floe.storage.StoreException;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
 
 /// Reads a partition below its last stable offset, and finds the aborted transactions that overlap
 /// each slice. It never looks at the slice's bytes, so they can still be sent from the file.
+///
+/// The slice and its lists come from one generation of the chain. The lists of a later one no
+/// longer have the aborts of the inputs that the slice may have been read from.
 ///
 /// Thread-safety: any thread that may read the disk.
 final class CommittedReader {
@@ -61,13 +65,15 @@ final class CommittedReader {
   }
 
   private CompletableFuture<LogRead> read(long offset, int maxBytes, long endOffset) {
-    return reader
-        .read(offset, maxBytes, endOffset)
-        .thenCompose(
-            read ->
-                read instanceof LogRead.Batches batches
-                    ? new Lookup(offset, maxBytes, batches).start()
-                    : completedFuture(read));
+    return reader.read(
+        offset,
+        maxBytes,
+        endOffset,
+        (record, batches) ->
+            // Compaction has resolved every transaction there.
+            batches.nextOffset() <= record.compaction().cleanOffset()
+                ? completedFuture(batches)
+                : new Lookup(offset, maxBytes, endOffset, record, batches).start());
   }
 
   private LogRead failed(long offset, Throwable failure) {
@@ -83,7 +89,12 @@ final class CommittedReader {
   private final class Lookup {
     private final long offset;
     private final int maxBytes;
+    private final long endOffset;
     private final LogRead.Batches batches;
+
+    /// The newest chain of the slice's generation.
+    private PartitionRecord record;
+
     private @Nullable AbortSearch search;
 
     /// Of the slice's segment, if that is sealed.
@@ -92,7 +103,14 @@ final class CommittedReader {
     /// An offset of the segment whose list is next, or in the gap before it.
     private long next;
 
-    Lookup(long offset, int maxBytes, LogRead.Batches batches) {
+    Lookup(
+        long offset,
+        int maxBytes,
+        long endOffset,
+        PartitionRecord record,
+        LogRead.Batches batches) {
+      this.endOffset = endOffset;
+      this.record = record;
       this.offset = offset;
       this.maxBytes = maxBytes;
       this.batches = batches;
@@ -108,7 +126,35 @@ final class CommittedReader {
                 }
               })
           .thenCompose(this::result)
-          .exceptionally(failure -> failed(offset, failure));
+          .exceptionallyCompose(this::retryOrFail);
+    }
+
+    private CompletableFuture<LogRead> retryOrFail(Throwable failure) {
+      return state
+          .swaps()
+          .retryOr(
+              record,
+              next,
+              SegmentSource.causeOf(failure),
+              mayBlock,
+              () -> read(offset, maxBytes, endOffset),
+              () -> completedFuture(failed(offset, failure)));
+    }
+
+    /// Follows the chain to its latest state, unless compaction has changed it.
+    private boolean followChain() {
+      PartitionRecord latest = state.transactions().record();
+      boolean isSameGeneration =
+          latest.compaction().generation() == record.compaction().generation();
+      if (isSameGeneration) {
+        record = latest;
+      }
+      return isSameGeneration;
+    }
+
+    /// Fails the search so that it is repeated once readers see the new chain.
+    private <T> CompletableFuture<T> overtaken() {
+      return missing("compaction has changed the partition during the read");
     }
 
     /// Loops while lists are at hand: a transaction can span thousands of segments.
@@ -123,7 +169,8 @@ final class CommittedReader {
     }
 
     private CompletableFuture<Void> takeNextList() {
-      List<SegmentRecord> chain = state.transactions().record().chain();
+      followChain();
+      List<SegmentRecord> chain = record.chain();
       int index = SegmentChain.firstEndingAfter(chain, next);
       if (index < 0 || next < chain.getFirst().baseOffset()) {
         return missing("no segment follows offset " + next);
@@ -132,17 +179,17 @@ final class CommittedReader {
       if (!segment.isSealed()) {
         return takeOpenList(chain);
       }
-      next = SegmentChain.endOf(segment, -1);
+      next = Math.max(next, segment.baseOffset());
       if (!lists.mayBeStored()) {
-        accept(new OutcomeLists.Entry(new OutcomeList(segment.baseOffset()), false));
+        accept(segment, new OutcomeLists.Entry(new OutcomeList(segment.baseOffset()), false));
         return DONE;
       }
       if (search == null && PeerSegmentSource.isFromPeer(batches.slice())) {
-        return lists.ofProxied(chain, index, source).thenAccept(this::accept);
+        return lists.ofProxied(chain, index, source).thenAccept(entry -> accept(segment, entry));
       }
       return lists
           .of(chain, index, source, state.transactions().sealedList(segment.id()))
-          .thenAccept(this::accept);
+          .thenAccept(entry -> accept(segment, entry));
     }
 
     private CompletableFuture<Void> takeOpenList(List<SegmentRecord> chain) {
@@ -152,7 +199,10 @@ final class CommittedReader {
         search = begun;
         return expectDone(begun);
       }
-      if (!state.transactions().record().last().equals(segment)) {
+      if (!followChain()) {
+        return overtaken();
+      }
+      if (!record.last().equals(segment)) {
         return DONE; // It was sealed meanwhile.
       }
       if (search == null) {
@@ -169,7 +219,8 @@ final class CommittedReader {
       return ended.isDone() ? DONE : missing("one below the last stable offset has no outcome");
     }
 
-    private void accept(OutcomeLists.Entry entry) {
+    private void accept(SegmentRecord segment, OutcomeLists.Entry entry) {
+      next = SegmentChain.endOf(segment, -1);
       if (search == null) {
         own = entry;
         search = begin(next, entry.resolved());
@@ -182,7 +233,7 @@ final class CommittedReader {
           offset, batches.nextOffset(), segmentEnd, resolved, IsolationRules.SAFE);
     }
 
-    private CompletableFuture<Void> missing(String problem) {
+    private <T> CompletableFuture<T> missing(String problem) {
       return CompletableFuture.failedFuture(
           new StoreException(StoreException.Category.IO, problem));
     }
@@ -191,6 +242,11 @@ final class CommittedReader {
       List<AbortedTransaction> aborts = done.aborts();
       if (aborts.isEmpty()) {
         return completedFuture(batches);
+      }
+      if (!done.lost().isEmpty() && !followChain()) {
+        // A list that was made for the new chain inherits no transaction from a rewritten segment.
+        batches.discard();
+        return overtaken();
       }
       done.lost().forEach(this::report);
       if (done.endOffset() < batches.nextOffset()) {

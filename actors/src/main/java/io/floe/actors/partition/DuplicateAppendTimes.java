@@ -33,21 +33,24 @@ final class DuplicateAppendTimes {
     if (!batch.hasRemaining() || !BatchHeader.isLogAppendTime(batch, batch.position())) {
       return onResult;
     }
+    long producerId = BatchHeader.producerId(batch, batch.position());
+    int sequence = BatchHeader.baseSequence(batch, batch.position());
     return result -> {
       if (result instanceof AppendResult.Acked acked && acked.isDuplicate() && acked.hasOffset()) {
-        addTime(acked, onResult);
+        addTime(acked, producerId, sequence, onResult);
       } else {
         onResult.accept(result);
       }
     };
   }
 
-  private void addTime(AppendResult.Acked acked, Consumer<AppendResult> onResult) {
+  private void addTime(
+      AppendResult.Acked acked, long producerId, int sequence, Consumer<AppendResult> onResult) {
     long offset = acked.baseOffset();
     var _ =
         CompletableFuture.completedFuture(offset)
             .thenComposeAsync(at -> reader.read(at, 1), mayBlock)
-            .thenApplyAsync(read -> timeOf(read, offset), mayBlock)
+            .thenApplyAsync(read -> timeOf(read, offset, producerId, sequence), mayBlock)
             // A stage that times out is skipped, and the one above must close the slice.
             .copy()
             .orTimeout(READ_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
@@ -61,15 +64,18 @@ final class DuplicateAppendTimes {
                                     offset, acked.logStartOffset(), true, time))));
   }
 
-  private static long timeOf(LogRead read, long offset) {
+  private static long timeOf(LogRead read, long offset, long producerId, int sequence) {
     if (!(read instanceof LogRead.Batches batches)) {
       return AppendResult.Acked.NO_TIME;
     }
     try (LogSlice slice = batches.slice()) {
       ByteBuffer batch = slice.asBuffer();
       int position = batch.position();
-      // The topic may have had CreateTime when the original was written.
+      // The topic may have had CreateTime when the original was written. After compaction, a
+      // batch that begins at its offset may hold later records.
       return BatchHeader.baseOffset(batch, position) == offset
+              && BatchHeader.producerId(batch, position) == producerId
+              && BatchHeader.baseSequence(batch, position) == sequence
               && BatchHeader.isLogAppendTime(batch, position)
           ? BatchHeader.maxTimestamp(batch, position)
           : AppendResult.Acked.NO_TIME;

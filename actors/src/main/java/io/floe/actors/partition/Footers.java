@@ -207,7 +207,8 @@ public final class Footers implements Finishing {
             .thenCompose(table -> sealed(segment, finish.endOffset(), table.encode()))
             .whenCompleteAsync(
                 (done, failure) -> {
-                  if (failure == null) {
+                  // Retention or compaction may have deleted it meanwhile.
+                  if (failure == null || (!isStopped && !store.holds(segment))) {
                     tables.remove(segment);
                   } else if (!isStopped) {
                     LOG.atError()

@@ -9,6 +9,7 @@ import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.storage.SegmentStore;
+import io.floe.storage.StoreException;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// The outcome lists of sealed segments, with one bounded cache for the node.
 ///
 /// A list comes from the local footer, else from a peer's, else from the segment's batches. If none
-/// of that works, the future fails with a `StoreException`: a list is never assumed to be empty.
+/// of that works, the future fails with a `StoreException`: a list is never assumed to be empty. A
+/// rewritten segment has no list, because compaction has resolved its transactions.
 ///
 /// Thread-safety: any thread that may block.
 final class OutcomeLists {
@@ -97,12 +99,17 @@ final class OutcomeLists {
     mayBeStored = true;
   }
 
-  /// The list of the sealed segment at `index`.
+  /// The list of the sealed segment at `index`, which must not be a rewritten one.
   ///
   /// @param known the list if the caller has it, else null
   CompletableFuture<Entry> of(
       List<SegmentRecord> chain, int index, SegmentSource source, @Nullable OutcomeList known) {
     SegmentId segment = chain.get(index).id();
+    if (chain.get(index).isRewritten()) {
+      return CompletableFuture.failedFuture(
+          new StoreException(
+              StoreException.Category.IO, "segment " + segment + " is rewritten and has no list"));
+    }
     CompletableFuture<Entry> result;
     synchronized (cache) {
       Entry cached = cache.get(segment);
@@ -248,9 +255,11 @@ final class OutcomeLists {
     while (before >= 0 && SegmentChain.isEmpty(chain.get(before))) {
       before--;
     }
-    // No transaction is open across a gap. One that began before the first segment matters only
-    // from its next batch on, which opens it again.
-    if (before < 0 || SegmentChain.endOf(chain.get(before), -1) < offset) {
+    // No transaction is open across a gap. One that began before the first segment, or in a
+    // rewritten one, matters only from its next batch on, which opens it again.
+    if (before < 0
+        || chain.get(before).isRewritten()
+        || SegmentChain.endOf(chain.get(before), -1) < offset) {
       return CompletableFuture.completedFuture(new OutcomeList(offset));
     }
     return of(chain, before, source, null).thenApply(entry -> entry.list().next(offset));

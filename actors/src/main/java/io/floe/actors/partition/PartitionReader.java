@@ -4,9 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.floe.api.log.LogRead;
 import io.floe.model.LogSlice;
+import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.storage.StoreException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.pcollections.PVector;
 
@@ -17,25 +19,60 @@ final class PartitionReader {
   private final PartitionState state;
   private final LocalSegmentSource source;
   private final Supplier<CompletableFuture<Boolean>> confirmLeadership;
+  private final Executor mayBlock;
+
+  /// What follows a read that has found batches.
+  interface Continuation {
+    /// Takes over the batches.
+    ///
+    /// @param record the chain that they were read from
+    CompletableFuture<LogRead> apply(PartitionRecord record, LogRead.Batches batches);
+  }
 
   PartitionReader(
       PartitionState state,
       LocalSegmentSource source,
-      Supplier<CompletableFuture<Boolean>> confirmLeadership) {
+      Supplier<CompletableFuture<Boolean>> confirmLeadership,
+      Executor mayBlock) {
     this.state = state;
     this.source = source;
     this.confirmLeadership = confirmLeadership;
+    this.mayBlock = mayBlock;
   }
 
   /// See [PartitionLog#read].
   CompletableFuture<LogRead> read(long offset, int maxBytes) {
-    return read(offset, maxBytes, Long.MAX_VALUE);
+    return read(offset, maxBytes, Long.MAX_VALUE, (_, batches) -> completedFuture(batches));
   }
 
-  /// Reads as if the log ended at `endOffset` at the latest.
-  CompletableFuture<LogRead> read(long offset, int maxBytes, long endOffset) {
-    long committed = Math.min(state.readableEnd(), endOffset);
-    PVector<SegmentRecord> chain = state.record().chain();
+  /// Reads as if the log ended at `endOffset` at the latest, or at the clean offset if that is
+  /// higher: below it, `endOffset` may no longer be the boundary of a batch.
+  CompletableFuture<LogRead> read(long offset, int maxBytes, long endOffset, Continuation then) {
+    if (!state.isStale()) {
+      return readChain(offset, maxBytes, endOffset, then);
+    }
+    // Only the writer compacts, so a node that is still the writer has missed no pass.
+    return confirmLeadership
+        .get()
+        .thenComposeAsync(
+            isLeader ->
+                isLeader
+                    ? readChain(offset, maxBytes, endOffset, then)
+                    : completedFuture(
+                        new LogRead.Failed(
+                            "partition "
+                                + state.id()
+                                + " is compacted, and this node has lost contact with the metadata"
+                                + " leader")),
+            mayBlock);
+  }
+
+  private CompletableFuture<LogRead> readChain(
+      long offset, int maxBytes, long endOffset, Continuation then) {
+    long readableEnd = state.readableEnd();
+    PartitionRecord record = state.record();
+    long committed = Math.min(readableEnd, Math.max(endOffset, record.compaction().cleanOffset()));
+    PVector<SegmentRecord> chain = record.chain();
     if (state.isDeleted()) {
       return completedFuture(new LogRead.Failed("partition " + state.id() + " is deleted"));
     }
@@ -59,11 +96,26 @@ final class PartitionReader {
     long end = Math.min(committed, SegmentChain.endOf(segment, committed));
     return source
         .read(segment, from, end, maxBytes)
-        .handle(
-            (slice, failure) ->
-                failure == null
-                    ? found(slice, from)
-                    : failed(SegmentSource.causeOf(failure), from, end));
+        .thenCompose(
+            slice -> {
+              LogRead read = found(slice, from);
+              return read instanceof LogRead.Batches batches
+                  ? then.apply(record, batches)
+                  : completedFuture(read);
+            })
+        .exceptionallyCompose(
+            failure -> {
+              StoreException cause = SegmentSource.causeOf(failure);
+              return state
+                  .swaps()
+                  .retryOr(
+                      record,
+                      from,
+                      cause,
+                      mayBlock,
+                      () -> readChain(offset, maxBytes, endOffset, then),
+                      () -> completedFuture(failed(cause, from, end)));
+            });
   }
 
   private LogRead found(LogSlice slice, long offset) {

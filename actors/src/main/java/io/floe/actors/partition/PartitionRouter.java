@@ -7,7 +7,6 @@ import io.floe.consensus.replication.core.WriterTrace;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.consensus.replication.core.lifecycle.WriterAuthority;
 import io.floe.consensus.replication.core.lifecycle.WriterRules;
-import io.floe.model.SegmentId;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
 import java.util.ArrayDeque;
@@ -56,8 +55,8 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
 
   private PartitionCommand.@Nullable Roll rollWhenLoaded;
 
-  /// The first segment when the load began. Retention may delete it during the load.
-  private @Nullable SegmentId loadedFor;
+  /// The chain when the load began. Retention or compaction may delete segments during the load.
+  private @Nullable PartitionRecord loadedFor;
 
   private @Nullable CompletableFuture<Boolean> drained;
 
@@ -135,7 +134,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
   private void load() {
     isLoading = true;
     PartitionRecord record = served.record();
-    loadedFor = record.chain().get(0).id();
+    loadedFor = record;
     getContext()
         .pipeToSelf(
             shared.tables().atBaseOfLast(record),
@@ -147,8 +146,10 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
     isLoading = false;
     ProducerState producers = loaded.producers();
     SegmentRecord segment = served.record().last();
-    boolean wasTrimmed = !served.record().chain().get(0).id().equals(loadedFor);
-    if (!segment.id().equals(loaded.segment()) || (producers == null && wasTrimmed)) {
+    PartitionRecord before = Objects.requireNonNull(loadedFor);
+    loadedFor = null;
+    if (!segment.id().equals(loaded.segment())
+        || (producers == null && hasLostSegments(before, served.record()))) {
       // Another segment was opened meanwhile, its base is another one; or what was to be read went.
       load();
       return this;
@@ -173,6 +174,11 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
       return onWriterDrained();
     }
     return this;
+  }
+
+  private static boolean hasLostSegments(PartitionRecord before, PartitionRecord now) {
+    return !now.chain().getFirst().id().equals(before.chain().getFirst().id())
+        || now.compaction().generation() != before.compaction().generation();
   }
 
   private void startWriter(WriterCore core, boolean isHot) {

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PVector;
 
@@ -29,6 +30,8 @@ final class PartitionState {
   private final PartitionId id;
   private final HighWatermarkWaits waits = new HighWatermarkWaits();
   private final OpenSegmentTransactions transactions;
+  private final ChainSwaps swaps;
+  private final BooleanSupplier isStale;
   private volatile @Nullable Listener listener;
   private volatile PartitionRecord record;
 
@@ -50,14 +53,22 @@ final class PartitionState {
 
   /// Hears what ends the waits of readers, on the thread that caused it. Must not block.
   interface Listener {
-    /// The readable end or the log start offset has advanced.
+    /// The readable end, the log start offset or the clean offset has advanced.
     void advanced();
 
     /// The epoch has changed, or the partition is no longer active.
     void interrupted();
   }
 
+  /// Of a partition whose metadata is never stale.
   PartitionState(PartitionId id, PartitionRecord record) {
+    this(id, record, () -> false);
+  }
+
+  /// @param isStale see [MetadataFreshness#isStale]
+  PartitionState(PartitionId id, PartitionRecord record, BooleanSupplier isStale) {
+    this.isStale = isStale;
+    this.swaps = new ChainSwaps(record);
     this.id = id;
     this.record = record;
     this.transactions = new OpenSegmentTransactions(record);
@@ -70,6 +81,15 @@ final class PartitionState {
 
   OpenSegmentTransactions transactions() {
     return transactions;
+  }
+
+  ChainSwaps swaps() {
+    return swaps;
+  }
+
+  /// Whether the chain may still have values that compaction has removed with their tombstones.
+  boolean isStale() {
+    return isStale.getAsBoolean();
   }
 
   void listen(Listener listener) {
@@ -94,12 +114,18 @@ final class PartitionState {
 
   void chainChanged(PartitionRecord changed) {
     boolean isNewEpoch = changed.last().epoch() != record.last().epoch();
+    boolean isCleaner = changed.compaction().cleanOffset() > record.compaction().cleanOffset();
+    swaps.applied(changed.compaction().generation());
     trimmed(changed.logStartOffset());
     transactions.chainChanged(changed);
     record = changed;
     long committed = SegmentChain.sealedEnd(changed);
     durableHere(committed);
     highWatermarkAdvanced(committed);
+    swaps.published(changed);
+    if (isCleaner) {
+      advanced();
+    }
     if (isNewEpoch) {
       wakeAll();
     }
@@ -262,6 +288,8 @@ final class PartitionState {
     return wait;
   }
 
+  /// A rewritten segment has the epoch of its oldest input, so every epoch in it ends with it at
+  /// the earliest, and no reader is told of a truncation that did not happen.
   @Nullable EpochEnd endOf(int epoch) {
     long committed = highWatermark.get();
     PVector<SegmentRecord> chain = record.chain();

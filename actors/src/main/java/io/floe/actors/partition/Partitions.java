@@ -32,6 +32,7 @@ public final class Partitions {
   private final PartitionShared shared;
   private final PartitionDirectory directory;
   private final ReplicaPartitions copies;
+  private final MetadataFreshness freshness;
   private final Spawner spawner;
   private final Map<PartitionId, ActorRef<PartitionCommand>> routers = new TreeMap<>();
   private MetadataState metadata;
@@ -43,11 +44,13 @@ public final class Partitions {
       PartitionShared shared,
       PartitionDirectory directory,
       ReplicaPartitions copies,
+      MetadataFreshness freshness,
       Spawner spawner,
       MetadataState metadata) {
     this.shared = shared;
     this.directory = directory;
     this.copies = copies;
+    this.freshness = freshness;
     this.spawner = spawner;
     this.metadata = metadata;
     noteTransactions();
@@ -79,10 +82,7 @@ public final class Partitions {
         case MetadataEvent.SegmentsGivenUp given -> chainChanged(given.partition());
         case MetadataEvent.ReplicaReplaced replaced -> chainChanged(replaced.partition());
         case MetadataEvent.PartitionsTrimmed trimmed -> trimmed.applied().forEach(this::trimmed);
-        case MetadataEvent.RewriteCommitted committed -> chainChanged(committed.partition());
-        case MetadataEvent.CleanOffsetAdvanced advanced -> chainChanged(advanced.partition());
-        case MetadataEvent.RewriteBegun begun -> {}
-        case MetadataEvent.RewriteCancelled cancelled -> {}
+        case MetadataEvent.CompactionEvent compaction -> compactionChanged(compaction.partition());
         case MetadataEvent.ClusterFounded founded -> {}
         case MetadataEvent.FeatureLevelRaised raised -> {}
         case MetadataEvent.NodeRegistered registered -> {}
@@ -94,6 +94,7 @@ public final class Partitions {
         case MetadataEvent.SecurityEvent security -> {}
       }
     }
+    freshness.applied(metadata);
   }
 
   private void noteTransactions() {
@@ -130,7 +131,7 @@ public final class Partitions {
   }
 
   private void start(PartitionId id, TopicRecord topic, PartitionRecord record) {
-    PartitionState state = new PartitionState(id, record);
+    PartitionState state = new PartitionState(id, record, () -> freshness.isStale(id.topic()));
     ActorRef<PartitionCommand> router =
         spawner.spawn(
             PartitionRouter.create(shared, state, PartitionSettings.of(topic)),
@@ -200,6 +201,16 @@ public final class Partitions {
       served.state().trimmed(item.logStartOffset());
     }
     chainChanged(item.partition());
+  }
+
+  private void compactionChanged(PartitionId id) {
+    ServedPartition served = directory.served(id);
+    PartitionRecord record = metadata.partition(id);
+    if (served != null && record != null) {
+      // At once, like a trim: the inputs may be deleted before the router publishes the chain.
+      served.state().swaps().applied(record.compaction().generation());
+    }
+    chainChanged(id);
   }
 
   private void chainChanged(PartitionId id) {

@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
 /// producers cannot be known any more. Any other failure of a read is not: a table that forgot
 /// readable batches would let duplicates in.
 ///
+/// A rewritten segment no longer has the batches that the table follows from, so only its footer
+/// counts. If no replica has an intact one, the producers before its end are forgotten.
+///
 /// Thread-safety: any thread.
 final class ProducerStates {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerStates.class);
@@ -246,15 +249,20 @@ final class ProducerStates {
       throws StoreException {
     int from = index;
     ProducerState table = null;
+    boolean isWhole = true;
     while (table == null) {
-      table = stored(chain.get(from), from == index);
+      SegmentRecord segment = chain.get(from);
+      table = segment.isRewritten() ? footerOf(segment) : stored(segment, from == index);
+      if (table == null && segment.isRewritten()) {
+        isWhole = false;
+        table = at(endOf(segment));
+      }
       if (table == null && from == 0) {
         table = atStart;
       } else if (table == null) {
         from--;
       }
     }
-    boolean isWhole = true;
     for (int i = from; i <= index; i++) {
       SegmentRecord segment = chain.get(i);
       // Behind a gap that an operator forced.
@@ -311,6 +319,39 @@ final class ProducerStates {
     if (failure.getCause() instanceof StoreException cause) {
       cause.throwIfUnsupported();
     }
+  }
+
+  /// The table at the end of a rewritten segment; null if the footer here is lost or damaged.
+  private @Nullable ProducerState footerOf(SegmentRecord segment) throws StoreException {
+    String problem = "the replica has no footer";
+    try {
+      if (store.status(segment.id()) == null) {
+        ProducerState table =
+            decode(segment.id(), store.producerState(segment.id()).toCompletableFuture().join());
+        if (table.endOffset() == endOf(segment)) {
+          return table;
+        }
+        problem = "it is at offset " + table.endOffset();
+      }
+    } catch (CompletionException e) {
+      if (!(e.getCause() instanceof StoreException cause)) {
+        throw new StoreException(
+            StoreException.Category.IO,
+            "producer state of segment " + segment.id() + ": " + e.getCause(),
+            e);
+      }
+      if (cause.category() != StoreException.Category.DAMAGED) {
+        throw cause;
+      }
+      problem = cause.getMessage();
+    } catch (IllegalArgumentException e) {
+      problem = e.getMessage();
+    }
+    LOG.atWarn()
+        .addKeyValue("segment", segment.id())
+        .addKeyValue("cause", problem)
+        .log("the producer state of a rewritten segment is lost on this node");
+    return null;
   }
 
   /// A table at the segment's end or, for one without a footer, at its base.

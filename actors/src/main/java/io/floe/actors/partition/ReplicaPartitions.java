@@ -21,20 +21,23 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaPartitions {
   private final PartitionShared shared;
   private final ReadableEnds ends;
+  private final MetadataFreshness freshness;
   private final Map<PartitionId, Replica> replicas = new ConcurrentHashMap<>();
 
   /// By last segment: that of which the end moves.
   private final Map<SegmentId, Replica> bySegment = new ConcurrentHashMap<>();
 
-  public ReplicaPartitions(PartitionShared shared, ReadableEnds ends) {
+  public ReplicaPartitions(PartitionShared shared, ReadableEnds ends, MetadataFreshness freshness) {
+    this.freshness = freshness;
     this.shared = shared;
     this.ends = ends;
     ends.onExposed(this::exposed);
   }
 
+  /// Null also while the metadata is too old for the topic, which sends its readers to the writer.
   public @Nullable PartitionReplica get(PartitionId id) {
     Replica replica = replicas.get(id);
-    return replica == null
+    return replica == null || replica.state.isStale()
         ? null
         : new PartitionReplica(replica.served, System.nanoTime() - replica.movedNanos);
   }
@@ -93,7 +96,7 @@ public final class ReplicaPartitions {
     private volatile long movedNanos = System.nanoTime();
 
     Replica(PartitionId id, PartitionRecord record) {
-      state = new PartitionState(id, record);
+      state = new PartitionState(id, record, () -> freshness.isStale(id.topic()));
       served = ServedPartition.of(shared, state, null);
       last = record.last().id();
     }

@@ -57,7 +57,7 @@ final class ServedPartition implements PartitionLog {
     this.state = state;
     this.source = source;
     this.router = router;
-    this.reader = new PartitionReader(state, source, this::confirmLeadership);
+    this.reader = new PartitionReader(state, source, this::confirmLeadership, mayBlock);
     this.mayBlock = mayBlock;
     this.stable = new StableOffsets(state, lists, source, mayBlock, this::startWriter);
     this.committed = new CommittedReader(state, reader, stable, lists, source, mayBlock);
@@ -306,11 +306,11 @@ final class ServedPartition implements PartitionLog {
 
   @Override
   public CompletableFuture<Optional<RecordPosition>> firstAtOrAfter(long timestamp) {
-    return OffsetLookup.firstAtOrAfter(state, source, timestamp);
+    return OffsetLookup.firstAtOrAfter(state, source, mayBlock, timestamp);
   }
 
   @Override
   public CompletableFuture<Optional<RecordPosition>> maxTimestamp() {
-    return OffsetLookup.maxTimestamp(state, source);
+    return OffsetLookup.maxTimestamp(state, source, mayBlock);
   }
 }

@@ -54,8 +54,11 @@ final class StableOffsets implements PartitionState.Listener {
   }
 
   private long at(long highWatermark) {
+    // A follower may not have the marker of a transaction that compaction has already resolved.
+    long clean = Math.min(state.record().compaction().cleanOffset(), highWatermark);
     return Math.max(
-        state.logStartOffset(), transactions.lastStableOffset(highWatermark, lists.mayBeStored()));
+        Math.max(state.logStartOffset(), clean),
+        transactions.lastStableOffset(highWatermark, lists.mayBeStored()));
   }
 
   /// The last stable offset at the present high watermark. Fails with a `StoreException`.
@@ -146,9 +149,22 @@ final class StableOffsets implements PartitionState.Listener {
     if (work == null) {
       return CompletableFuture.allOf();
     }
-    if (work.replayFrom() < 0) {
-      return load(work.record());
-    }
+    PartitionRecord record = work.record();
+    return (work.replayFrom() < 0 ? load(record) : replay(work, highWatermark))
+        .exceptionallyCompose(
+            failure ->
+                state
+                    .swaps()
+                    .retryOr(
+                        record,
+                        record.last().baseOffset() - 1,
+                        SegmentSource.causeOf(failure),
+                        mayBlock,
+                        this::step,
+                        () -> CompletableFuture.failedFuture(failure)));
+  }
+
+  private CompletableFuture<Void> replay(OpenSegmentTransactions.Work work, long highWatermark) {
     SegmentRecord segment = work.record().last();
     return lists
         .replay(

@@ -42,6 +42,7 @@ final class RepairTask implements RepairEffects {
   private final Replication.Parts parts;
   private final SegmentDescription segment;
   private final SegmentState.Sealed sealed;
+  private final boolean isRewritten;
   private final List<NodeId> sources;
   private final RepairCore core;
   private final Host host;
@@ -108,6 +109,7 @@ final class RepairTask implements RepairEffects {
 
   /// @param replaced who is to leave the list for this store, or null
   /// @param wished how many copies the topic wants
+  /// @param isRewritten whether the segment is the output of a rewrite
   RepairTask(
       Replication.Parts parts,
       SegmentDescription segment,
@@ -115,7 +117,9 @@ final class RepairTask implements RepairEffects {
       @Nullable ReplicaId replaced,
       int wished,
       List<NodeId> sources,
-      Host host) {
+      Host host,
+      boolean isRewritten) {
+    this.isRewritten = isRewritten;
     this.parts = parts;
     this.segment = segment;
     this.sealed = sealed;
@@ -167,7 +171,7 @@ final class RepairTask implements RepairEffects {
 
   @Override
   public void prepare(NodeId source) {
-    if (segment.baseOffset() == 0) {
+    if (segment.baseOffset() == 0 && !isRewritten) {
       hasTable(Finishing.emptyTable(0));
       return;
     }
@@ -191,28 +195,28 @@ final class RepairTask implements RepairEffects {
             .log("a source sent invalid producer state: {}", e.getMessage());
       }
     }
+    // The batches of a rewritten segment do not lead from the table at its base to that at its end.
     boolean isUsable =
         decoded != null
-            && (decoded.endOffset() == segment.baseOffset()
+            && ((decoded.endOffset() == segment.baseOffset() && !isRewritten)
                 || decoded.endOffset() == sealed.endOffset());
     if (decoded != null && isUsable) {
       if (decoded.endOffset() == segment.baseOffset()) {
         decoded.beginSegment();
       }
       table = decoded;
-      copy =
-          parts
-              .store()
-              .beginCopy(
-                  new SegmentSpec(
-                      segment.id(),
-                      segment.partition(),
-                      segment.baseOffset(),
-                      segment.epoch(),
-                      false));
+      copy = parts.store().beginCopy(spec());
     }
     // An effect must not call the core: this may be one.
     stepLater(isUsable ? new RepairEvent.Prepared() : new RepairEvent.PrepareFailed());
+  }
+
+  private SegmentSpec spec() {
+    return isRewritten
+        ? SegmentSpec.rewritten(
+            segment.id(), segment.partition(), segment.baseOffset(), segment.epoch())
+        : new SegmentSpec(
+            segment.id(), segment.partition(), segment.baseOffset(), segment.epoch(), false);
   }
 
   @Override
@@ -273,7 +277,8 @@ final class RepairTask implements RepairEffects {
     try {
       ByteBuffer bytes = received.bytes();
       BatchRun run =
-          BatchRun.verify(bytes, fetched.fromOffset(), segment.epoch(), core.acceptedDigest());
+          BatchRun.verify(
+              bytes, fetched.fromOffset(), segment.epoch(), isRewritten, core.acceptedDigest());
       judged = bytes;
       Duration pause = host.throttle(bytes.remaining());
       ReplicationMessage.Fetched ofCore =

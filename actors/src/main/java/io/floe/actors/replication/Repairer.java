@@ -234,11 +234,22 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
         if (added != null) {
           targets.copied(added.node(), System.nanoTime());
         }
+      } else if (event instanceof MetadataEvent.RewriteCommitted committed) {
+        committed.inputs().forEach(this::replaced);
       } else if (event instanceof MetadataEvent.TopicDeleted
           || event instanceof MetadataEvent.SegmentsGivenUp
           || event instanceof MetadataEvent.PartitionsTrimmed) {
         List.copyOf(tasks.values()).forEach(RepairTask::stateChanged);
       }
+    }
+  }
+
+  /// Compaction has replaced a segment.
+  private void replaced(SegmentId input) {
+    failures.remove(input);
+    RepairTask task = tasks.get(input);
+    if (task != null) {
+      task.stateChanged();
     }
   }
 
@@ -476,7 +487,8 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
             replaced,
             ReplicaRouter.replicationFactor(state, place.partition()),
             sources,
-            host);
+            host,
+            place.record().isRewritten());
     host.task = task;
     tasks.put(id, task);
     copying.add(id);
@@ -550,7 +562,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
       }
       copying.remove(segment);
       isPlanDue = true;
-      if (isListed) {
+      if (isListed || state() == null) {
         failures.remove(segment);
       } else {
         failures.merge(segment, 1, Integer::sum);

@@ -12,6 +12,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.transport.Received;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +64,11 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
   /// A copy is not what the metadata says.
   record RepairWanted(SegmentDescription segment, long from, boolean isFinal) implements Command {}
 
+  /// Replaced segments may be due for deletion.
+  private enum Tick implements Command {
+    TICK
+  }
+
   /// How the host reaches the rest of the node.
   public interface Node {
 
@@ -74,11 +80,17 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
 
     /// Whether a whole copy of the segment is being made here now.
     boolean isCopying(SegmentId segment);
+
+    boolean isDiskShort();
   }
+
+  private static final Duration TICK_MAX = Duration.ofSeconds(1);
 
   private final ReplicaShared shared;
   private final Node node;
   private final ReplicaRouter router;
+  private final Duration deleteDelay;
+  private boolean isTickScheduled;
   private final Map<SegmentId, ActorRef<ReplicaCommand>> actors = new HashMap<>();
 
   private ReplicaHost(
@@ -87,6 +99,8 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
     context.setLoggerName(ReplicaHost.class);
     this.shared = shared;
     this.node = node;
+    deleteDelay =
+        context.getSystem().settings().config().getDuration("floe.compaction.delete-delay");
     router =
         new ReplicaRouter(shared.self(), shared.writer(), state, NodeRules.SAFE, new Replicas());
   }
@@ -98,8 +112,8 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
   @Override
   public Behavior<Command> onMessage(Command command) {
     switch (command) {
-      case Applied applied ->
-          applied.entries().forEach(entry -> router.applied(entry.state(), entry.events()));
+      case Applied applied -> onApplied(applied.entries());
+      case Tick _ -> onTick();
       case FromPeer message -> onPeer(message);
       case Replaced replaced -> tell(replaced.segment(), ReplicaCommand.Replaced.REPLACED);
       case Done done -> actors.remove(done.segment(), done.actor());
@@ -118,6 +132,29 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
       shared.onFatal().accept(failed.getCause());
     }
     return this;
+  }
+
+  private void onApplied(List<AppliedEntry> entries) {
+    entries.forEach(entry -> router.applied(entry.state(), entry.events()));
+    deleteReplaced();
+  }
+
+  private void onTick() {
+    isTickScheduled = false;
+    deleteReplaced();
+  }
+
+  private void deleteReplaced() {
+    if (!router.hasReplaced()) {
+      return;
+    }
+    boolean isDiskShort = node.isDiskShort() || shared.store().shortage() != null;
+    router.deleteReplaced(System.nanoTime(), deleteDelay.toNanos(), isDiskShort);
+    if (router.hasReplaced() && !isTickScheduled) {
+      isTickScheduled = true;
+      Duration pause = deleteDelay.compareTo(TICK_MAX) < 0 ? deleteDelay : TICK_MAX;
+      getContext().scheduleOnce(pause, getContext().getSelf(), Tick.TICK);
+    }
   }
 
   private void onPeer(FromPeer arrived) {

@@ -97,6 +97,7 @@ public final class Replication {
   private final ActorRef<MetadataProtocol> metadataLog;
   private final AtomicReference<@Nullable LivenessView> livenessView;
   private final Set<NodeId> peers = new HashSet<>();
+  private final AtomicReference<MetadataState> metadata;
 
   /// Begins.
   ///
@@ -110,6 +111,7 @@ public final class Replication {
       Spawner spawner) {
     this.writers = writers;
     this.livenessView = livenessView;
+    metadata = new AtomicReference<>(state);
     metadataLog = parts.metadataLog();
     plane = parts.plane();
     self = parts.self().node();
@@ -138,9 +140,9 @@ public final class Replication {
                 livenessView),
             "seals");
     Set<SegmentId> copying = ConcurrentHashMap.newKeySet();
-    HostNode node = new HostNode(writers, copying);
-    host = spawner.spawn(ReplicaHost.create(shared, node, state), "replicas");
     AtomicBoolean hasRoomForCopies = new AtomicBoolean(true);
+    HostNode node = new HostNode(writers, copying, hasRoomForCopies);
+    host = spawner.spawn(ReplicaHost.create(shared, node, state), "replicas");
     repairs =
         spawner.spawn(
             Repairer.create(
@@ -157,7 +159,7 @@ public final class Replication {
         spawner.spawn(
             Scrubbing.create(
                 parts,
-                livenessView,
+                metadata::get,
                 segment -> repairs.tell(new Repairer.Wanted(segment)),
                 (partition, segment, reason) -> writers.roll(partition, segment, reason, null)),
             "scrubs");
@@ -202,11 +204,13 @@ public final class Replication {
   private static final class HostNode implements ReplicaHost.Node {
     private final Writers writers;
     private final Set<SegmentId> copying;
+    private final AtomicBoolean hasRoom;
 
     /// Begins after the host.
     private volatile @Nullable ActorRef<Repairer.Command> repairs;
 
-    HostNode(Writers writers, Set<SegmentId> copying) {
+    HostNode(Writers writers, Set<SegmentId> copying, AtomicBoolean hasRoom) {
+      this.hasRoom = hasRoom;
       this.writers = writers;
       this.copying = copying;
     }
@@ -229,10 +233,16 @@ public final class Replication {
     public boolean isCopying(SegmentId segment) {
       return copying.contains(segment);
     }
+
+    @Override
+    public boolean isDiskShort() {
+      return !hasRoom.get();
+    }
   }
 
   /// Entries were applied.
   public void applied(List<AppliedEntry> entries) {
+    metadata.set(entries.getLast().state());
     host.tell(new ReplicaHost.Applied(entries));
     for (AppliedEntry entry : entries) {
       seals.tell(new SealActor.Event(new SealEvent.Applied(entry.state(), entry.events())));

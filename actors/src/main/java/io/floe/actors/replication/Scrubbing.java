@@ -3,7 +3,6 @@ package io.floe.actors.replication;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.api.admin.ReplicaCheck;
 import io.floe.api.admin.VerificationReport;
-import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.ScrubSchedule;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -31,8 +30,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
@@ -103,7 +102,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
   private final ScrubSettings settings;
   private final ScrubMemory memory;
   private final Executor mayBlock;
-  private final AtomicReference<@Nullable LivenessView> livenessView;
+  private final Supplier<MetadataState> metadata;
   private final Consumer<SegmentId> onBad;
   private final Rolls rolls;
   private final ReplicationMetrics metrics;
@@ -164,7 +163,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Replication.Parts parts,
-      AtomicReference<@Nullable LivenessView> livenessView,
+      Supplier<MetadataState> metadata,
       Consumer<SegmentId> onBad,
       Rolls rolls) {
     super(context);
@@ -175,7 +174,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
     this.settings = parts.scrub();
     this.memory = new ScrubMemory(settings.memory());
     this.mayBlock = parts.mayBlock();
-    this.livenessView = livenessView;
+    this.metadata = metadata;
     this.onBad = onBad;
     this.rolls = rolls;
     this.metrics = parts.metrics();
@@ -195,17 +194,18 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
         : tenth.compareTo(TICK_MIN) < 0 ? TICK_MIN : tenth;
   }
 
-  /// @param livenessView the metadata and who is live, as the seal office publishes it
+  /// @param metadata shows a segment's removal before its replica is deleted, which would otherwise
+  ///   be reported as missing
   /// @param onBad a copy here is to be made anew
   static Behavior<Command> create(
       Replication.Parts parts,
-      AtomicReference<@Nullable LivenessView> livenessView,
+      Supplier<MetadataState> metadata,
       Consumer<SegmentId> onBad,
       Rolls rolls) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new Scrubbing(context, timers, parts, livenessView, onBad, rolls)));
+                timers -> new Scrubbing(context, timers, parts, metadata, onBad, rolls)));
   }
 
   @Override
@@ -240,11 +240,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
 
   /// Follows the metadata, when it has changed. Looks at every segment of the cluster.
   private void follow() {
-    LivenessView now = livenessView.get();
-    if (now == null) {
-      return;
-    }
-    MetadataState state = now.metadata();
+    MetadataState state = metadata.get();
     if (state == seen) {
       return;
     }
@@ -256,6 +252,8 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
       if (listed.containsKey(segment)) {
         openSuspects.remove(segment);
         schedule.suspect(segment);
+      } else if (unsealed(state, segment) == null) {
+        openSuspects.remove(segment); // It has left the chain, or was sealed without this store.
       }
     }
   }
@@ -292,11 +290,10 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
   /// A copy as the metadata lists it now, without a look at all others; null when it went away.
   private ReplicaVerdicts.@Nullable Listed listedNow(SegmentId id) {
     ReplicaVerdicts.Listed before = listed.get(id);
-    LivenessView now = livenessView.get();
-    if (before == null || now == null) {
+    if (before == null) {
       return null;
     }
-    PartitionRecord partition = now.metadata().partition(before.partition());
+    PartitionRecord partition = metadata.get().partition(before.partition());
     if (partition != null) {
       for (SegmentRecord segment : partition.chain()) {
         if (segment.id().equals(id)) {
@@ -353,7 +350,7 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
     long now = System.nanoTime();
     Long askedNanos = openSuspects.get(segment);
     boolean isDue = askedNanos == null || now - askedNanos > ROLL_NANOS;
-    Place place = isDue ? unsealed(segment) : null;
+    Place place = isDue ? unsealed(metadata.get(), segment) : null;
     if (place != null && openSuspects.size() < OPEN_SUSPECTS_MAX) {
       openSuspects.put(segment, now);
       getContext()
@@ -370,14 +367,11 @@ public final class Scrubbing extends AbstractMatchingBehavior<Scrubbing.Command>
 
   private record Place(PartitionId partition, SegmentRecord record) {}
 
-  private @Nullable Place unsealed(SegmentId segment) {
-    LivenessView now = livenessView.get();
-    if (now != null) {
-      for (TopicRecord topic : now.metadata().topics()) {
-        for (PartitionRecord partition : topic.partitions()) {
-          if (partition.last().id().equals(segment)) {
-            return new Place(new PartitionId(topic.id(), partition.index()), partition.last());
-          }
+  private static @Nullable Place unsealed(MetadataState state, SegmentId segment) {
+    for (TopicRecord topic : state.topics()) {
+      for (PartitionRecord partition : topic.partitions()) {
+        if (partition.last().id().equals(segment)) {
+          return new Place(new PartitionId(topic.id(), partition.index()), partition.last());
         }
       }
     }

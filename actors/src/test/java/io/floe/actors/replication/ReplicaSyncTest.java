@@ -236,7 +236,8 @@ class ReplicaSyncTest {
                     default -> {}
                   }
                   return method.equals("throttle") ? Duration.ZERO : null;
-                }));
+                }),
+            false);
     syncs.holdAfterWriteOf(marker);
     created.complete(task);
     repairer.tell(task::begin);

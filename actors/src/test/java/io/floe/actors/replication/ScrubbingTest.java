@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.placement.LivenessView;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
@@ -26,12 +25,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,7 +39,7 @@ class ScrubbingTest {
   private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
   private final TestProbe<Scrubbing.ReportsAnswer> reports = kit.createTestProbe();
   private final BlockingQueue<Look> looks = new LinkedBlockingQueue<>();
-  private final AtomicReference<@Nullable LivenessView> livenessView = new AtomicReference<>();
+  private volatile MetadataState metadata = MetadataState.EMPTY;
   private final TopicId topic = new TopicId(UUID.randomUUID());
   private final PartitionId partition = new PartitionId(topic, 0);
   @TempDir Path dir;
@@ -85,7 +82,7 @@ class ScrubbingTest {
             new ReplicationMetrics());
     ActorRef<Scrubbing.Command> scrubbing =
         kit.spawn(
-            Scrubbing.create(parts, livenessView, segment -> {}, (id, segment, reason) -> {}));
+            Scrubbing.create(parts, () -> metadata, segment -> {}, (id, segment, reason) -> {}));
     settle(scrubbing); // It has read by now what an earlier life verified.
     return scrubbing;
   }
@@ -97,7 +94,7 @@ class ScrubbingTest {
   }
 
   private void sees(MetadataState state) {
-    livenessView.set(LivenessView.of(state, List.of(SELF.id())));
+    metadata = state;
   }
 
   private Look next() throws InterruptedException {

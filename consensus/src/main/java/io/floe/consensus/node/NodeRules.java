@@ -18,6 +18,12 @@ public class NodeRules {
     return new ProcessIncarnation(registered.value() + 1);
   }
 
+  /// Whether a start keeps the output of a pending rewrite. The previous incarnation may have
+  /// reported it, and the commit then counts this store as a holder (I28).
+  protected boolean keepsPendingOutputs() {
+    return true;
+  }
+
   /// Whether a message starts an idle follower. A fence must: after a restart every replica is
   /// idle, and the seal needs its answer.
   protected boolean startsFollower(ReplicationMessage message) {

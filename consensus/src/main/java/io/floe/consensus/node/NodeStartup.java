@@ -240,7 +240,12 @@ public final class NodeStartup {
   private void plan(Store store, NodeRecord self) {
     StartupRecovery plan =
         StartupRecovery.plan(
-            metadata, self.writer(), store.replica(), store.recovered(), store.held());
+            metadata,
+            self.writer(),
+            store.replica(),
+            store.recovered(),
+            store.held(),
+            rules.keepsPendingOutputs());
     plan.troubles().forEach(effects::report);
     if (plan.unheardOf().isEmpty()) {
       sealNext(new Sealing(store, self, plan, 0));

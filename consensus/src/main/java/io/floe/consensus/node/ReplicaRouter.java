@@ -13,6 +13,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.PendingRewrite;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// An idle replica has no running core and no open file. The router itself answers for segments
 /// that the metadata knows as sealed or deleted. The replica of a local writer starts only when
 /// another node fences or recovers it.
+///
+/// The router also deletes what the metadata has removed, including the inputs and the unused
+/// outputs of rewrites.
 ///
 /// Thread-safety: none.
 public final class ReplicaRouter {
@@ -81,6 +85,8 @@ public final class ReplicaRouter {
 
   /// Unsealed segments whose local writer ended without writing the footer.
   private final Set<SegmentId> abandoned = new TreeSet<>();
+
+  private final ReplacedSegments replacedInputs = new ReplacedSegments();
 
   public ReplicaRouter(
       ReplicaId self, WriterId writer, MetadataState state, NodeRules rules, Host host) {
@@ -218,6 +224,8 @@ public final class ReplicaRouter {
         case MetadataEvent.ReplicaReplaced replaced -> onReplaced(state, replaced);
         case MetadataEvent.PartitionsTrimmed trimmed -> trimmed.applied().forEach(this::onTrimmed);
         case MetadataEvent.SegmentsGivenUp given -> onGivenUp(given);
+        case MetadataEvent.RewriteCancelled cancelled -> onCancelled(cancelled.rewrite());
+        case MetadataEvent.RewriteCommitted committed -> onCommitted(committed);
         default -> {}
       }
     }
@@ -332,6 +340,41 @@ public final class ReplicaRouter {
       int last = partition.indexOf(given.gap().segment());
       partition.chain().subList(first, last + 1).forEach(segment -> remove(segment.id()));
     }
+  }
+
+  private void onCancelled(PendingRewrite rewrite) {
+    if (rewrite.targets().contains(self)) {
+      host.delete(rewrite.output());
+    }
+  }
+
+  private void onCommitted(MetadataEvent.RewriteCommitted committed) {
+    for (SegmentId input : committed.inputs()) {
+      if (host.isRunning(input)) {
+        remove(input); // It is still being completed, from sources that are about to go.
+      } else if (host.holds(input)) {
+        replacedInputs.add(input);
+      }
+    }
+    SegmentRecord output = committed.output();
+    if (output.holders().contains(self)) {
+      if (!host.holds(output.id()) || host.holdsUnsealed(output.id())) {
+        host.repairWanted(output.id()); // The store lost it after reporting it.
+      }
+    } else if (output.replicas().contains(self) && !host.isRepairing(output.id())) {
+      host.delete(output.id());
+    }
+  }
+
+  /// Whether [#deleteReplaced] has work left.
+  public boolean hasReplaced() {
+    return !replacedInputs.isEmpty();
+  }
+
+  /// Deletes the inputs of rewrites that were committed `delayNanos` ago, or all of them if the
+  /// disk is short. While [#hasReplaced], the host calls it after [#applied] and then periodically.
+  public void deleteReplaced(long nowNanos, long delayNanos, boolean isDiskShort) {
+    replacedInputs.takeDue(nowNanos, isDiskShort ? 0 : delayNanos).forEach(this::remove);
   }
 
   private void remove(SegmentId id) {

@@ -1,6 +1,7 @@
 package io.floe.consensus.retention;
 
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.RecordAges;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import java.util.OptionalLong;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// A segment's age comes from its largest timestamp. Where that is missing or lies in the future,
 /// the age comes from the time at which the segment was written. Batch headers alone never expire a
 /// segment that was written within the retention period: its records must confirm them (ADR 0017).
+/// A rewritten segment is as old as the newest of its original inputs, whichever records survived.
 ///
 /// @param logStartOffset where the log is to begin; the present start when nothing changes
 /// @param isTrim whether the metadata has to be told: a new start, or segments below the present
@@ -153,6 +155,10 @@ public record RetentionPlan(
     }
 
     private boolean isExpired(SegmentRecord segment) {
+      RecordAges ages = segment.rewritten();
+      if (ages != null) {
+        return policy.isTooOld(ages.newestMillis(), nowMillis);
+      }
       SegmentStatus known = segments.status(segment);
       if (known == null || !looksExpired(known.maxTimestamp(), known.writtenMillis())) {
         return false;

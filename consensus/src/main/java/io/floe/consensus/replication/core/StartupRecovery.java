@@ -7,6 +7,7 @@ import io.floe.model.SegmentId;
 import io.floe.model.batch.ChainDigest;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.PendingRewrite;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -38,6 +39,8 @@ import org.pcollections.PVector;
 /// that others are still wanted beside stays: the former life may have offered it
 /// (`ReplaceReplica`). The metadata that is planned with must hold this life's registration: it is
 /// then newer than all that the former life knew.
+///
+/// The output of a pending rewrite stays although no chain lists it yet.
 ///
 /// @param toSeal what the metadata log has to be told, in partition order
 /// @param toFinish segments that the metadata log knows (or will know) as sealed and that have no
@@ -117,11 +120,28 @@ public record StartupRecovery(
       ReplicaId replica,
       List<Recovered> recovered,
       List<SegmentId> held) {
+    return plan(metadata, self, replica, recovered, held, true);
+  }
+
+  /// As above.
+  ///
+  /// @param keepsPendingOutputs false only where a simulation plants that bug
+  public static StartupRecovery plan(
+      MetadataState metadata,
+      WriterId self,
+      ReplicaId replica,
+      List<Recovered> recovered,
+      List<SegmentId> held,
+      boolean keepsPendingOutputs) {
     Planner planner = new Planner(self, replica, recovered, held);
     SortedSet<SegmentId> listed = new TreeSet<>();
     for (TopicRecord topic : metadata.topics()) {
       for (PartitionRecord partition : topic.partitions()) {
         partition.chain().forEach(segment -> listed.add(segment.id()));
+        PendingRewrite pending = partition.compaction().pending();
+        if (pending != null && keepsPendingOutputs) {
+          listed.add(pending.output());
+        }
         planner.plan(topic, new PartitionId(topic.id(), partition.index()), partition);
       }
     }
@@ -185,6 +205,10 @@ public record StartupRecovery(
       List<Offsets> missing = missing(found, end, sealed.endOffset());
       List<ReplicaId> sources =
           sealed.replicas().stream().filter(other -> !other.equals(replica)).toList();
+      if (missing.isEmpty() && segment.isRewritten()) {
+        // Its footer is lost, and the producer state in it does not follow from its batches.
+        missing = List.of(new Offsets(segment.baseOffset(), sealed.endOffset()));
+      }
       if (!missing.isEmpty() && !sources.isEmpty()) {
         toComplete.add(
             new Complete(id, segment.id(), missing, sealed.endOffset(), sealed.digest(), sources));
