@@ -36,7 +36,9 @@ public final class SpecCommand {
           "segments/large/LiveSeal.cfg",
           "segments/large/LiveRepair.cfg",
           "transactions/large/TwoPartitions.cfg",
-          "transactions/large/Zombie.cfg");
+          "transactions/large/Zombie.cfg",
+          "compaction/large/EveryLog.cfg",
+          "compaction/large/TwoOwners.cfg");
 
   private static final int HEAP_MEGABYTES = 4096;
 

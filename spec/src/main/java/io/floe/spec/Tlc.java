@@ -32,6 +32,7 @@ public final class Tlc implements AutoCloseable {
           "SegmentsTrace.tla",
           "SegmentsTrace.cfg",
           "Groups.tla",
+          "Compaction.tla",
           "Transactions.tla",
           "TransactionalOffsets.tla");
 
@@ -79,8 +80,16 @@ public final class Tlc implements AutoCloseable {
     return check(isOffsets ? "TransactionalOffsets" : "Transactions", configuration);
   }
 
+  /// Checks a configuration of compaction, e.g. `compaction/small/Reader.cfg`.
+  public TlcResult checkCompaction(String configuration) {
+    return check("Compaction", configuration);
+  }
+
   /// Checks a configuration, of whichever module its directory says.
   TlcResult checkAny(String configuration) {
+    if (configuration.startsWith("compaction/")) {
+      return checkCompaction(configuration);
+    }
     if (configuration.startsWith("transactions/")) {
       return checkTransactions(configuration);
     }

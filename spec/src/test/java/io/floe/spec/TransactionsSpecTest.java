@@ -4,12 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.URISyntaxException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Objects;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -97,23 +91,6 @@ class TransactionsSpecTest {
 
   @Test
   void plantsEveryBugThatTheSpecificationKnows() throws IOException, URISyntaxException {
-    Path files =
-        Path.of(
-            Objects.requireNonNull(getClass().getResource("/tla/transactions/mutations")).toURI());
-    List<String> configured;
-    try (Stream<Path> list = Files.list(files)) {
-      configured =
-          list.map(file -> file.getFileName().toString().replace(".cfg", "")).sorted().toList();
-    }
-    String module = Files.readString(files.resolve("../../Transactions.tla"));
-    List<String> known =
-        Pattern.compile("Mutation (?:=|#) \"(\\w+)\"")
-            .matcher(module)
-            .results()
-            .map(match -> match.group(1))
-            .distinct()
-            .sorted()
-            .toList();
-    assertThat(configured).isEqualTo(known);
+    Mutations.assertEachIsConfigured("Transactions.tla", "transactions/mutations");
   }
 }
