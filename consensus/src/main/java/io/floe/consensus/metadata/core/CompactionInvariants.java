@@ -35,12 +35,7 @@ final class CompactionInvariants {
         compaction);
     check(compaction.cleanOffset() <= partition.last().baseOffset(), READ_STABLE, compaction);
     for (SegmentRecord segment : partition.chain()) {
-      check(
-          !segment.isRewritten()
-              || (compaction.generation() > 0
-                  && TrimDecision.isBelow(segment, compaction.cleanOffset())),
-          READ_STABLE,
-          segment);
+      check(!segment.isRewritten() || (compaction.generation() > 0 && segment.isSealed()), READ_STABLE, segment);
     }
     checkMarks(compaction);
     PendingRewrite pending = compaction.pending();
@@ -94,6 +89,7 @@ final class CompactionInvariants {
       boolean wasPending = pending != null && pending.output().equals(segment.id());
       if (segment.isRewritten() && (wasPending || segment.id().value() >= before.nextSegmentId())) {
         outputs.add(segment);
+        check(TrimDecision.isBelow(segment, is.cleanOffset()), READ_STABLE, segment);
         check(
             !isOneEvent || (wasPending && segment.holders().size() >= segment.ackQuorum()),
             REWRITE_REPLICATED,

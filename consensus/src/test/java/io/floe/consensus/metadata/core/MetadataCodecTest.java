@@ -496,14 +496,14 @@ class MetadataCodecTest {
 
   @Test
   void refusesWhatANewerProgramWrote() {
-    assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {9, 1, 0, 0}))
+    assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {10, 1, 0, 0}))
         .isInstanceOf(MalformedBytes.class)
-        .hasMessage("metadata of format version 9; this program reads versions 1 to 8");
+        .hasMessage("metadata of format version 10; this program reads versions 1 to 9");
     assertThatThrownBy(() -> CommandCodec.decode(new byte[] {0, 1, 0, 0}))
         .isInstanceOf(MalformedBytes.class);
-    assertThatThrownBy(() -> new MetadataSnapshot.Assembler().add(new byte[] {9, 1}))
+    assertThatThrownBy(() -> new MetadataSnapshot.Assembler().add(new byte[] {10, 1}))
         .isInstanceOf(MalformedBytes.class)
-        .hasMessageContaining("version 9");
+        .hasMessageContaining("version 10");
     assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {1, 77}))
         .isInstanceOf(MalformedBytes.class)
         .hasMessageContaining("unknown type 77");

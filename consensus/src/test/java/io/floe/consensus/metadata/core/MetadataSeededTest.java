@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 /// Long histories of drawn commands: every step keeps the invariants, every event and every state
 /// survives its stored form. Rerun one by its seed, which every failure names.
 class MetadataSeededTest {
-  private static final int SEEDS = 20;
+  private static final int SEEDS = 26;
+  private static final int COMPACTING_SEEDS = 6;
   private static final int COMMANDS = 300;
   private static final int CHECK_STATE_EVERY = 7;
 
@@ -45,7 +46,8 @@ class MetadataSeededTest {
     assertThat(eventKinds)
         .hasSize(
             MetadataEvent.class.getPermittedSubclasses().length
-                - 1
+                - 2
+                + MetadataEvent.CompactionEvent.class.getPermittedSubclasses().length
                 + MetadataEvent.SecurityEvent.class.getPermittedSubclasses().length);
     assertThat(refusals)
         .contains(
@@ -68,8 +70,16 @@ class MetadataSeededTest {
             new MetadataCommand.RegisterNode(node(0, 100, 1)),
             new MetadataCommand.RegisterNode(node(1, 101, 1)),
             new MetadataCommand.RegisterNode(node(2, 102, 1)));
-    for (int i = 0; i < COMMANDS; i++) {
-      MetadataCommand command = i < first.size() ? first.get(i) : commands.next(state);
+    boolean isCompacting = seed >= SEEDS - COMPACTING_SEEDS;
+    RandomCompaction compaction = new RandomCompaction(seed, commands);
+    MetadataState earlier = state;
+    for (int i = 0; i < COMMANDS * (isCompacting ? 2 : 1); i++) {
+      MetadataCommand command;
+      if (i < first.size()) {
+        command = first.get(i);
+      } else {
+        command = isCompacting ? compaction.next(state) : commands.next(state);
+      }
       if (i == COMMANDS / 3 && seed % 2 == 0) {
         command = MetadataCommand.RaiseFeatureLevel.supportedByAll(state, FeatureLevel.HIGHEST);
       }
@@ -83,6 +93,8 @@ class MetadataSeededTest {
             MetadataInvariants.checkStep(state, next);
             if (next.version() % CHECK_STATE_EVERY == 0) {
               MetadataInvariants.checkState(next);
+              MetadataInvariants.checkStep(earlier, next);
+              earlier = next;
             }
             state = next;
             MetadataEvent decoded = MetadataCodec.decode(MetadataCodec.encode(event));
