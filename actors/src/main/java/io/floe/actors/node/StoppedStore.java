@@ -8,6 +8,7 @@ import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.ChainDigest;
+import io.floe.model.metadata.RecordAges;
 import io.floe.model.metadata.RecoveryReport;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.ScrubResult;
@@ -86,15 +87,20 @@ final class StoppedStore implements AutoCloseable {
       int done = replicas.size() + unreadable.size();
       progress.accept("reading replica " + (done + 1) + " of " + ids.size());
       RecoveredSegment open = unsealed.get(id);
-      HeldReplica replica =
-          open == null
-              ? sealed(id, isVerified)
-              : unsealed(open, laterBases.getOrDefault(open.spec().partition(), -1L));
+      HeldReplica replica = null;
+      if (open == null) {
+        replica = sealed(id, isVerified);
+      } else if (!open.spec().isRewritten()) {
+        // Only its footer says which offsets a rewritten segment covers.
+        replica = unsealed(open, laterBases.getOrDefault(open.spec().partition(), -1L));
+      }
       if (replica == null || isAllDamaged(replica)) {
         unreadable.add(id);
       } else {
         replicas.add(replica);
-        laterBases.put(replica.partition(), replica.baseOffset());
+        if (!replica.isRewritten()) {
+          laterBases.put(replica.partition(), replica.baseOffset());
+        }
       }
     }
     return new Contents(replicas.reversed(), unreadable.reversed());
@@ -125,7 +131,23 @@ final class StoppedStore implements AutoCloseable {
             ? found.ranges()
             : List.of();
     return replica(
-        footer.spec(), new End(footer.endOffset(), footer.digest()), true, damaged, List.of());
+        footer.spec(),
+        new End(footer.endOffset(), footer.digest()),
+        true,
+        damaged,
+        List.of(),
+        footer.spec().isRewritten() ? ages(id) : null);
+  }
+
+  /// Only the metadata has a rewritten segment's ages. For one that it does not list, the newest
+  /// surviving record stands in, or else the time at which this replica was written.
+  private RecordAges ages(SegmentId id) throws StoreException {
+    SegmentReads.Summary summary = store.reads().summary(id);
+    long millis =
+        summary.maxTimestamp() < 0
+            ? summary.writtenMillis()
+            : Math.min(summary.maxTimestamp(), summary.writtenMillis());
+    return new RecordAges(millis, millis);
   }
 
   /// @param laterBase where the partition's next segment in this store begins, or -1
@@ -142,7 +164,8 @@ final class StoppedStore implements AutoCloseable {
         new End(segment.endOffset(), segment.digest()),
         false,
         segment.damaged(),
-        boundaries.before(segment.endOffset()));
+        boundaries.before(segment.endOffset()),
+        null);
   }
 
   private static HeldReplica replica(
@@ -150,7 +173,8 @@ final class StoppedStore implements AutoCloseable {
       End end,
       boolean isSealed,
       List<io.floe.storage.OffsetRange> damaged,
-      List<End> earlierEnds) {
+      List<End> earlierEnds,
+      @Nullable RecordAges rewritten) {
     return new HeldReplica(
         spec.id(),
         spec.partition(),
@@ -162,7 +186,8 @@ final class StoppedStore implements AutoCloseable {
             .filter(range -> !range.isEmpty())
             .map(range -> new OffsetRange(range.from(), range.to()))
             .toList(),
-        earlierEnds);
+        earlierEnds,
+        rewritten);
   }
 
   /// Collects the batch boundaries at which a recovery may cut a replica.

@@ -111,6 +111,9 @@ record ReportWriter(RecoveryReport report, boolean isKept) {
       case UNCONFIRMED ->
           "kept and readable. If the survivor was cut off before the loss, the last of these may"
               + " never have been acknowledged, and other records may have had their offsets.";
+      case STALE ->
+          "kept and readable, but perhaps compacted less than later offsets. A deleted key may be"
+              + " back here, and a transaction whose marker was removed counts as aborted.";
       case UNKNOWN ->
           "the survivors know nothing from here on; whatever was written there is lost.";
     };

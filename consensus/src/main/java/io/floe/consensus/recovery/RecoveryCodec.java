@@ -15,6 +15,7 @@ import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
 import io.floe.model.bytes.FileEnvelope;
 import io.floe.model.bytes.MalformedBytes;
+import io.floe.model.metadata.RecordAges;
 import io.floe.model.metadata.ReplicaId;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// inventory  i32 node, i64 store, optional text cluster id, optional copy,
 ///            u8 isVerified, list of replicas, list of i64 unreadable segment
-/// replica    i64 segment, uuid topic, i32 partition, i32 epoch, i64 base offset, end, u8 isSealed,
+/// replica    i64 segment, uuid topic, i32 partition, i32 epoch, i64 base offset, end, state,
 ///            list of damaged {i64 from, i64 to}, list of ends
+/// state      u8 0 without a footer | u8 1 sealed | u8 2 rewritten, i64 oldest, i64 newest
 /// end        i64 offset, i64 digest
 /// copy       i64 index, i64 term, bytes membership, bytes state
 /// plan       text reason, i64 nonce, optional copy of the backup, list of inventories,
@@ -46,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecoveryCodec {
   private static final FileEnvelope INVENTORY = new FileEnvelope("inventory", "FLOEINVT", 1);
   private static final FileEnvelope PLAN = new FileEnvelope("recovery plan", "FLOEPLAN", 1);
+  private static final int REWRITTEN = 2;
 
   private RecoveryCodec() {}
 
@@ -122,21 +125,37 @@ public final class RecoveryCodec {
     out.i64(topic.getMostSignificantBits()).i64(topic.getLeastSignificantBits());
     out.i32(replica.partition().index()).i32(replica.epoch()).i64(replica.baseOffset());
     writeEnd(out, replica.end());
-    out.flag(replica.isSealed());
+    RecordAges ages = replica.rewritten();
+    if (ages == null) {
+      out.flag(replica.isSealed());
+    } else {
+      out.u8(REWRITTEN).i64(ages.oldestMillis()).i64(ages.newestMillis());
+    }
     writeList(out, replica.damaged(), (to, range) -> to.i64(range.from()).i64(range.to()));
     writeList(out, replica.earlierEnds(), RecoveryCodec::writeEnd);
   }
 
   private static HeldReplica readReplica(ByteReader in) {
+    SegmentId id = new SegmentId(in.i64());
+    PartitionId partition = new PartitionId(new TopicId(new UUID(in.i64(), in.i64())), in.i32());
+    int epoch = in.i32();
+    long baseOffset = in.i64();
+    End end = readEnd(in);
+    int state = in.u8();
+    if (state > REWRITTEN) {
+      throw new MalformedBytes("unknown state " + state + " of a replica");
+    }
+    RecordAges ages = state == REWRITTEN ? new RecordAges(in.i64(), in.i64()) : null;
     return new HeldReplica(
-        new SegmentId(in.i64()),
-        new PartitionId(new TopicId(new UUID(in.i64(), in.i64())), in.i32()),
-        in.i32(),
-        in.i64(),
-        readEnd(in),
-        in.flag(),
+        id,
+        partition,
+        epoch,
+        baseOffset,
+        end,
+        state != 0,
         readList(in, from -> new OffsetRange(from.i64(), from.i64())),
-        readList(in, RecoveryCodec::readEnd));
+        readList(in, RecoveryCodec::readEnd),
+        ages);
   }
 
   private static void writeEnd(ByteWriter out, End end) {

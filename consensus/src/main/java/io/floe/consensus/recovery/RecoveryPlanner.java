@@ -11,6 +11,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -28,7 +29,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
@@ -56,6 +59,9 @@ public final class RecoveryPlanner {
   private final Map<NodeId, Integer> openReplicas = new TreeMap<>();
   private final List<RecoveryReport.Partition> partitions = new ArrayList<>();
   private final List<Quarantined> quarantined = new ArrayList<>();
+
+  /// The names of the topics that keep a rewritten segment.
+  private final Set<String> withRewrites = new TreeSet<>();
 
   private RecoveryPlanner(RecoveryInput input, Margins margins, MetadataState surviving) {
     this.input = input;
@@ -111,6 +117,10 @@ public final class RecoveryPlanner {
     // Not the shrunk topics: a lost node usually returns, and stays a preferred replica until then.
     for (TopicRecord topic : surviving.topics()) {
       recover(topic);
+    }
+    if (!withRewrites.isEmpty() && !surviving.featureLevel().isAtLeast(FeatureLevel.COMPACTION)) {
+      // The stores prove that an operator finalized this level after the surviving entry.
+      draft.featureLevel = FeatureLevel.COMPACTION;
     }
     draft.clusterId = ClusterId.successor(surviving.clusterId(), input.nonce());
     draft.version++;
@@ -183,7 +193,12 @@ public final class RecoveryPlanner {
     PVector<PartitionRecord> records = TreePVector.empty();
     for (int index = 0; index < count; index++) {
       PartitionId id = new PartitionId(topic.id(), index);
-      SurvivingChain chain = new SurvivingChain(topic, id, held.getOrDefault(id, List.of()));
+      SurvivingChain chain =
+          new SurvivingChain(
+              topic, id, held.getOrDefault(id, List.of()), surviving.nextSegmentId());
+      if (chain.keepsRewrites()) {
+        withRewrites.add(topic.name());
+      }
       SegmentRecord open = openSegment(topic, chain);
       records = records.plus(chain.continuedBy(open, input.reason()));
       partitions.add(chain.report(open.baseOffset()));
@@ -234,6 +249,7 @@ public final class RecoveryPlanner {
     warnings.add(
         "Committed consumer offsets are records of the internal topic. Where they are lost, a"
             + " group resumes from an earlier commit or by auto.offset.reset.");
+    warnings.addAll(compactionWarnings(state));
     if (!state.security().equals(SecurityState.EMPTY)) {
       warnings.add(
           "Users, passwords, ACLs and quotas are those of the surviving entry. Deleted users,"
@@ -252,6 +268,32 @@ public final class RecoveryPlanner {
             "The sealed replicas of node %s were not verified, so damage in them is not reported."
                 .formatted(survivor.node()));
       }
+    }
+    return warnings;
+  }
+
+  private List<String> compactionWarnings(MetadataState state) {
+    List<String> warnings = new ArrayList<>();
+    if (state.featureLevel() != surviving.featureLevel()) {
+      warnings.add(
+          ("The stores hold compacted segments, so the cluster had reached feature level %s and"
+                  + " stays there. Every topic whose cleanup.policy has compact is compacted.")
+              .formatted(state.featureLevel().number()));
+    }
+    for (TopicRecord topic : state.topics()) {
+      if (withRewrites.contains(topic.name()) && !topic.isCompacted()) {
+        warnings.add(
+            ("Topic %s has compacted segments, but its cleanup.policy in the surviving entry lacks"
+                    + " compact. Check the policy, because retention applies to its records.")
+                .formatted(topic.name()));
+      }
+    }
+    if (!withRewrites.isEmpty()
+        || (state.featureLevel().isAtLeast(FeatureLevel.COMPACTION)
+            && state.topics().stream().anyMatch(TopicRecord::isCompacted))) {
+      warnings.add(
+          "Where a compacted topic has lost the latest record of a key, the key has an older value"
+              + " or none. A deleted key whose tombstone is lost may be back.");
     }
     return warnings;
   }

@@ -1,12 +1,14 @@
 package io.floe.consensus.recovery;
 
 import io.floe.consensus.recovery.HeldReplica.End;
+import io.floe.consensus.replication.message.OffsetRange;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.CompactionState;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.PendingRewrite;
 import io.floe.model.metadata.RecoveryReport;
 import io.floe.model.metadata.RecoveryReport.Cause;
 import io.floe.model.metadata.RecoveryReport.Quarantined;
@@ -24,7 +26,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PVector;
 import org.pcollections.TreePVector;
@@ -36,6 +43,8 @@ import org.pcollections.TreePVector;
 /// is the end of the longest replica, cut where a later segment begins: a seal has dropped the rest
 /// and given its offsets to other records. If the survivors know neither that seal nor its
 /// successor, such a tail cannot be recognized, so the report calls the records unconfirmed.
+///
+/// Where compaction has left several segments for the same offsets, [ChainCover] chooses.
 final class SurvivingChain {
   /// A replica and the store that holds it.
   record Held(ReplicaId store, HeldReplica replica) {
@@ -62,44 +71,108 @@ final class SurvivingChain {
   private final @Nullable PartitionRecord listed;
 
   private final long logStart;
-  private final List<SegmentRecord> kept = new ArrayList<>();
+  private final List<SegmentRecord> kept;
   private final List<Range> doubts = new ArrayList<>();
   private final List<Quarantined> quarantined = new ArrayList<>();
 
-  /// The base offsets of the listed and the held segments.
+  /// The base offsets of the listed and the held segments that are not rewritten.
   private final NavigableMap<SegmentId, Long> bases = new TreeMap<>();
+
+  /// Where the listed and the held rewritten segments begin and end. Original segments began there.
+  private final NavigableSet<Long> rewriteBounds = new TreeSet<>();
+
+  private final Map<SegmentId, SegmentRecord> listedById = new TreeMap<>();
+  private final Map<SegmentId, List<Held>> bySegment = new TreeMap<>();
 
   private long knownEnd;
 
-  SurvivingChain(TopicRecord topic, PartitionId id, List<Held> replicas) {
+  /// @param nextSegmentId of the surviving metadata
+  SurvivingChain(TopicRecord topic, PartitionId id, List<Held> replicas, long nextSegmentId) {
     this.topic = topic;
     this.id = id;
     listed = topic.partition(id.index());
     logStart = listed == null ? 0 : listed.logStartOffset();
     if (listed != null) {
-      listed.chain().forEach(segment -> bases.put(segment.id(), segment.baseOffset()));
+      listed.chain().forEach(this::note);
     }
-    NavigableMap<SegmentId, List<Held>> bySegment = new TreeMap<>();
-    for (Held held : replicas) {
-      bySegment.computeIfAbsent(held.replica.id(), _ -> new ArrayList<>()).add(held);
-      bases.put(held.replica.id(), held.replica.baseOffset());
-    }
+    replicas.forEach(this::note);
+    List<SegmentRecord> found = new ArrayList<>();
     // From the last segment back, so that each one knows where the later ones begin.
     long laterBase = Long.MAX_VALUE;
     for (Map.Entry<SegmentId, Long> segment : bases.descendingMap().entrySet()) {
       List<Held> held = bySegment.get(segment.getKey());
-      if (held != null) {
-        keep(held, laterBase);
+      if (held != null && !held.getFirst().replica.isRewritten()) {
+        Long bound = rewriteBounds.higher(segment.getValue());
+        addIfUsable(held, bound == null ? laterBase : Math.min(laterBase, bound), found);
       }
       laterBase = Math.min(laterBase, segment.getValue());
       knownEnd = Math.max(knownEnd, segment.getValue());
     }
-    Collections.reverse(kept);
-    shareWriterWithinEpochs();
+    Collections.reverse(found);
+    shareWriterWithinEpochs(found);
+    kept = rewriteBounds.isEmpty() ? found : withRewrites(found, nextSegmentId);
+    kept.forEach(this::reportKept);
+    reportStale();
     knownEnd = Math.max(knownEnd, Math.max(logStart, kept.isEmpty() ? 0 : endOf(kept.getLast())));
   }
 
-  private void keep(List<Held> replicas, long laterBase) {
+  private void note(SegmentRecord segment) {
+    listedById.put(segment.id(), segment);
+    if (segment.isRewritten()) {
+      rewriteBounds.addAll(List.of(segment.baseOffset(), endOf(segment)));
+    } else {
+      bases.put(segment.id(), segment.baseOffset());
+    }
+  }
+
+  private void note(Held held) {
+    bySegment.computeIfAbsent(held.replica.id(), _ -> new ArrayList<>()).add(held);
+    if (held.replica.isRewritten()) {
+      rewriteBounds.addAll(List.of(held.replica.baseOffset(), held.endOffset()));
+    } else {
+      bases.put(held.replica.id(), held.replica.baseOffset());
+    }
+  }
+
+  /// Chooses among the original and the rewritten segments, and quarantines the others.
+  private List<SegmentRecord> withRewrites(List<SegmentRecord> originals, long nextSegmentId) {
+    knownEnd = Math.max(knownEnd, rewriteBounds.last());
+    List<SegmentRecord> found = new ArrayList<>(originals);
+    for (List<Held> held : bySegment.values()) {
+      if (held.getFirst().replica.isRewritten()) {
+        addIfUsable(held, Long.MAX_VALUE, found);
+      }
+    }
+    List<SegmentRecord> chosen =
+        ChainCover.choose(found.stream().map(each -> candidate(each, nextSegmentId)).toList());
+    Set<SegmentId> chosenIds = new TreeSet<>();
+    chosen.forEach(segment -> chosenIds.add(segment.id()));
+    for (SegmentRecord segment : found) {
+      if (!chosenIds.contains(segment.id())) {
+        replicasOf(segment).forEach(held -> quarantine(held, Cause.REPLACED, segment.baseOffset()));
+      }
+    }
+    return chosen;
+  }
+
+  private ChainCover.Candidate candidate(SegmentRecord segment, long nextSegmentId) {
+    PendingRewrite pending = listed == null ? null : listed.compaction().pending();
+    long damagedOffsets =
+        damageOfHolders(segment)
+            .mapToLong(
+                ranges -> ranges.stream().mapToLong(range -> range.to() - range.from()).sum())
+            .min()
+            .orElse(0);
+    return new ChainCover.Candidate(
+        segment,
+        damagedOffsets,
+        segment.id().value() < nextSegmentId
+            && !isListed(segment)
+            && (pending == null || !pending.output().equals(segment.id())));
+  }
+
+  /// Makes the record of a segment from its replicas, or quarantines them if none is of use.
+  private void addIfUsable(List<Held> replicas, long laterBase, List<SegmentRecord> found) {
     HeldReplica segment = replicas.getFirst().replica;
     SegmentRecord record = listedAs(segment);
     End end = end(replicas, record, laterBase);
@@ -110,23 +183,8 @@ final class SurvivingChain {
     }
     List<Held> whole = replicas.stream().filter(h -> h.replica.canEndAt(end.offset())).toList();
     List<Held> intact = whole.stream().filter(h -> h.replica.isIntactBelow(end.offset())).toList();
-    List<Held> holders = intact.isEmpty() ? whole : intact;
-    for (Held held : replicas) {
-      if (!holders.contains(held)) {
-        quarantine(held, Cause.INCOMPLETE, segment.baseOffset());
-      } else if (held.endOffset() > end.offset()) {
-        quarantine(held, Cause.TAIL_SUPERSEDED, end.offset());
-      }
-    }
-    if (intact.isEmpty()) {
-      holders.stream()
-          .flatMap(held -> held.replica.damaged().stream())
-          .distinct()
-          .forEach(range -> doubt(Risk.DAMAGED, range.from(), range.to()));
-    }
-    doubt(Risk.UNCONFIRMED, confirmedEnd(replicas, record), end.offset());
-    List<ReplicaId> stores = holders.stream().map(Held::store).toList();
-    kept.add(
+    List<ReplicaId> stores = (intact.isEmpty() ? whole : intact).stream().map(Held::store).toList();
+    found.add(
         new SegmentRecord(
             segment.id(),
             segment.epoch(),
@@ -136,16 +194,65 @@ final class SurvivingChain {
                 : record.writer(),
             record == null ? stores : record.replicas(),
             record == null ? 1 : record.ackQuorum(),
-            new SegmentState.Sealed(end.offset(), end.digest(), stores, intact.isEmpty())));
+            new SegmentState.Sealed(end.offset(), end.digest(), stores, intact.isEmpty()),
+            record == null ? segment.rewritten() : record.rewritten()));
+  }
+
+  private void reportKept(SegmentRecord segment) {
+    List<Held> replicas = replicasOf(segment);
+    long end = endOf(segment);
+    for (Held held : replicas) {
+      if (!segment.holders().contains(held.store)) {
+        quarantine(held, Cause.INCOMPLETE, segment.baseOffset());
+      } else if (held.endOffset() > end) {
+        quarantine(held, Cause.TAIL_SUPERSEDED, end);
+      }
+    }
+    damageOfHolders(segment)
+        .flatMap(List::stream)
+        .distinct()
+        .forEach(range -> doubt(Risk.DAMAGED, range.from(), range.to()));
+    doubt(Risk.UNCONFIRMED, confirmedEnd(replicas, listedAs(replicas.getFirst().replica)), end);
+  }
+
+  /// The damaged ranges of each holder; nothing if the segment has an intact replica.
+  private Stream<List<OffsetRange>> damageOfHolders(SegmentRecord segment) {
+    return ((SegmentState.Sealed) segment.state()).damaged()
+        ? replicasOf(segment).stream()
+            .filter(held -> segment.holders().contains(held.store))
+            .map(held -> held.replica.damaged())
+        : Stream.empty();
+  }
+
+  /// Neighbouring segments share a range.
+  private void reportStale() {
+    long from = 0;
+    long to = 0;
+    for (SegmentRecord segment : ChainCover.possiblyStale(kept, this::isListed)) {
+      if (segment.baseOffset() != to) {
+        doubt(Risk.STALE, from, to);
+        from = segment.baseOffset();
+      }
+      to = endOf(segment);
+    }
+    doubt(Risk.STALE, from, to);
+  }
+
+  private List<Held> replicasOf(SegmentRecord segment) {
+    return Objects.requireNonNull(bySegment.get(segment.id()));
+  }
+
+  private boolean isListed(SegmentRecord segment) {
+    return listedAs(replicasOf(segment).getFirst().replica) != null;
   }
 
   /// The metadata's record of a segment. An uncommitted entry may have given the id to another one.
   private @Nullable SegmentRecord listedAs(HeldReplica replica) {
-    int index = listed == null ? -1 : listed.indexOf(replica.id());
-    SegmentRecord record = listed == null || index < 0 ? null : listed.chain().get(index);
+    SegmentRecord record = listedById.get(replica.id());
     return record != null
             && record.epoch() == replica.epoch()
             && record.baseOffset() == replica.baseOffset()
+            && record.isRewritten() == replica.isRewritten()
         ? record
         : null;
   }
@@ -195,12 +302,12 @@ final class SurvivingChain {
   }
 
   /// One epoch has one writer, and the writer of a segment that was not listed is only a guess.
-  private void shareWriterWithinEpochs() {
-    for (int i = 1; i < kept.size(); i++) {
-      SegmentRecord before = kept.get(i - 1);
-      SegmentRecord segment = kept.get(i);
+  private static void shareWriterWithinEpochs(List<SegmentRecord> originals) {
+    for (int i = 1; i < originals.size(); i++) {
+      SegmentRecord before = originals.get(i - 1);
+      SegmentRecord segment = originals.get(i);
       if (before.epoch() == segment.epoch() && !before.writer().equals(segment.writer())) {
-        kept.set(
+        originals.set(
             i,
             new SegmentRecord(
                 segment.id(),
@@ -294,7 +401,26 @@ final class SurvivingChain {
             ? listed.producersAtStart()
             : null,
         listed == null ? ReplicaAssignment.AUTOMATIC : listed.assignment(),
-        listed == null ? CompactionState.NONE : listed.compaction());
+        compaction());
+  }
+
+  /// The chain is not the one that was compacted, so all of it is dirty again, and its tombstones
+  /// wait for `delete.retention.ms` once more.
+  private CompactionState compaction() {
+    CompactionState before = listed == null ? CompactionState.NONE : listed.compaction();
+    return before.generation() == 0 && !keepsRewrites()
+        ? CompactionState.NONE
+        : new CompactionState(
+            before.generation() + 1,
+            0,
+            CompactionState.NO_TOMBSTONE,
+            List.of(),
+            null,
+            before.lastPass());
+  }
+
+  boolean keepsRewrites() {
+    return kept.stream().anyMatch(SegmentRecord::isRewritten);
   }
 
   /// The segment that a hole's gap names.

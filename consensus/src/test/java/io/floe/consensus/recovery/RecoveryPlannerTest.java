@@ -51,15 +51,15 @@ import org.junit.jupiter.api.Test;
 
 /// The planner's rules one at a time. `RecoverySimulationTest` checks them together.
 class RecoveryPlannerTest {
-  private static final String CLUSTER = ClusterId.of(new UUID(1, Long.MIN_VALUE));
+  static final String CLUSTER = ClusterId.of(new UUID(1, Long.MIN_VALUE));
   private static final TopicId TOPIC = new TopicId(new UUID(7, 7));
-  private static final PartitionId PARTITION = new PartitionId(TOPIC, 0);
+  static final PartitionId PARTITION = new PartitionId(TOPIC, 0);
   private static final long JUMP = Margins.STANDARD.offsets();
 
   /// Nodes 1 to 5, all voters, and a topic whose segment 1 is open on nodes 1, 2 and 3.
   private MetadataState state = cluster(FeatureLevel.HIGHEST);
 
-  private static MetadataState cluster(FeatureLevel level) {
+  static MetadataState cluster(FeatureLevel level) {
     MetadataState state =
         after(MetadataState.EMPTY, new MetadataCommand.FoundCluster(CLUSTER, level));
     for (int id = 1; id <= 5; id++) {
@@ -86,11 +86,11 @@ class RecoveryPlannerTest {
         listeners);
   }
 
-  private static ReplicaId store(int node) {
+  static ReplicaId store(int node) {
     return new ReplicaId(new NodeId(node), new StoreIncarnation(100L + node));
   }
 
-  private static MetadataState after(MetadataState before, MetadataCommand command) {
+  static MetadataState after(MetadataState before, MetadataCommand command) {
     MetadataState state = before;
     for (MetadataEvent event :
         ((Decision.Accepted) MetadataMachine.decide(state, command)).events()) {
@@ -155,11 +155,11 @@ class RecoveryPlannerTest {
     return RecoveryPlanner.plan(new RecoveryInput(List.of(survivors), backup, "fire", 5));
   }
 
-  private static List<Range> ranges(RecoveryPlan plan) {
+  static List<Range> ranges(RecoveryPlan plan) {
     return plan.report().partitions().getFirst().ranges();
   }
 
-  private static PartitionRecord partition(RecoveryPlan plan) {
+  static PartitionRecord partition(RecoveryPlan plan) {
     return Objects.requireNonNull(plan.metadata().state().partition(PARTITION));
   }
 

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// What a recovery from the loss of the metadata majority keeps and may lose.
 ///
 /// An acknowledged record of a listed partition is readable at its offset afterwards, unless it
-/// lies below the partition's `deletedBelow` or in one of its `ranges`. Nothing is known of topics
-/// and partitions that are not listed.
+/// lies below the partition's `deletedBelow` or in one of its `ranges`, or compaction has removed
+/// it. Nothing is known of topics and partitions that are not listed.
 ///
 /// @param source where the metadata came from, in words
 /// @param sourceIndex the last entry of the metadata log that the source contains
@@ -41,7 +41,8 @@ public record RecoveryReport(
   /// One partition of the recovered cluster.
   ///
   /// @param deletedBelow the log start offset in the surviving metadata
-  /// @param keptRecords records that survivors hold from there on
+  /// @param keptRecords records that survivors hold from there on, and any that compaction has
+  ///   removed between them
   /// @param nextOffset the offset of the first record that is written after the recovery
   /// @param ranges in offset order; the last one is always [Risk#UNKNOWN]
   public record Partition(
@@ -69,6 +70,10 @@ public record RecoveryReport(
     /// off before the loss, the last of them may never have been acknowledged, and other records
     /// may have been acknowledged at their offsets.
     UNCONFIRMED,
+    /// These records are kept, but may be from before a compaction whose result is kept for later
+    /// offsets. That compaction may have removed the tombstone of one of their keys, which is then
+    /// back, or the marker of one of their transactions, which then counts as aborted.
+    STALE,
     /// Beyond everything that the survivors know. Any records that were written here are lost.
     UNKNOWN
   }
@@ -97,6 +102,8 @@ public record RecoveryReport(
     SUPERSEDED,
     /// Like [#SUPERSEDED], but only for its last records. The others stay in the store too.
     TAIL_SUPERSEDED,
+    /// Compaction has made several segments for its offsets, and another one is kept.
+    REPLACED,
     /// Another survivor has a longer or undamaged replica.
     INCOMPLETE,
     /// Its footer, its descriptor or all its records cannot be read.

@@ -35,7 +35,10 @@ final class CompactionInvariants {
         compaction);
     check(compaction.cleanOffset() <= partition.last().baseOffset(), READ_STABLE, compaction);
     for (SegmentRecord segment : partition.chain()) {
-      check(!segment.isRewritten() || (compaction.generation() > 0 && segment.isSealed()), READ_STABLE, segment);
+      check(
+          !segment.isRewritten() || (compaction.generation() > 0 && segment.isSealed()),
+          READ_STABLE,
+          segment);
     }
     checkMarks(compaction);
     PendingRewrite pending = compaction.pending();

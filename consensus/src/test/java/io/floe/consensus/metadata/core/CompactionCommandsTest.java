@@ -1,43 +1,43 @@
 package io.floe.consensus.metadata.core;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.floe.model.metadata.CompactionState.NO_TOMBSTONE;
 import static io.floe.consensus.metadata.core.MetadataFixture.node;
 import static io.floe.consensus.metadata.core.MetadataFixture.topicId;
+import static io.floe.model.metadata.CompactionState.NO_TOMBSTONE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.model.metadata.CompactionState;
-import io.floe.model.metadata.PendingRewrite;
-import io.floe.model.metadata.RecordAges;
-import io.floe.model.metadata.MetadataState;
-import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.metadata.ReplicaId;
-import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.SegmentState;
-import io.floe.model.metadata.FeatureLevel;
-import io.floe.model.NodeId;
-import io.floe.model.PartitionId;
-import io.floe.model.SegmentId;
-import io.floe.consensus.metadata.core.MetadataCommand.BeginRewrite;
-import io.floe.consensus.metadata.core.MetadataCommand.CommitRewrite;
-import io.floe.consensus.metadata.core.MetadataCommand.CancelRewrite;
+import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.MetadataCommand.AdvanceCleanOffset;
+import io.floe.consensus.metadata.core.MetadataCommand.BeginRewrite;
+import io.floe.consensus.metadata.core.MetadataCommand.CancelRewrite;
 import io.floe.consensus.metadata.core.MetadataCommand.CleanStep;
+import io.floe.consensus.metadata.core.MetadataCommand.CommitRewrite;
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.MetadataEvent.RewriteBegun;
 import io.floe.consensus.metadata.core.MetadataEvent.RewriteCancelled;
 import io.floe.consensus.metadata.core.MetadataEvent.RewriteCommitted;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.Objects;
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.SegmentId;
+import io.floe.model.metadata.CompactionState;
 import io.floe.model.metadata.CompactionState.Mark;
-import org.jspecify.annotations.Nullable;
-import io.floe.consensus.BrokenInvariant;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeEach;
+import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.PendingRewrite;
+import io.floe.model.metadata.RecordAges;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 class CompactionCommandsTest {
   private static final PartitionId PARTITION = new PartitionId(topicId(1), 0);
@@ -76,8 +76,17 @@ class CompactionCommandsTest {
     return stores;
   }
 
-  private BeginRewrite begin(long first, long last, List<ReplicaId> targets, @Nullable SegmentId supersedes) {
-    return new BeginRewrite(PARTITION, version(), compaction().generation(), new SegmentId(first), new SegmentId(last), node(0, 100, 1).writer(), targets, supersedes);
+  private BeginRewrite begin(
+      long first, long last, List<ReplicaId> targets, @Nullable SegmentId supersedes) {
+    return new BeginRewrite(
+        PARTITION,
+        version(),
+        compaction().generation(),
+        new SegmentId(first),
+        new SegmentId(last),
+        node(0, 100, 1).writer(),
+        targets,
+        supersedes);
   }
 
   private BeginRewrite begin(long first, long last) {
@@ -89,19 +98,33 @@ class CompactionCommandsTest {
   }
 
   private CommitRewrite commit(PendingRewrite rewrite, int... holders) {
-    return new CommitRewrite(PARTITION, version(), rewrite.output(), 77, stores(holders), AGES, new CleanStep(1_000, NO_TOMBSTONE, null));
+    return new CommitRewrite(
+        PARTITION,
+        version(),
+        rewrite.output(),
+        77,
+        stores(holders),
+        AGES,
+        new CleanStep(1_000, NO_TOMBSTONE, null));
   }
 
   private AdvanceCleanOffset advance(long offset, long timeMillis, long firstTombstone) {
-    return new AdvanceCleanOffset(PARTITION, version(), compaction().generation(), offset, new CleanStep(timeMillis, firstTombstone, null));
+    return new AdvanceCleanOffset(
+        PARTITION,
+        version(),
+        compaction().generation(),
+        offset,
+        new CleanStep(timeMillis, firstTombstone, null));
   }
 
   private static MetadataCommand alter(String name, String value) {
-    return new MetadataCommand.AlterTopicConfigs(topicId(1), -1, List.of(new ConfigChange(name, value)));
+    return new MetadataCommand.AlterTopicConfigs(
+        topicId(1), -1, List.of(new ConfigChange(name, value)));
   }
 
   private static MetadataCommand trim(long logStart) {
-    return new MetadataCommand.TrimPartitions(List.of(new MetadataCommand.TrimItem(PARTITION, -1, logStart, null)));
+    return new MetadataCommand.TrimPartitions(
+        List.of(new MetadataCommand.TrimItem(PARTITION, -1, logStart, null)));
   }
 
   private void assertRefused(MetadataCommand command, String message) {
@@ -110,7 +133,10 @@ class CompactionCommandsTest {
 
   private void assertCancels(MetadataCommand command, PendingRewrite rewrite) {
     CommitRewrite commit = commit(rewrite, 0, 1, 2);
-    assertThat(cluster.accept(command)).hasSize(2).first().isEqualTo(new RewriteCancelled(PARTITION, rewrite));
+    assertThat(cluster.accept(command))
+        .hasSize(2)
+        .first()
+        .isEqualTo(new RewriteCancelled(PARTITION, rewrite));
     cluster.refuse(commit);
   }
 
@@ -120,11 +146,24 @@ class CompactionCommandsTest {
     SegmentRecord first = partition().chain().get(1);
     cluster.accept(commit(rewrite, 0, 2));
 
-    assertThat(partition().chain()).extracting(each -> each.id().value()).containsExactly(1L, 6L, 4L, 5L);
+    assertThat(partition().chain())
+        .extracting(each -> each.id().value())
+        .containsExactly(1L, 6L, 4L, 5L);
     assertThat(partition().chain().get(1))
-        .isEqualTo(new SegmentRecord(rewrite.output(), first.epoch(), 10, rewrite.owner(), stores(0, 1, 2), 2, new SegmentState.Sealed(30, 77, stores(0, 2), false), AGES));
-    assertThat(compaction()).isEqualTo(new CompactionState(1, 30, NO_TOMBSTONE, List.of(), null, null));
-    assertThat(Stream.of(1, 6, 4, 5, 2).map(id -> partition().indexOf(new SegmentId(id)))).containsExactly(0, 1, 2, 3, -1);
+        .isEqualTo(
+            new SegmentRecord(
+                rewrite.output(),
+                first.epoch(),
+                10,
+                rewrite.owner(),
+                stores(0, 1, 2),
+                2,
+                new SegmentState.Sealed(30, 77, stores(0, 2), false),
+                AGES));
+    assertThat(compaction())
+        .isEqualTo(new CompactionState(1, 30, NO_TOMBSTONE, List.of(), null, null));
+    assertThat(Stream.of(1, 6, 4, 5, 2).map(id -> partition().indexOf(new SegmentId(id))))
+        .containsExactly(0, 1, 2, 3, -1);
     assertThat(cluster.state.segmentCount()).isEqualTo(4);
     assertThat(cluster.state.load(new NodeId(1)).sealedCopies()).isEqualTo(2);
     assertRefused(commit(rewrite, 0, 2), "no rewrite into segment 6 is pending");
@@ -135,7 +174,9 @@ class CompactionCommandsTest {
   void repairsRollsAndTrimsKeepWhatCompactionRecorded() {
     cluster.accept(commit(pending(2, 3), 0, 2));
     CompactionState before = compaction();
-    cluster.accept(new MetadataCommand.ReplaceReplica(PARTITION, new SegmentId(6), 30, 77, stores(0, 2), null, stores(1).getFirst()));
+    cluster.accept(
+        new MetadataCommand.ReplaceReplica(
+            PARTITION, new SegmentId(6), 30, 77, stores(0, 2), null, stores(1).getFirst()));
     cluster.accept(cluster.seal(cluster.roll(PARTITION, 50)));
     cluster.accept(trim(10));
 
@@ -179,12 +220,26 @@ class CompactionCommandsTest {
     cluster.accept(giveUp(2));
     assertRefused(begin(1, 3), "gap before segment 3");
     SegmentRecord open = partition().last();
-    cluster.accept(cluster.seal(new MetadataCommand.SealAndOpenItem(PARTITION, open.id(), 0, 50, 9, true, open.replicas(), true, open.writer(), open.replicas(), 2)));
+    cluster.accept(
+        cluster.seal(
+            new MetadataCommand.SealAndOpenItem(
+                PARTITION,
+                open.id(),
+                0,
+                50,
+                9,
+                true,
+                open.replicas(),
+                true,
+                open.writer(),
+                open.replicas(),
+                2)));
     assertRefused(begin(4, 5), "segment 5 is damaged");
   }
 
   private static MetadataCommand giveUp(long segment) {
-    return new MetadataCommand.GiveUpSegments(PARTITION, new SegmentId(segment), new SegmentId(segment), stores(0, 1, 2), "burnt");
+    return new MetadataCommand.GiveUpSegments(
+        PARTITION, new SegmentId(segment), new SegmentId(segment), stores(0, 1, 2), "burnt");
   }
 
   @Test
@@ -246,7 +301,9 @@ class CompactionCommandsTest {
   void theOwnersRestartOrATargetsRemovalCancelsTheRewrite() {
     cluster.accept(new MetadataCommand.RegisterNode(node(3, 103, 1)));
     cluster.accept(begin(1, 2, stores(0, 1, 2, 3), null));
-    assertCancels(new MetadataCommand.UnregisterNode(new NodeId(3)), Objects.requireNonNull(compaction().pending()));
+    assertCancels(
+        new MetadataCommand.UnregisterNode(new NodeId(3)),
+        Objects.requireNonNull(compaction().pending()));
 
     PendingRewrite rewrite = pending(1, 2);
     assertThat(cluster.accept(new MetadataCommand.RegisterNode(node(1, 101, 2)))).hasSize(1);
@@ -264,7 +321,8 @@ class CompactionCommandsTest {
 
     // The next pass removes the tombstone, and knows nothing yet of later ones.
     cluster.accept(advance(20, 900, NO_TOMBSTONE));
-    assertThat(compaction()).isEqualTo(new CompactionState(5, 40, 20, List.of(new Mark(40, 300)), null, null));
+    assertThat(compaction())
+        .isEqualTo(new CompactionState(5, 40, 20, List.of(new Mark(40, 300)), null, null));
     cluster.accept(advance(40, 900, NO_TOMBSTONE));
     assertThat(compaction().firstTombstone()).isEqualTo(NO_TOMBSTONE);
     assertThat(compaction().marks()).isEmpty();
@@ -297,7 +355,8 @@ class CompactionCommandsTest {
     assertRefused(alter("max.compaction.lag.ms", "9"), "is less than");
 
     MetadataFixture earlier = MetadataFixture.ofNodes(1);
-    earlier.accept(MetadataCommand.RaiseFeatureLevel.supportedByAll(earlier.state, FeatureLevel.TRANSACTIONS));
+    earlier.accept(
+        MetadataCommand.RaiseFeatureLevel.supportedByAll(earlier.state, FeatureLevel.TRANSACTIONS));
     earlier.accept(create);
   }
 
@@ -305,13 +364,20 @@ class CompactionCommandsTest {
   void theInvariantsRejectAnOutputThatIsTooShortOrHasTooFewHolders() {
     PendingRewrite rewrite = pending(2, 3);
     MetadataState before = cluster.state;
-    SegmentRecord good = ((RewriteCommitted) cluster.accept(commit(rewrite, 0, 1)).getLast()).output();
-    for (SegmentState bad : List.of(new SegmentState.Sealed(29, 77, stores(0, 1), false), new SegmentState.Sealed(30, 77, stores(0), false))) {
+    SegmentRecord good =
+        ((RewriteCommitted) cluster.accept(commit(rewrite, 0, 1)).getLast()).output();
+    for (SegmentState bad :
+        List.of(
+            new SegmentState.Sealed(29, 77, stores(0, 1), false),
+            new SegmentState.Sealed(30, 77, stores(0), false))) {
       var event = new RewriteCommitted(PARTITION, good.withState(bad), List.of());
-      assertThatThrownBy(() -> MetadataMachine.apply(before, event)).isInstanceOf(BrokenInvariant.class).hasMessageContaining("I28");
+      assertThatThrownBy(() -> MetadataMachine.apply(before, event))
+          .isInstanceOf(BrokenInvariant.class)
+          .hasMessageContaining("I28");
       PartitionRecord was = Objects.requireNonNull(before.partition(PARTITION));
       PartitionRecord is = partition().withChain(partition().chain().with(1, good.withState(bad)));
-      assertThatThrownBy(() -> CompactionInvariants.checkStep(before, was, is, true)).hasMessageContaining("I28");
+      assertThatThrownBy(() -> CompactionInvariants.checkStep(before, was, is, true))
+          .hasMessageContaining("I28");
     }
   }
 }

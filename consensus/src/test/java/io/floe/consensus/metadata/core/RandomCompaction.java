@@ -32,7 +32,8 @@ final class RandomCompaction {
       MetadataCommand other = others.next(state);
       // With few partitions, the other commands often meet a pending rewrite.
       boolean isGrowth =
-          other instanceof MetadataCommand.CreateTopic ? state.topicCount() > 0
+          other instanceof MetadataCommand.CreateTopic
+              ? state.topicCount() > 0
               : other instanceof MetadataCommand.CreatePartitions && state.partitionCount() > 3;
       return isGrowth ? next(state) : other;
     }
@@ -53,7 +54,8 @@ final class RandomCompaction {
     int draw = random.nextInt(10);
     if (draw == 0) {
       long offset = any(partition.chain()).baseOffset();
-      return new MetadataCommand.AdvanceCleanOffset(id, version, generation, offset, step(partition));
+      return new MetadataCommand.AdvanceCleanOffset(
+          id, version, generation, offset, step(partition));
     }
     if (pending != null && draw == 1) {
       return new MetadataCommand.CancelRewrite(id, pending.output());
@@ -61,7 +63,13 @@ final class RandomCompaction {
     if (pending != null && draw > 3) {
       List<ReplicaId> holders = pending.targets().stream().filter(_ -> rarely() == 0).toList();
       return new MetadataCommand.CommitRewrite(
-          id, version, pending.output(), random.nextLong(), holders, new RecordAges(1, 2), step(partition));
+          id,
+          version,
+          pending.output(),
+          random.nextLong(),
+          holders,
+          new RecordAges(1, 2),
+          step(partition));
     }
     int first = random.nextInt(partition.chain().size());
     int last = Math.min(first + random.nextInt(2), partition.chain().size() - 1);
