@@ -10,6 +10,7 @@ import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterView;
+import io.floe.api.admin.CompactionAdmin;
 import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.MetadataBackup;
 import io.floe.api.admin.PlannedMove;
@@ -120,6 +121,11 @@ public final class NodeAdmin implements Admin {
   /// that no operation leads to; front ends cannot see it.
   public CompletionStage<CommandResult> submit(MetadataCommand command) {
     return changes.submit(command);
+  }
+
+  @Override
+  public CompactionAdmin compaction() {
+    return new NodeCompactionAdmin(node.metadata(), peers);
   }
 
   @Override

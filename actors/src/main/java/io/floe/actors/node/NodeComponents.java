@@ -1,5 +1,11 @@
 package io.floe.actors.node;
 
+import io.floe.actors.compaction.CompactionMonitor;
+import io.floe.actors.compaction.CompactionParts;
+import io.floe.actors.compaction.CompactionServer;
+import io.floe.actors.compaction.CompactionSettings;
+import io.floe.actors.compaction.Compactor;
+import io.floe.actors.compaction.message.CompactionCalls;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
@@ -16,6 +22,7 @@ import io.floe.actors.partition.PartitionTransactions;
 import io.floe.actors.partition.Partitions;
 import io.floe.actors.partition.ReplicaPartitions;
 import io.floe.actors.partition.Retention;
+import io.floe.actors.partition.SealedSegments;
 import io.floe.actors.partition.StatusExchange;
 import io.floe.actors.partition.TransactionHealth;
 import io.floe.actors.replication.DataPlane;
@@ -26,6 +33,7 @@ import io.floe.actors.transaction.TransactionSettings;
 import io.floe.api.Caller;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.Metrics;
+import io.floe.api.peer.PeerService;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.StartupRecovery;
@@ -86,6 +94,7 @@ final class NodeComponents {
   private final Partitions partitions;
   private final Replication replication;
   private final NodeLog log;
+  private final CompactionMonitor compaction = new CompactionMonitor();
   private final TrafficMetrics traffic = new TrafficMetrics();
   private final ReplicationMetrics replicationMetrics = new ReplicationMetrics();
   private final PartitionTransactions partitionTransactions =
@@ -205,6 +214,18 @@ final class NodeComponents {
             System::currentTimeMillis,
             (partition, segment, reason) -> writers.roll(partition, segment, reason, null)),
         "retention");
+    startCompaction(
+        new CompactionParts(
+            writer,
+            CompactionSettings.of(context.getSystem().settings().config()),
+            parts.store(),
+            new SealedSegments(shared, parts.directory()),
+            log::metadata,
+            livenessView::get,
+            metadataLog,
+            new CompactionCalls(plane.calls()),
+            (partition, segment, reason) -> writers.roll(partition, segment, reason, null),
+            mayBlock));
     spawnWatched(
         StatusExchange.create(shared, parts.directory(), plane.calls(), log::metadata, status::set),
         "status");
@@ -212,6 +233,15 @@ final class NodeComponents {
     reachable(reachable);
     replicationMetrics.sealedAtStart(plan.toSeal().size());
     registerMetrics(parts);
+  }
+
+  private void startCompaction(CompactionParts parts) {
+    ActorRef<Compactor.Command> compactor =
+        spawnWatched(Compactor.create(parts, compaction), "compaction");
+    plane
+        .calls()
+        .serve(
+            PeerService.COMPACTION, new CompactionServer(parts, compactor, replication.puller()));
   }
 
   private void registerMetrics(NodeGuardian.Parts parts) {

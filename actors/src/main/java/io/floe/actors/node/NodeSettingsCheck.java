@@ -108,6 +108,9 @@ public final class NodeSettingsCheck {
     bytes("floe.partition.roll-queue-bytes-max", 1, Long.MAX_VALUE);
     duration("floe.partition.transaction-warning", MILLISECOND, AGE_MAX);
     duration("floe.retention.check-interval", MILLISECOND, TIMER_MAX);
+    duration("floe.compaction.check-interval", MILLISECOND, TIMER_MAX);
+    bytes("floe.compaction.rate", 1, Long.MAX_VALUE);
+    bytes("floe.compaction.disk-reserve", 0, Long.MAX_VALUE);
     duration("floe.compaction.delete-delay", Duration.ZERO, AGE_MAX);
   }
 

@@ -120,7 +120,8 @@ final class ProducerStates {
             });
   }
 
-  private CompletionStage<ProducerState> atEndOfBefore(PartitionRecord partition, int last) {
+  /// The table at the end of the segment before the one at index `last`; belongs to the caller.
+  CompletionStage<ProducerState> atEndOfBefore(PartitionRecord partition, int last) {
     SegmentRecord before = partition.chain().get(last - 1);
     List<ReplicaId> holders =
         before.state() instanceof SegmentState.Sealed sealed ? sealed.replicas() : List.of();

@@ -468,6 +468,11 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   private void begin(
       Place place, SegmentState.Sealed sealed, @Nullable ReplicaId replaced, List<NodeId> from) {
     SegmentId id = place.record().id();
+    if (!copying.add(id)) {
+      // The OutputPuller has not let go of it yet.
+      deferredUntil.put(id, System.nanoTime() + TICK.toNanos());
+      return;
+    }
     // A copy that cannot be read as it was sealed gives nothing, however often it is asked.
     List<NodeId> sources = new ArrayList<>(from);
     Collections.rotate(sources, -failures.getOrDefault(id, 0));
@@ -491,7 +496,6 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
             place.record().isRewritten());
     host.task = task;
     tasks.put(id, task);
-    copying.add(id);
     task.begin();
   }
 

@@ -92,6 +92,7 @@ public final class Replication {
   private final ActorRef<SealActor.Command> seals;
   private final ActorRef<Repairer.Command> repairs;
   private final ActorRef<Scrubbing.Command> scrubs;
+  private final ActorRef<OutputPuller.Command> puller;
   private final Writers writers;
   private final FailoverSeals failoverSeals;
   private final ActorRef<MetadataProtocol> metadataLog;
@@ -155,6 +156,7 @@ public final class Replication {
                 hasRoomForCopies::get),
             "repairs");
     node.repairs = repairs;
+    puller = spawner.spawn(OutputPuller.create(parts, state, copying), "outputs");
     scrubs =
         spawner.spawn(
             Scrubbing.create(
@@ -248,6 +250,7 @@ public final class Replication {
       seals.tell(new SealActor.Event(new SealEvent.Applied(entry.state(), entry.events())));
     }
     repairs.tell(new Repairer.Applied(entries));
+    puller.tell(new OutputPuller.Applied(entries.getLast().state()));
     boolean areNodesNew = false;
     for (AppliedEntry entry : entries) {
       for (MetadataEvent event : entry.events()) {
@@ -273,6 +276,11 @@ public final class Replication {
   /// A read met damage in a copy here. Any thread.
   public void damageMet(SegmentId segment) {
     scrubs.tell(new Scrubbing.Suspect(segment));
+  }
+
+  /// Copies the outputs of other nodes' rewrites.
+  public ActorRef<OutputPuller.Command> puller() {
+    return puller;
   }
 
   /// What operators may ask of this node.

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// A producer of KIP-890's protocol that writes one partition, and retries as a client does.
 final class TransactionalProducer {
@@ -39,20 +40,27 @@ final class TransactionalProducer {
 
   /// Returns the record's offset.
   long send(String value) {
+    return send(null, value);
+  }
+
+  long send(@Nullable String key, String value) {
     long offset =
-        eventually(() -> trySend(value) instanceof AppendResult.Acked acked ? acked : null)
+        eventually(() -> trySend(key, value) instanceof AppendResult.Acked acked ? acked : null)
             .baseOffset();
     sequence++;
     return offset;
   }
 
-  private AppendResult trySend(String value) {
+  private AppendResult trySend(@Nullable String key, String value) {
     ByteBuffer batch =
         new BatchBuilder(Compression.NONE, 1 << 10)
             .begin(0)
             .producer(identity.id(), identity.epoch(), sequence)
             .transactional()
-            .append(System.currentTimeMillis(), null, StandardCharsets.UTF_8.encode(value))
+            .append(
+                System.currentTimeMillis(),
+                key == null ? null : StandardCharsets.UTF_8.encode(key),
+                StandardCharsets.UTF_8.encode(value))
             .build();
     CompletableFuture<AppendResult> result = new CompletableFuture<>();
     PartitionLog leader = eventually(() -> cluster.leader(partition));

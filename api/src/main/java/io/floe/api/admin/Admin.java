@@ -29,6 +29,9 @@ public interface Admin {
   /// The operations on users, ACLs and quotas.
   SecurityAdmin security();
 
+  /// The state of log compaction, and passes on request.
+  CompactionAdmin compaction();
+
   // Topics
 
   /// Creates a topic, and completes when the live nodes know it. Only [Caller#NODE] may create an

@@ -14,9 +14,19 @@ public interface CompactionAdmin {
   CompletionStage<List<PartitionCompaction>> status(Caller caller, TopicId topic);
 
   /// Seals the open segments and starts a pass whatever the dirty ratio. `min.compaction.lag.ms`
-  /// and `delete.retention.ms` still apply. Completes when the leaders have accepted the request.
+  /// and `delete.retention.ms` still apply. Completes when the leaders have accepted the request;
+  /// [PartitionCompaction#stateOf] then tells when each pass has ended.
   ///
   /// @param partitions empty for all
-  CompletionStage<AdminResult> start(
+  CompletionStage<Started> start(
       Caller caller, TopicId topic, Set<Integer> partitions, boolean validateOnly);
+
+  /// The answer to [#start].
+  ///
+  /// @param request identifies the request in [#status]; 0 if it was refused or only validated
+  record Started(AdminResult result, long request) {
+    public static Started refused(AdminResult.Reason reason, String message) {
+      return new Started(new AdminResult.Refused(reason, message), 0);
+    }
+  }
 }

@@ -32,14 +32,7 @@ final class TopicRules {
   }
 
   static Recompression.Target target(TopicRecord topic, Compression compression) {
-    long level =
-        switch (compression) {
-          case GZIP -> topic.number(TopicConfigs.COMPRESSION_GZIP_LEVEL);
-          case LZ4 -> topic.number(TopicConfigs.COMPRESSION_LZ4_LEVEL);
-          case ZSTD -> topic.number(TopicConfigs.COMPRESSION_ZSTD_LEVEL);
-          case NONE, SNAPPY -> 0;
-        };
-    return new Recompression.Target(compression, (int) level);
+    return new Recompression.Target(compression, topic.compressionLevel(compression));
   }
 
   /// @param clock milliseconds since the epoch; read only if the topic limits timestamps

@@ -26,7 +26,9 @@ public enum PeerService {
   /// Requests to transaction coordinators, and their markers.
   TRANSACTIONS(9, false),
   /// Long and orphaned transactions in the partitions that a node leads, as [#SECURITY_FINDINGS].
-  TRANSACTION_FINDINGS(10, true);
+  TRANSACTION_FINDINGS(10, true),
+  /// Requests for compaction passes, their status, and the copies of rewritten segments.
+  COMPACTION(11, false);
 
   private final int code;
   private final boolean isUrgent;

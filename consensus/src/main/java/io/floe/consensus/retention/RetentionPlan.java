@@ -174,7 +174,7 @@ public record RetentionPlan(
     /// A plausible timestamp wins over the write time, so a node whose clock was behind when it
     /// wrote the segment does not delete it early.
     private boolean looksExpired(long maxTimestamp, long writtenMillis) {
-      boolean isPlausible = maxTimestamp >= 0 && maxTimestamp - CLOCK_SKEW_MILLIS <= nowMillis;
+      boolean isPlausible = RetentionPolicy.isPlausible(maxTimestamp, nowMillis);
       return policy.isTooOld(isPlausible ? maxTimestamp : writtenMillis, nowMillis);
     }
 

@@ -28,6 +28,11 @@ public record RetentionPolicy(boolean isDeleting, long keptMillis, long keptByte
     return isByTime() && timestamp < nowMillis && nowMillis - timestamp > keptMillis;
   }
 
+  /// Whether a timestamp can date a segment: it exists, and does not lie in the future.
+  public static boolean isPlausible(long timestamp, long nowMillis) {
+    return timestamp >= 0 && timestamp - RetentionPlan.CLOCK_SKEW_MILLIS <= nowMillis;
+  }
+
   boolean isBySize() {
     return isDeleting && keptBytes != FOR_EVER;
   }

@@ -1,6 +1,7 @@
 package io.floe.model.metadata;
 
 import io.floe.model.TopicId;
+import io.floe.model.batch.Compression;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
@@ -47,6 +48,17 @@ public record TopicRecord(
   /// Bytes of the largest batch that it takes.
   public int batchBytesMax() {
     return (int) Math.min(number(TopicConfigs.MAX_MESSAGE_BYTES), TopicConfigs.BATCH_BYTES_MAX);
+  }
+
+  /// The level at which a node compresses this topic's batches with a codec.
+  public int compressionLevel(Compression compression) {
+    return (int)
+        switch (compression) {
+          case GZIP -> number(TopicConfigs.COMPRESSION_GZIP_LEVEL);
+          case LZ4 -> number(TopicConfigs.COMPRESSION_LZ4_LEVEL);
+          case ZSTD -> number(TopicConfigs.COMPRESSION_ZSTD_LEVEL);
+          case NONE, SNAPPY -> 0;
+        };
   }
 
   /// Whether records may be deleted at all: its `cleanup.policy` has `delete`.

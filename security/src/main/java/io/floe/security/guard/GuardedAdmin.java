@@ -12,6 +12,7 @@ import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterView;
+import io.floe.api.admin.CompactionAdmin;
 import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.MetadataBackup;
 import io.floe.api.admin.PlannedMove;
@@ -68,6 +69,11 @@ public final class GuardedAdmin implements Admin {
   @Override
   public SecurityAdmin security() {
     return new GuardedSecurityAdmin(admin.security(), guard);
+  }
+
+  @Override
+  public CompactionAdmin compaction() {
+    return new GuardedCompactionAdmin(admin.compaction(), guard);
   }
 
   // Topics

@@ -24,6 +24,7 @@ import io.floe.actors.node.HostPort;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.ClusterChange;
+import io.floe.api.admin.CompactionAdmin;
 import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.SecurityAdmin;
 import io.floe.api.admin.TopicChange;
@@ -100,6 +101,7 @@ class GuardRulesTest {
       List.of(
           Admin.class,
           SecurityAdmin.class,
+          CompactionAdmin.class,
           Log.class,
           PartitionLog.class,
           Groups.class,
@@ -117,7 +119,7 @@ class GuardRulesTest {
   /// the positions of a partition that the caller was allowed to obtain.
   private static final Map<String, String> OPEN =
       Map.of(
-          "Admin", "security isLagging",
+          "Admin", "security compaction isLagging",
           "Log", "nodeId metadata onMetadataChange awaitMetadata isLive leader nativeAddress",
           "PartitionLog",
               "id epoch logStartOffset highWatermark logEndOffset confirmLeadership holders"
@@ -217,6 +219,13 @@ class GuardRulesTest {
           new Rule("Admin.deleteRecords", a -> a.admin().deleteRecords(a.me, Map.of(PARTITION, 5L)))
               .needs(DELETE, TOPIC)
               .audits("delete-records"),
+          new Rule("CompactionAdmin.status", a -> a.admin().compaction().status(a.me, ID))
+              .needs(DESCRIBE, TOPIC),
+          new Rule(
+                  "CompactionAdmin.start",
+                  a -> a.admin().compaction().start(a.me, ID, Set.of(), false))
+              .needs(DELETE, TOPIC)
+              .audits("compact-topic"),
           report("Admin.cluster", a -> a.admin().cluster(a.me)),
           report("Admin.health", a -> a.admin().health(a.me)),
           report("Admin.upgradeStatus", a -> a.admin().upgradeStatus(a.me)),
@@ -533,6 +542,7 @@ class GuardRulesTest {
             Stream.of(
                     GuardedAdmin.class,
                     GuardedSecurityAdmin.class,
+                    GuardedCompactionAdmin.class,
                     GuardedLog.class,
                     GuardedPartition.class,
                     GuardedGroups.class,

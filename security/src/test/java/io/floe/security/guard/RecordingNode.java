@@ -6,6 +6,7 @@ import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.CompactionAdmin;
 import io.floe.api.admin.SecurityAdmin;
 import io.floe.api.admin.TrimResult;
 import io.floe.api.admin.VerificationReport;
@@ -98,6 +99,8 @@ final class RecordingNode implements LogService, AutoCloseable {
     results.put("Log.partition", partition);
     results.put("Log.replica", new PartitionReplica(partition, 7));
     results.put("Admin.security", recording(SecurityAdmin.class));
+    results.put("Admin.compaction", recording(CompactionAdmin.class));
+    results.put("CompactionAdmin.start", new CompactionAdmin.Started(AdminResult.DONE, 1));
     results.put("Admin.deleteRecords", Map.of(PARTITION, new TrimResult.Trimmed(5)));
     results.put(
         "Admin.verifyReplicas", new VerificationReport("run", true, 0, 0, 0, 0, List.of(), 0));

@@ -129,6 +129,9 @@ public final class Cleaner implements AutoCloseable {
       long offset = record.offset();
       long size = 0;
       segment.records++;
+      long timestamp = record.timestamp();
+      segment.newestTimestamp = Math.max(segment.newestTimestamp, timestamp);
+      segment.lacksTimestamp |= timestamp < 0;
       if (rule.fate(offset, false, record.hasKey(), record.hasValue(), false) == RecordFate.KEPT) {
         size =
             Math.min(
@@ -183,6 +186,15 @@ public final class Cleaner implements AutoCloseable {
     }
     progress.accept(1);
     return segments.stream().map(ScannedSegment::summary).toList();
+  }
+
+  /// The largest timestamp of a segment's records; -1 if it has no record, or one without a
+  /// timestamp.
+  ///
+  /// @param index into the result of [#reduce]
+  public long newestTimestamp(int index) {
+    ScannedSegment segment = segments.get(index);
+    return segment.lacksTimestamp ? -1 : segment.newestTimestamp;
   }
 
   /// Begins to rewrite neighbouring segments into one.

@@ -27,6 +27,8 @@ final class ScannedSegment {
 
   long firstTombstone = CompactionState.NO_TOMBSTONE;
   boolean hasTransactions;
+  long newestTimestamp = -1;
+  boolean lacksTimestamp;
 
   ScannedSegment(SegmentId id, long baseOffset, long endOffset, long digest, long firstOrdinal) {
     this.id = id;

@@ -1,0 +1,26 @@
+package io.floe.consensus.compaction;
+
+import io.floe.consensus.placement.LivenessView;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.WriterId;
+
+/// What a node knows at the moment of an event.
+///
+/// @param view with the latest metadata that the node has applied
+/// @param nowNanos of a monotonic clock
+/// @param nowMillis since 1970
+/// @param isClockDoubted whether `nowMillis` has jumped recently
+public record CompactionContext(
+    LivenessView view, long nowNanos, long nowMillis, boolean isClockDoubted) {
+
+  public MetadataState metadata() {
+    return view.metadata();
+  }
+
+  /// Whether the process is the present one of its node, and reachable.
+  boolean isAlive(WriterId process) {
+    NodeRecord node = metadata().node(process.node());
+    return node != null && node.writer().equals(process) && view.isLive(process.node());
+  }
+}

@@ -1,0 +1,25 @@
+package io.floe.consensus.compaction;
+
+import io.floe.consensus.metadata.core.CommandResult;
+import io.floe.model.SegmentId;
+import org.jspecify.annotations.Nullable;
+
+/// What a [RewriteOwner] is told.
+public sealed interface RewriteEvent extends PassEvent {
+  /// Time has passed, or the metadata has changed.
+  record Tick() implements RewriteEvent {}
+
+  /// Comes after this node has applied the command.
+  ///
+  /// @param result null if the outcome is unknown
+  record Answered(long proposal, @Nullable CommandResult result) implements RewriteEvent {}
+
+  record Written(SegmentId output, long digest, long sizeBytes) implements RewriteEvent {}
+
+  record Verified(SegmentId output) implements RewriteEvent {}
+
+  /// The output could not be written, or is not what it should be.
+  record WorkFailed(SegmentId output, String problem) implements RewriteEvent {}
+
+  record Reported(CopyReport report) implements RewriteEvent {}
+}
