@@ -3,6 +3,7 @@ package io.floe.simulation.cluster;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.WriterState;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -499,15 +500,24 @@ public final class ClusterSimulation {
         for (ReplicaId replica : listed) {
           lost += !replica.equals(victim.replica()) && isLost(segment, replica) ? 1 : 0;
         }
-        // A finished repair may still take the place of a listed replica.
+        // A finished repair may still take the place of a healthy replica, unless the metadata
+        // knows that another one is lost.
         ReplicaFile file = victim.store().file(segment.id());
-        boolean counts = listed.contains(victim.replica()) || (file != null && file.isSealed());
+        boolean counts =
+            listed.contains(victim.replica())
+                || (file != null && file.isSealed() && !isLossKnown(listed));
         if (counts && lost + 1 >= segment.ackQuorum()) {
           return false;
         }
       }
     }
     return true;
+  }
+
+  private boolean isLossKnown(List<ReplicaId> replicas) {
+    LivenessView known = LivenessView.of(log.newest(), List.of());
+    return log.newest().featureLevel().isAtLeast(FeatureLevel.COMPACTION)
+        && !replicas.stream().allMatch(known::isRegistered);
   }
 
   private static List<ReplicaId> listed(SegmentRecord segment) {

@@ -7,6 +7,7 @@ import static io.floe.consensus.metadata.core.Refusal.Reason.UNKNOWN_SEGMENT;
 import static io.floe.consensus.metadata.core.Refusal.Reason.UNKNOWN_TOPIC;
 
 import io.floe.consensus.metadata.core.MetadataCommand.ReplaceReplica;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -85,6 +86,14 @@ final class ReplaceDecision {
       return new Refusal(CONFLICT, "replica " + remove + " is none of the expected");
     }
     ReplicaId add = command.add();
+    if (remove != null && dropsHealthyBeforeLost(state, topic, remove, add, after)) {
+      return new Refusal(
+          CONFLICT,
+          "segment "
+              + command.segment()
+              + " has a lost replica, which must be replaced before "
+              + remove);
+    }
     if (add == null) {
       int replicationFactor = topic.copies(state.takerCount());
       return after.size() < replicationFactor
@@ -98,8 +107,7 @@ final class ReplaceDecision {
                   + replicationFactor)
           : null;
     }
-    NodeRecord node = state.node(add.node());
-    if (node == null || !node.replica().equals(add)) {
+    if (!isRegistered(state, add)) {
       return new Refusal(UNKNOWN_NODE, "replica " + add + " is not registered");
     }
     for (ReplicaId other : after) {
@@ -120,6 +128,27 @@ final class ReplaceDecision {
                 + MetadataLimits.REPLICATION_FACTOR_MAX
                 + " replicas")
         : null;
+  }
+
+  /// A command may have been planned before another replica was lost. Its new replica is not proven
+  /// to last yet, so the one that it removes could be the only one left.
+  private static boolean dropsHealthyBeforeLost(
+      MetadataState state,
+      TopicRecord topic,
+      ReplicaId remove,
+      @Nullable ReplicaId add,
+      List<ReplicaId> after) {
+    if (!state.featureLevel().isAtLeast(FeatureLevel.COMPACTION) || !isRegistered(state, remove)) {
+      return false;
+    }
+    long registered = after.stream().filter(replica -> isRegistered(state, replica)).count();
+    return registered < after.size()
+        && (add != null || registered < topic.copies(state.takerCount()));
+  }
+
+  private static boolean isRegistered(MetadataState state, ReplicaId replica) {
+    NodeRecord node = state.node(replica.node());
+    return node != null && node.replica().equals(replica);
   }
 
   private static Decision refused(Refusal.Reason reason, String message) {
