@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// A store in memory that makes durable, refuses and fails when the test says so.
@@ -310,8 +311,15 @@ final class FakeStore implements SegmentStore {
   /// What the stored producer state has at offset 4.
   volatile BatchInfo lastSealedBatch = new BatchInfo(100, 1, 0, -1, (short) -1, -1);
 
+  /// Footers with another producer state than that.
+  final Map<SegmentId, byte[]> footers = new ConcurrentHashMap<>();
+
   @Override
   public CompletionStage<byte[]> producerState(SegmentId segment) {
+    byte[] footer = footers.get(segment);
+    if (footer != null) {
+      return CompletableFuture.completedFuture(footer);
+    }
     ProducerState table = new ProducerState();
     table.passOver(4);
     table.replay(lastSealedBatch, 4);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metrics.TrafficMetrics;
+import io.floe.actors.replication.Finishing;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.consensus.BrokenInvariant;
@@ -22,6 +23,9 @@ import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.BatchKind;
+import io.floe.model.metadata.CompactionState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.RecordAges;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.WriterId;
 import io.floe.model.transaction.Isolation;
@@ -622,5 +626,46 @@ class PartitionRouterTest {
     while (rig.fatal.isEmpty()) {
       Thread.onSpinWait();
     }
+  }
+
+  @Test
+  void loadsTheProducerStateAgainWhenCompactionReplacesASegmentDuringTheLoad() throws Exception {
+    CompletableFuture<Runnable> firstLoad = new CompletableFuture<>();
+    PartitionRig rig =
+        new PartitionRig(
+            kit,
+            2,
+            PartitionRig.SEGMENT_BYTES,
+            task -> {
+              if (!firstLoad.complete(task)) {
+                task.run();
+              }
+            });
+    rig.store.automatic();
+    CompletableFuture<AppendResult> result = rig.append("a");
+    Runnable load = firstLoad.get(60, TimeUnit.SECONDS);
+
+    PartitionRecord before = rig.record();
+    SegmentRecord input = before.chain().get(1);
+    SegmentRecord output =
+        new SegmentRecord(
+            new SegmentId(99),
+            input.epoch(),
+            5,
+            input.writer(),
+            input.replicas(),
+            1,
+            input.state(),
+            new RecordAges(0, 0));
+    rig.store.footers.put(output.id(), Finishing.emptyTable(10));
+    rig.router.tell(
+        new PartitionCommand.ChainChanged(
+            before
+                .withChain(before.chain().with(1, output))
+                .withCompaction(
+                    new CompactionState(
+                        1, 10, CompactionState.NO_TOMBSTONE, List.of(), null, null))));
+    load.run();
+    acked(result, 10);
   }
 }

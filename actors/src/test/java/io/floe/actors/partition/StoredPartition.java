@@ -180,7 +180,7 @@ final class StoredPartition {
             node, StreamKind.DATA, 1, Objects.requireNonNull(batches.get(offset)).duplicate()));
   }
 
-  private record Bytes(NodeId peer, StreamKind stream, long sessionNumber, ByteBuffer bytes)
+  record Bytes(NodeId peer, StreamKind stream, long sessionNumber, ByteBuffer bytes)
       implements Received {
     @Override
     public void release() {}
@@ -223,7 +223,7 @@ final class StoredPartition {
     return method.equals("read") ? new Slice(bytes.flip(), next) : (Object) next;
   }
 
-  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+  static <T> T proxy(Class<T> type, InvocationHandler handler) {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 

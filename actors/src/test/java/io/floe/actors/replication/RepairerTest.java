@@ -57,6 +57,7 @@ class RepairerTest {
   private final BlockingQueue<Look> looks = new LinkedBlockingQueue<>();
   private final CompletableFuture<Boolean> mayBegin = new CompletableFuture<>();
   private final Set<SegmentId> copying = ConcurrentHashMap.newKeySet();
+  private final BlockingQueue<SegmentId> deleted = new LinkedBlockingQueue<>();
   private volatile boolean hasRoom = true;
   @TempDir Path dir;
   private @Nullable DataPlane plane;
@@ -108,7 +109,7 @@ class RepairerTest {
             SELF.replica(),
             SELF.writer(),
             metadataLog.getRef(),
-            fake(Finishing.class, (method, arguments) -> null),
+            fake(Finishing.class, (_, arguments) -> deleted.add((SegmentId) arguments[0])),
             new ReadableEnds(),
             Runnable::run,
             Duration.ofHours(1),
@@ -257,5 +258,20 @@ class RepairerTest {
         assertThat(removed.add(replace.segment())).isTrue();
       }
     }
+  }
+
+  @Test
+  void theRepairOfAReplacedInputIsDropped() throws Exception {
+    TopicId topic = new TopicId(UUID.randomUUID());
+    MetadataState state =
+        after(sealedOn(OTHER, topic, 1, 2), new MetadataCommand.RegisterNode(SELF));
+    ActorRef<Repairer.Command> repairer = repairer(state);
+    tick();
+    Copy copy = next();
+    repairer.tell(
+        new Repairer.Applied(
+            List.of(ReplicationRig.rewriteFirst(state, new PartitionId(topic, 0)))));
+    mayBegin.complete(true);
+    assertThat(deleted.poll(30, TimeUnit.SECONDS)).isEqualTo(copy.segment());
   }
 }

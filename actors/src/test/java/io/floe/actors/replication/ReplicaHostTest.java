@@ -80,8 +80,7 @@ class ReplicaHostTest {
                 cause -> done.add("fatal " + cause)),
             fake(
                 ReplicaHost.Node.class,
-                (method, arguments) ->
-                    method.equals("isCopying") ? copied.equals(arguments[0]) : null),
+                (method, arguments) -> method.equals("isCopying") && copied.equals(arguments[0])),
             state));
   }
 
@@ -134,5 +133,27 @@ class ReplicaHostTest {
       }
       assertThat(next()).isEqualTo("delete " + first(state, 1));
     }
+  }
+
+  @Test
+  @SuppressWarnings("NullAway") // No other node is asked.
+  void deletesAReplacedInputAtOnceWhenTheStoreIsOutOfSpace() throws Exception {
+    MetadataState state = sealedOn(SELF, topic, 1, 1);
+    SegmentId input = first(state, 0);
+    ActorRef<ReplicaHost.Command> host =
+        host(
+            null,
+            state,
+            (method, _) ->
+                switch (method) {
+                  case "holds" -> true;
+                  case "shortage" -> "no space";
+                  default -> null;
+                },
+            new SegmentId(99));
+    host.tell(
+        new ReplicaHost.Applied(
+            List.of(ReplicationRig.rewriteFirst(state, new PartitionId(topic, 0)))));
+    assertThat(next()).isEqualTo("delete " + input);
   }
 }

@@ -10,12 +10,17 @@ import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
+import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.CompactionState;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.RecordAges;
 import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
 import io.floe.transport.DataAddress;
 import io.floe.transport.TransportException;
 import io.floe.transport.TransportSettings;
@@ -110,5 +115,44 @@ public final class ReplicationRig {
                           1))));
     }
     return state;
+  }
+
+  /// The commit of a rewrite of a partition's first segment, by its writer for all nodes.
+  static AppliedEntry rewriteFirst(MetadataState before, PartitionId id) {
+    MetadataState state =
+        after(
+            before,
+            MetadataCommand.RaiseFeatureLevel.supportedByAll(before, FeatureLevel.COMPACTION));
+    state =
+        after(
+            state,
+            new MetadataCommand.AlterTopicConfigs(
+                id.topic(),
+                Objects.requireNonNull(state.topic(id.topic())).version(),
+                List.of(new MetadataCommand.ConfigChange("cleanup.policy", "compact")),
+                null));
+    long version = Objects.requireNonNull(state.topic(id.topic())).version();
+    SegmentRecord input = Objects.requireNonNull(state.partition(id)).chain().getFirst();
+    List<ReplicaId> all = state.nodes().stream().map(NodeRecord::replica).toList();
+    SegmentId output = new SegmentId(state.nextSegmentId());
+    state =
+        after(
+            state,
+            new MetadataCommand.BeginRewrite(
+                id, version, 0, input.id(), input.id(), input.writer(), all, null));
+    MetadataCommand commit =
+        new MetadataCommand.CommitRewrite(
+            id,
+            version,
+            output,
+            0,
+            all,
+            new RecordAges(0, 0),
+            new MetadataCommand.CleanStep(0, CompactionState.NO_TOMBSTONE, null));
+    return entry(
+        after(state, commit),
+        ((Decision.Accepted) MetadataMachine.decide(state, commit))
+            .events()
+            .toArray(MetadataEvent[]::new));
   }
 }

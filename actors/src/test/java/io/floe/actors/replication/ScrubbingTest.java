@@ -7,6 +7,7 @@ import static io.floe.actors.replication.ReplicationRig.sealedOn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.api.admin.VerificationReport;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -20,9 +21,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -39,6 +42,7 @@ class ScrubbingTest {
   private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
   private final TestProbe<Scrubbing.ReportsAnswer> reports = kit.createTestProbe();
   private final BlockingQueue<Look> looks = new LinkedBlockingQueue<>();
+  private final Queue<SegmentId> reported = new ConcurrentLinkedQueue<>();
   private volatile MetadataState metadata = MetadataState.EMPTY;
   private final TopicId topic = new TopicId(UUID.randomUUID());
   private final PartitionId partition = new PartitionId(topic, 0);
@@ -82,7 +86,7 @@ class ScrubbingTest {
             new ReplicationMetrics());
     ActorRef<Scrubbing.Command> scrubbing =
         kit.spawn(
-            Scrubbing.create(parts, () -> metadata, segment -> {}, (id, segment, reason) -> {}));
+            Scrubbing.create(parts, () -> metadata, reported::add, (id, segment, reason) -> {}));
     settle(scrubbing); // It has read by now what an earlier life verified.
     return scrubbing;
   }
@@ -163,5 +167,24 @@ class ScrubbingTest {
     look.end();
     settle(scrubbing);
     assertThat(looks).isEmpty();
+  }
+
+  @Test
+  void theScrubOfAReplacedInputReportsNothing() throws Exception {
+    MetadataState state = sealedOn(SELF, topic, 1, 1);
+    sees(state);
+    ActorRef<Scrubbing.Command> scrubbing = scrubbing();
+    scrubbing.tell(
+        new Scrubbing.Verify("run", topic, kit.<VerificationReport>createTestProbe().getRef()));
+    Look look = next();
+    sees(ReplicationRig.rewriteFirst(state, partition).state());
+    look.end();
+    VerificationReport report;
+    do {
+      scrubbing.tell(new Scrubbing.Reports(reports.getRef()));
+      report = reports.receiveMessage(Duration.ofSeconds(30)).reports().getFirst();
+    } while (!report.isDone());
+    assertThat(report.found()).isEmpty();
+    assertThat(reported).isEmpty();
   }
 }

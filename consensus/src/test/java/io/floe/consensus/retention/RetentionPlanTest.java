@@ -8,6 +8,7 @@ import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.RecordAges;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -253,5 +254,32 @@ class RetentionPlanTest {
     assertThat(plan(chain(), FOR_EVER, 9, open(5, 9, 1)))
         .isEqualTo(new RetentionPlan(5, false, false, true, Why.BELOW_LOG_START));
     assertNothing(plan(chain(), FOR_EVER, 9, open(6, 9, 1)), 5);
+  }
+
+  /// Its file is new, and its records may be none or only the oldest of its inputs.
+  @Test
+  void aRewrittenSegmentIsAsOldAsItsNewestInput() {
+    for (long maxTimestamp : List.of(-1L, 1L)) {
+      PartitionRecord plain = chain(new SegmentStatus(1, maxTimestamp, 140));
+      SegmentRecord first = plain.chain().getFirst();
+      PartitionRecord rewritten =
+          plain.withChain(
+              plain
+                  .chain()
+                  .with(
+                      0,
+                      new SegmentRecord(
+                          first.id(),
+                          1,
+                          0,
+                          WRITER,
+                          first.replicas(),
+                          1,
+                          first.state(),
+                          new RecordAges(10, 100))));
+      assertNothing(plan(rewritten, byTime(50), 150, open(10, 0, -1)), 0);
+      assertThat(plan(rewritten, byTime(50), 151, open(10, 0, -1)).logStartOffset()).isEqualTo(10);
+    }
+    assertThat(segmentsRead).isZero();
   }
 }
