@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// live nodes that hold them are asked for sizes and times.
 final class SegmentRoutes {
   private static final Duration REPLICAS_TIMEOUT = Duration.ofSeconds(2);
-  private static final Pattern CURSOR = Pattern.compile("(\\d{1,9}),(\\d{1,18})");
+  private static final Pattern CURSOR = Pattern.compile("(\\d{1,9}),(\\d{1,19})");
   private static final PeerOperation<Wanted, Held> REPLICAS =
       new PeerOperation<>("replicas", Wanted.class, Held.class, SegmentRoutes::held);
 
@@ -100,7 +100,7 @@ final class SegmentRoutes {
         new Segments(
             page.stream().map(link -> describe(call, link, held)).toList(),
             links.size() > limit
-                ? page.getLast().partition().index() + "," + page.getLast().segment().id()
+                ? page.getLast().partition().index() + "," + page.getLast().segment().baseOffset()
                 : null,
             partitions.stream().mapToInt(partition -> partition.chain().size()).sum(),
             page.stream()
@@ -110,8 +110,8 @@ final class SegmentRoutes {
                 .toList()));
   }
 
-  /// The segments after the cursor, which is a partition and a segment id. Ids ascend along a
-  /// chain, so the cursor stays valid when its segment is deleted.
+  /// The segments after the cursor, which is a partition and a base offset, so that it stays valid
+  /// when its segment is deleted or rewritten.
   private static List<Link> following(Call call, List<PartitionRecord> partitions, int countMax) {
     boolean isNewestFirst = isNewestFirst(call);
     String after = call.query("after");
@@ -120,14 +120,14 @@ final class SegmentRoutes {
       throw Problem.invalid("after", "must be the 'next' of a page, not " + Problem.quote(after));
     }
     int afterPartition = after == null ? -1 : Integer.parseInt(cursor.group(1));
-    long afterId = after == null ? 0 : Long.parseLong(cursor.group(2));
+    long afterBase = after == null ? 0 : Long.parseUnsignedLong(cursor.group(2));
     List<Link> links = new ArrayList<>();
     for (PartitionRecord partition : partitions) {
       int size = partition.index() < afterPartition ? 0 : partition.chain().size();
       for (int i = 0; i < size && links.size() < countMax; i++) {
         SegmentRecord segment = partition.chain().get(isNewestFirst ? size - 1 - i : i);
-        long id = segment.id().value();
-        if (partition.index() > afterPartition || (isNewestFirst ? id < afterId : id > afterId)) {
+        int order = Long.compareUnsigned(segment.baseOffset(), afterBase);
+        if (partition.index() > afterPartition || (isNewestFirst ? order < 0 : order > 0)) {
           links.add(new Link(partition, segment));
         }
       }
