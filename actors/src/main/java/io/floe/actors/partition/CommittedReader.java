@@ -180,7 +180,8 @@ final class CommittedReader {
         return takeOpenList(chain);
       }
       next = Math.max(next, segment.baseOffset());
-      if (!lists.mayBeStored()) {
+      // Only a recovery leaves an open transaction before a rewritten segment. Its marker is lost.
+      if (!lists.mayBeStored() || segment.isRewritten()) {
         accept(segment, new OutcomeLists.Entry(new OutcomeList(segment.baseOffset()), false));
         return DONE;
       }
