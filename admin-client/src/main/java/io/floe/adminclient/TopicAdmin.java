@@ -1,5 +1,6 @@
 package io.floe.adminclient;
 
+import io.floe.model.metadata.TopicConfigNotes;
 import io.floe.adminclient.RemoteException.Kind;
 import io.floe.api.admin.PreferredReplicas;
 import io.floe.api.admin.TopicSegments;
@@ -168,7 +169,24 @@ public final class TopicAdmin {
         retentionDefaults(configs),
         replicationFactor(configs),
         damagedSegments(configs),
-        quorumShortfall(name, configs));
+        quorumShortfall(name, configs),
+        whyNotCompacted(action, topic.isInternal(), configs));
+  }
+
+  private @Nullable String whyNotCompacted(String action, boolean isInternal, Config configs) {
+    ConfigEntry policy = configs.get(TopicConfig.CLEANUP_POLICY_CONFIG);
+    // Kafka's own brokers report no replication factor.
+    return policy == null || replicationFactor(configs) < 0
+        ? null
+        : TopicConfigNotes.whyNotCompacted(policy.value(), isInternal, () -> featureLevel(action));
+  }
+
+  /// From level 4 on, a node gives its level as the epoch of its features, which needs no right.
+  private int featureLevel(String action) {
+    return RemoteFailures.await(action, admin.describeFeatures().featureMetadata())
+        .finalizedFeaturesEpoch()
+        .orElse(0L)
+        .intValue();
   }
 
   private Map<Integer, PreferredReplicas> preferredReplicas(String action, String topic) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param replicationFactor as configured; -1 if the node does not report it
 /// @param damagedSegments where acknowledged records cannot be read, in words
 /// @param quorumShortfall null unless the ack quorum of a partition is below `min.insync.replicas`
+/// @param whyNotCompacted null unless `cleanup.policy` has `compact` and that has no effect
 public record TopicDescription(
     UUID id,
     String name,
@@ -23,7 +24,7 @@ public record TopicDescription(
     SortedMap<String, String> retentionDefaults,
     int replicationFactor,
     List<String> damagedSegments,
-    @Nullable QuorumShortfall quorumShortfall) {
+    @Nullable QuorumShortfall quorumShortfall, @Nullable String whyNotCompacted) {
   public TopicDescription {
     partitions = List.copyOf(partitions);
     damagedSegments = List.copyOf(damagedSegments);

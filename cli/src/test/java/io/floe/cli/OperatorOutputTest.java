@@ -113,7 +113,7 @@ final class OperatorOutputTest {
             new TreeMap<>(),
             2,
             List.of(),
-            null);
+            null, null);
     assertThat(written(out -> TopicCommand.Describe.writeText(out, topic)))
         .containsPattern("records +preferred\n.* 5 +4,3 \\(reassigning\\)\n.* 5 +auto\n");
     assertThat(written(out -> TopicCommand.Describe.writeJson(out, topic)))
@@ -134,7 +134,7 @@ final class OperatorOutputTest {
             new TreeMap<>(Map.of("retention.ms", "604800000")),
             1,
             List.of(),
-            null);
+            null, null);
     assertThat(written(out -> TopicCommand.Describe.writeText(out, topic)))
         .contains("  retention.ms=604800000 (default)\n")
         .containsPattern("0 +- +- +3,4 +- +- +-\n");
@@ -155,7 +155,7 @@ final class OperatorOutputTest {
             new TreeMap<>(),
             3,
             List.of(),
-            new TopicDescription.QuorumShortfall(1, 2));
+            new TopicDescription.QuorumShortfall(1, 2), null);
     assertThat(written(out -> TopicCommand.Describe.writeText(out, topic)))
         .contains("WARNING the ack quorum is 1, below min.insync.replicas=2");
     assertThat(written(out -> TopicCommand.Describe.writeJson(out, topic)))
@@ -174,7 +174,7 @@ final class OperatorOutputTest {
                 new TreeMap<>(),
                 factor,
                 List.of(),
-                null);
+                null, null);
     assertThat(written(out -> TopicCommand.Describe.writeText(out, withFactor.apply(1))))
         .contains("preallocate=true (no effect in Floe)\n", "retention.ms=5\n");
     assertThat(written(out -> TopicCommand.Describe.writeJson(out, withFactor.apply(1))))
@@ -196,7 +196,7 @@ final class OperatorOutputTest {
   @Test
   void describeSaysWhatTheTopicLacks() {
     assertThat(described(3, List.of(1, 2, 3), List.of(1, 2, 3)))
-        .contains("cleanup.policy=compact\n", "not compacted: ")
+        .contains("cleanup.policy=compact\n", "not compacted: too early\n")
         .doesNotContain("fewer replicas");
     assertThat(described(3, List.of(1, 2, 3), List.of(1, 2)))
         .contains("under-replicated: 2 of 3 (floe doctor says why)");
@@ -214,7 +214,7 @@ final class OperatorOutputTest {
             new TreeMap<>(),
             wished,
             List.of(),
-            null);
+            null, "too early");
     return written(out -> TopicCommand.Describe.writeText(out, topic));
   }
 

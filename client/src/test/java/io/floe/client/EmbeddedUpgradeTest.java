@@ -39,6 +39,10 @@ class EmbeddedUpgradeTest {
           .isThrownBy(() -> floe.createTopic("stamped", 1, OF_LEVEL_2))
           .withMessageContaining("floe cluster upgrade finalize");
       assertThat(findings(admin)).contains("UPGRADE_NOT_FINALIZED");
+      floe.createTopic("events", 1, Map.of());
+      floe.createTopic("table", 1, Map.of("cleanup.policy", "compact,delete"));
+      assertThat(admin.health(Caller.NODE).toCompletableFuture().join().findings())
+          .anyMatch(finding -> finding.advice().endsWith("which starts to compact table"));
 
       floe.finalizeUpgrade();
       floe.createTopic("stamped", 1, OF_LEVEL_2);

@@ -3,6 +3,9 @@ package io.floe.actors.admin;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static java.util.concurrent.CompletableFuture.failedStage;
 
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.UpgradeStatus;
@@ -21,7 +24,9 @@ import java.util.concurrent.TimeoutException;
 
 /// The admin operations on the cluster's feature level.
 final class Upgrades {
+  private static final Logger LOG = LoggerFactory.getLogger(Upgrades.class);
   private static final FeatureLevel TARGET = FeatureLevel.HIGHEST;
+  private static final int NAMED_TOPICS_MAX = 10;
 
   private final NodeView node;
   private final MetadataQuorum quorum;
@@ -43,9 +48,12 @@ final class Upgrades {
     FeatureLevel level = state.featureLevel();
     String ofCluster = FeatureLevelDecision.topicObstacle(state, TARGET);
     List<String> changes =
-        Arrays.stream(FeatureLevel.values())
-            .filter(later -> !level.isAtLeast(later))
-            .flatMap(later -> later.changes().stream())
+        Stream.concat(
+                Arrays.stream(FeatureLevel.values())
+                    .filter(later -> !level.isAtLeast(later))
+                    .flatMap(later -> later.changes().stream()),
+                state.topicsToCompactAt(TARGET.number()).stream()
+                    .map(UpgradeStatus::compactionOf))
             .toList();
     return new UpgradeStatus(
         level.number(),
@@ -94,6 +102,14 @@ final class Upgrades {
               obstacles ->
                   obstacles.isEmpty() ? completedStage(AdminResult.DONE) : refused(obstacles));
     }
+    // An application that embeds a node can finalize without an operator reading the status.
+    List<String> compacted = node.metadata().get().topicsToCompactAt(number);
+    if (!compacted.isEmpty()) {
+      LOG.atWarn()
+          .addKeyValue("level", number)
+          .addKeyValue("topics", String.join(",", compacted))
+          .log("raising the feature level will start to compact these topics");
+    }
     return quorum
         .raiseLevel(number)
         .thenCompose(
@@ -140,8 +156,19 @@ final class Upgrades {
                 + status.level()
                 + ", and every node supports level "
                 + status.targetLevel(),
-            "when you no longer need to roll back, run 'floe cluster upgrade finalize'"));
+            "when you no longer need to roll back, run 'floe cluster upgrade finalize'"
+                + compactionNote(status.topicsToCompact())));
     return new ClusterHealth(findings, health.safeToStop());
+  }
+
+  private static String compactionNote(List<String> topics) {
+    if (topics.isEmpty()) {
+      return "";
+    }
+    int named = Math.min(topics.size(), NAMED_TOPICS_MAX);
+    return ", which starts to compact "
+        + String.join(", ", topics.subList(0, named))
+        + (named < topics.size() ? " and " + (topics.size() - named) + " more topics" : "");
   }
 
   private static CompletionStage<AdminResult> refused(String message) {

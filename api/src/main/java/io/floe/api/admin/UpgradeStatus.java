@@ -9,6 +9,8 @@ import java.util.List;
 /// @param changes what finalizing the target level would change, in sentences for an operator
 /// @param nodes every registered node and every member of the metadata quorum, in id order
 public record UpgradeStatus(int level, int targetLevel, List<String> changes, List<Node> nodes) {
+  private static final String COMPACTION_OF = "Compaction will remove superseded records from topic ";
+
   public UpgradeStatus {
     changes = List.copyOf(changes);
     nodes = List.copyOf(nodes);
@@ -22,6 +24,20 @@ public record UpgradeStatus(int level, int targetLevel, List<String> changes, Li
     public boolean hasAnswered() {
       return highestLevel > 0;
     }
+  }
+
+  /// The sentence of [#changes] for a topic whose compaction begins at the target level. The topics
+  /// travel as sentences, so that the command line of an earlier release lists them too.
+  public static String compactionOf(String topic) {
+    return COMPACTION_OF + topic + ".";
+  }
+
+  /// The topics that have a [#compactionOf] sentence, in name order.
+  public List<String> topicsToCompact() {
+    return changes.stream()
+        .filter(change -> change.startsWith(COMPACTION_OF))
+        .map(change -> change.substring(COMPACTION_OF.length(), change.length() - 1))
+        .toList();
   }
 
   /// Whether the cluster is at the target level.

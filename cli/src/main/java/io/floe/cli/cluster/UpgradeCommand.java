@@ -94,6 +94,10 @@ final class UpgradeCommand implements Runnable {
         lines.add(target + " cannot be finalized yet:");
         status.obstacles().forEach(obstacle -> lines.add("  " + obstacle));
       }
+      if (!status.topicsToCompact().isEmpty()) {
+        lines.add("finalizing starts to compact these topics:");
+        status.topicsToCompact().forEach(topic -> lines.add("  " + topic));
+      }
       return lines;
     }
 
@@ -114,6 +118,7 @@ final class UpgradeCommand implements Runnable {
             json.writeNumberField("targetLevel", status.targetLevel());
             json.writeBooleanField("canFinalize", status.canFinalize());
             Json.strings(json, "changes", status.changes());
+Json.strings(json, "topicsToCompact", status.topicsToCompact());
             json.writeArrayFieldStart("nodes");
             for (UpgradeStatus.Node node : status.nodes()) {
               json.writeStartObject();
@@ -135,8 +140,9 @@ final class UpgradeCommand implements Runnable {
       description = "Raise the feature level once every node supports it. This cannot be undone.",
       footer = {
         "",
-        "Lists what will change and asks before it does so. Without a terminal it needs",
-        "--yes. It succeeds if the cluster has the level already.",
+        "Lists what will change, and which topics will begin to be compacted, and asks",
+        "before it does so. Without a terminal it needs --yes. It succeeds if the",
+        "cluster has the level already.",
         "",
         "Examples:",
         "  floe cluster upgrade finalize",
@@ -169,6 +175,7 @@ final class UpgradeCommand implements Runnable {
                 json.writeNumberField("previousLevel", status.level());
                 json.writeNumberField("level", status.targetLevel());
                 Json.strings(json, "changes", status.changes());
+Json.strings(json, "topicsToCompact", status.topicsToCompact());
               });
         } else {
           out.line(

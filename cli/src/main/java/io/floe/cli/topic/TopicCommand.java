@@ -325,8 +325,8 @@ public final class TopicCommand implements Runnable {
                 + " (floe doctor says what to do)");
       }
       topic.damagedSegments().forEach(damage -> out.line("  DAMAGED " + damage));
-      if (topic.configs().getOrDefault("cleanup.policy", "").contains("compact")) {
-        out.line("  not compacted: cleanup.policy=compact is kept, cleaning is not done yet");
+      if (topic.whyNotCompacted() != null) {
+        out.line("  not compacted: " + topic.whyNotCompacted());
       }
       boolean isAssigned = topic.partitions().stream().anyMatch(each -> each.preferred() != null);
       List<String> columns =
@@ -385,6 +385,7 @@ public final class TopicCommand implements Runnable {
             Json.known(json, "replicasWished", topic.replicationFactor());
             Json.strings(json, "configNotes", configNotes(topic));
             Json.strings(json, "damagedSegments", topic.damagedSegments());
+            json.writeStringField("whyNotCompacted", topic.whyNotCompacted());
             json.writeFieldName("quorumBelowMinInsync");
             if (topic.quorumShortfall() instanceof QuorumShortfall(int ackQuorum, int minInsync)) {
               json.writeStartObject();

@@ -167,7 +167,8 @@ public final class EmbeddedFloe implements AutoCloseable {
 
   /// Raises the cluster's feature level to the highest of this release, as `floe cluster upgrade
   /// finalize` does. Older releases cannot open the data afterwards. Does nothing if the cluster
-  /// has that level, as a new one does.
+  /// has that level, as a new one does. Level 5 starts to compact the topics whose `cleanup.policy`
+  /// has `compact`; the node first logs their names.
   ///
   /// Errors: `IllegalStateException` if a node is down or runs an older release, or if the outcome
   /// is unknown. The call can be repeated.

@@ -1711,7 +1711,7 @@ components:
 
     Features:
       type: object
-      required: [level, targetLevel, finalized, canFinalize, changes, nodes]
+      required: [level, targetLevel, finalized, canFinalize, changes, topicsToCompact, nodes]
       properties:
         level: {type: integer}
         targetLevel:
@@ -1720,6 +1720,10 @@ components:
         finalized: {type: boolean}
         canFinalize: {type: boolean}
         changes: {type: array, items: {type: string}, description: What finalizing would change.}
+        topicsToCompact:
+          type: array
+          items: {type: string}
+          description: The topics whose compaction finalizing would start.
         nodes: {type: array, items: {$ref: "#/components/schemas/NodeFeatures"}}
 
     NodeFeatures:

@@ -1,5 +1,6 @@
 package io.floe.model.metadata;
 
+import java.util.List;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
@@ -88,6 +89,13 @@ public final class MetadataState {
   /// Every topic, in name order.
   public Collection<TopicRecord> topics() {
     return topicsByName.values();
+  }
+
+  /// The names of the topics whose compaction begins if the cluster is raised to this level.
+  public List<String> topicsToCompactAt(int level) {
+    return level >= FeatureLevel.COMPACTION.number() && !featureLevel.isAtLeast(FeatureLevel.COMPACTION)
+        ? topics().stream().filter(TopicRecord::isCompacted).map(TopicRecord::name).toList()
+        : List.of();
   }
 
   public @Nullable TopicRecord topic(String name) {

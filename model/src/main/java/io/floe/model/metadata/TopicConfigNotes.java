@@ -1,5 +1,6 @@
 package io.floe.model.metadata;
 
+import java.util.function.IntSupplier;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,6 +24,33 @@ public final class TopicConfigNotes {
           }
         });
     return notes;
+  }
+
+  /// The same for a topic of a cluster at this level.
+  public static SortedMap<String, String> of(TopicRecord topic, FeatureLevel level) {
+    SortedMap<String, String> notes = of(topic.configs(), topic.replicationFactor());
+    String policy = topic.config(TopicConfigs.CLEANUP_POLICY);
+    String reason = whyNotCompacted(policy, topic.isInternal(), level::number);
+    if (reason != null) {
+      notes.put(TopicConfigs.CLEANUP_POLICY.name(), "not compacted: " + reason);
+    }
+    return notes;
+  }
+
+  /// Why a topic is not compacted although its policy says so, or null.
+  ///
+  /// @param level the cluster's, which is asked for only if it matters
+  public static @Nullable String whyNotCompacted(String cleanupPolicy, boolean isInternal, IntSupplier level) {
+    if (!cleanupPolicy.contains("compact")) {
+      return null;
+    }
+    if (isInternal) {
+      return "checkpoints keep an internal topic small instead";
+    }
+    int needed = FeatureLevel.COMPACTION.number();
+    return level.getAsInt() >= needed
+        ? null
+        : "compaction needs feature level " + needed + "; upgrade every node, then run 'floe cluster upgrade finalize'";
   }
 
   private static @Nullable String note(TopicConfig config, String value, int replicationFactor) {

@@ -80,6 +80,7 @@ final class ClusterRoutes {
       boolean finalized,
       boolean canFinalize,
       List<String> changes,
+      List<String> topicsToCompact,
       List<NodeFeatures> nodes) {}
 
   record NodeFeatures(
@@ -168,6 +169,7 @@ final class ClusterRoutes {
             status.isFinalized(),
             status.canFinalize(),
             status.changes(),
+            status.topicsToCompact(),
             status.nodes().stream().map(ClusterRoutes::nodeFeatures).toList()));
   }
 
@@ -181,11 +183,12 @@ final class ClusterRoutes {
 
   private static ApiResponse finalizeUpgrade(Call call) {
     int level = call.json("level").get("level").integer(1, Integer.MAX_VALUE);
+    List<String> compacted = call.metadata().topicsToCompactAt(level);
     return Change.of(
         call,
         call.admin().finalizeUpgrade(call.caller(), level, call.isDryRun()),
         "the cluster",
-        "at feature level " + level);
+        "at feature level " + level + (compacted.isEmpty() ? "" : ", which starts to compact " + String.join(", ", compacted)));
   }
 
   private static ApiResponse backup(Call call) {

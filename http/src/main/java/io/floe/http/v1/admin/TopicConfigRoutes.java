@@ -49,7 +49,7 @@ final class TopicConfigRoutes {
 
   private static ApiResponse get(Call call) {
     TopicRecord topic = call.topic();
-    Map<String, String> notes = TopicConfigNotes.of(topic.configs(), topic.replicationFactor());
+    Map<String, String> notes = TopicConfigNotes.of(topic, call.metadata().featureLevel());
     List<Setting> settings =
         TopicConfigRules.at(call.metadata().featureLevel()).all().stream()
             .sorted(Comparator.comparing(TopicConfig::name))

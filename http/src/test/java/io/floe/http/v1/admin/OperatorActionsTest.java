@@ -67,17 +67,23 @@ class OperatorActionsTest {
   @Test
   @Order(1)
   void finalizesTheUpgrade() {
+    api.send(201, "POST", "/v1/topics", "{'name': 'table', 'configs': {'cleanup.policy': 'compact'}}");
+    assertThat(api.get("/v1/topics/table/config").toString()).contains("compaction needs");
+    assertThat(api.get("/v1/features").get("topicsToCompact")).map(JsonNode::asText).containsExactly("table");
     Eventually.holds(
         () -> assertThat(api.get("/v1/features").get("canFinalize").asBoolean()).isTrue());
     assertThat(api.get("/v1/features").get("changes"))
         .map(JsonNode::asText)
         .isEqualTo(tunnel.cluster().upgradeStatus().changes());
-    api.send(200, "POST", "/v1/features/finalize?dryRun=true", FINALIZE);
+    assertThat(api.send(200, "POST", "/v1/features/finalize?dryRun=true", FINALIZE).get("message").asText())
+        .endsWith("which starts to compact table");
     assertThat(tunnel.cluster().upgradeStatus().level()).isEqualTo(1);
 
     api.send(200, "POST", "/v1/features/finalize", FINALIZE);
 
     assertThat(api.get("/v1/features").get("finalized").asBoolean()).isTrue();
+    assertThat(api.get("/v1/features").get("topicsToCompact")).isEmpty();
+    assertThat(api.get("/v1/topics/table/config").toString()).doesNotContain("compaction needs");
     try (TestCluster twin =
             TestCluster.start(1, LEVEL_1 + "\nfloe.gateway.default-replication-factor = 2");
         ClusterConnection other = connect(twin)) {
