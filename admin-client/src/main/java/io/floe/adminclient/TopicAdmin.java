@@ -1,12 +1,12 @@
 package io.floe.adminclient;
 
-import io.floe.model.metadata.TopicConfigNotes;
 import io.floe.adminclient.RemoteException.Kind;
 import io.floe.api.admin.PreferredReplicas;
 import io.floe.api.admin.TopicSegments;
 import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.api.admin.tunnel.NodeOperation;
 import io.floe.api.admin.tunnel.ReportCodec;
+import io.floe.model.metadata.TopicConfigNotes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

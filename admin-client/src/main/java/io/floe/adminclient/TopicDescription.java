@@ -24,7 +24,8 @@ public record TopicDescription(
     SortedMap<String, String> retentionDefaults,
     int replicationFactor,
     List<String> damagedSegments,
-    @Nullable QuorumShortfall quorumShortfall, @Nullable String whyNotCompacted) {
+    @Nullable QuorumShortfall quorumShortfall,
+    @Nullable String whyNotCompacted) {
   public TopicDescription {
     partitions = List.copyOf(partitions);
     damagedSegments = List.copyOf(damagedSegments);

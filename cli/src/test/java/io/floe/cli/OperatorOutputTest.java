@@ -113,7 +113,8 @@ final class OperatorOutputTest {
             new TreeMap<>(),
             2,
             List.of(),
-            null, null);
+            null,
+            null);
     assertThat(written(out -> TopicCommand.Describe.writeText(out, topic)))
         .containsPattern("records +preferred\n.* 5 +4,3 \\(reassigning\\)\n.* 5 +auto\n");
     assertThat(written(out -> TopicCommand.Describe.writeJson(out, topic)))
@@ -134,7 +135,8 @@ final class OperatorOutputTest {
             new TreeMap<>(Map.of("retention.ms", "604800000")),
             1,
             List.of(),
-            null, null);
+            null,
+            null);
     assertThat(written(out -> TopicCommand.Describe.writeText(out, topic)))
         .contains("  retention.ms=604800000 (default)\n")
         .containsPattern("0 +- +- +3,4 +- +- +-\n");
@@ -155,7 +157,8 @@ final class OperatorOutputTest {
             new TreeMap<>(),
             3,
             List.of(),
-            new TopicDescription.QuorumShortfall(1, 2), null);
+            new TopicDescription.QuorumShortfall(1, 2),
+            null);
     assertThat(written(out -> TopicCommand.Describe.writeText(out, topic)))
         .contains("WARNING the ack quorum is 1, below min.insync.replicas=2");
     assertThat(written(out -> TopicCommand.Describe.writeJson(out, topic)))
@@ -174,7 +177,8 @@ final class OperatorOutputTest {
                 new TreeMap<>(),
                 factor,
                 List.of(),
-                null, null);
+                null,
+                null);
     assertThat(written(out -> TopicCommand.Describe.writeText(out, withFactor.apply(1))))
         .contains("preallocate=true (no effect in Floe)\n", "retention.ms=5\n");
     assertThat(written(out -> TopicCommand.Describe.writeJson(out, withFactor.apply(1))))
@@ -214,7 +218,8 @@ final class OperatorOutputTest {
             new TreeMap<>(),
             wished,
             List.of(),
-            null, "too early");
+            null,
+            "too early");
     return written(out -> TopicCommand.Describe.writeText(out, topic));
   }
 

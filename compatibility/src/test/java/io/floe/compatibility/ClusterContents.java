@@ -90,7 +90,7 @@ final class ClusterContents {
         .toList();
   }
 
-  private static List<String> records(KafkaClients kafka, List<TopicPartition> partitions)
+  static List<String> records(KafkaClients kafka, List<TopicPartition> partitions)
       throws Exception {
     List<String> lines = new ArrayList<>();
     try (KafkaConsumer<byte[], byte[]> consumer = kafka.consumer(Map.of())) {

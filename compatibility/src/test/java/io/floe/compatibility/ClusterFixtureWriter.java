@@ -97,6 +97,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
       useLevelTwo(kafka, "first");
       useLevelThree(kafka, 1);
       useLevelFour(kafka, "first.ledger");
+      useLevelFive(kafka, "first.table");
       create(kafka, "orders", 3, Map.of("segment.bytes", "4096", "max.message.bytes", "200000"));
       create(kafka, "trimmed", 2, Map.of("floe.segment.records", "10"));
       create(kafka, "payments", 1, Map.of("floe.segment.records", "3"));
@@ -131,6 +132,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
       useLevelTwo(kafka, "second");
       useLevelThree(kafka, 2);
       useLevelFour(kafka, "second.ledger");
+      useLevelFive(kafka, "second.table");
       deleteTopic(kafka, "deleted");
       deleteTopic(kafka, "recreated");
       create(kafka, "recreated", 1, Map.of());
@@ -197,6 +199,13 @@ final class ClusterFixtureWriter implements AutoCloseable {
     }
   }
 
+  private void useLevelFive(KafkaClients kafka, String topic) throws Exception {
+    if (level >= 5) {
+      create(kafka, topic, 1, CompactionContents.CONFIGS);
+      contents.addAll(CompactionContents.write(kafka, topic));
+    }
+  }
+
   /// Assigns replicas in each of the three ways that Kafka has.
   private void assignReplicas(KafkaClients kafka, String name) throws Exception {
     Map<String, String> configs = Map.of("retention.ms", "-1");
@@ -256,6 +265,9 @@ final class ClusterFixtureWriter implements AutoCloseable {
     if (FeatureLevels.highest() >= 4) {
       settings.add("floe.transactions.partitions=2");
       settings.add("floe.transactions.checkpoint-bytes=1KiB");
+    }
+    if (FeatureLevels.highest() >= 5) {
+      settings.add("floe.compaction.check-interval=200ms");
     }
     if (level >= 2) {
       settings.add("floe.gateway.listeners.external.listen-port=0");

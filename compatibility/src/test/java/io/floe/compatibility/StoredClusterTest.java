@@ -324,6 +324,9 @@ final class StoredClusterTest {
 
   private long endOffset(TopicPartition partition) {
     long start = Long.parseLong(select(expected, line("start", partition)).getFirst().get(2));
-    return start + select(expected, line("record", partition)).size();
+    return select(expected, line("record", partition)).stream()
+        .mapToLong(record -> Long.parseLong(record.get(2)) + 1)
+        .max()
+        .orElse(start);
   }
 }

@@ -3,9 +3,6 @@ package io.floe.actors.admin;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static java.util.concurrent.CompletableFuture.failedStage;
 
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.UpgradeStatus;
@@ -21,6 +18,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The admin operations on the cluster's feature level.
 final class Upgrades {
@@ -52,8 +52,7 @@ final class Upgrades {
                 Arrays.stream(FeatureLevel.values())
                     .filter(later -> !level.isAtLeast(later))
                     .flatMap(later -> later.changes().stream()),
-                state.topicsToCompactAt(TARGET.number()).stream()
-                    .map(UpgradeStatus::compactionOf))
+                state.topicsToCompactAt(TARGET.number()).stream().map(UpgradeStatus::compactionOf))
             .toList();
     return new UpgradeStatus(
         level.number(),

@@ -9,7 +9,8 @@ import java.util.List;
 /// @param changes what finalizing the target level would change, in sentences for an operator
 /// @param nodes every registered node and every member of the metadata quorum, in id order
 public record UpgradeStatus(int level, int targetLevel, List<String> changes, List<Node> nodes) {
-  private static final String COMPACTION_OF = "Compaction will remove superseded records from topic ";
+  private static final String COMPACTION_OF =
+      "Compaction will remove superseded records from topic ";
 
   public UpgradeStatus {
     changes = List.copyOf(changes);

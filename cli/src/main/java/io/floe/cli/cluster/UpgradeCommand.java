@@ -118,7 +118,7 @@ final class UpgradeCommand implements Runnable {
             json.writeNumberField("targetLevel", status.targetLevel());
             json.writeBooleanField("canFinalize", status.canFinalize());
             Json.strings(json, "changes", status.changes());
-Json.strings(json, "topicsToCompact", status.topicsToCompact());
+            Json.strings(json, "topicsToCompact", status.topicsToCompact());
             json.writeArrayFieldStart("nodes");
             for (UpgradeStatus.Node node : status.nodes()) {
               json.writeStartObject();
@@ -175,7 +175,7 @@ Json.strings(json, "topicsToCompact", status.topicsToCompact());
                 json.writeNumberField("previousLevel", status.level());
                 json.writeNumberField("level", status.targetLevel());
                 Json.strings(json, "changes", status.changes());
-Json.strings(json, "topicsToCompact", status.topicsToCompact());
+                Json.strings(json, "topicsToCompact", status.topicsToCompact());
               });
         } else {
           out.line(

@@ -1,12 +1,12 @@
 package io.floe.model.metadata;
 
-import java.util.List;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
 import io.floe.model.security.SecurityState;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -93,7 +93,8 @@ public final class MetadataState {
 
   /// The names of the topics whose compaction begins if the cluster is raised to this level.
   public List<String> topicsToCompactAt(int level) {
-    return level >= FeatureLevel.COMPACTION.number() && !featureLevel.isAtLeast(FeatureLevel.COMPACTION)
+    return level >= FeatureLevel.COMPACTION.number()
+            && !featureLevel.isAtLeast(FeatureLevel.COMPACTION)
         ? topics().stream().filter(TopicRecord::isCompacted).map(TopicRecord::name).toList()
         : List.of();
   }

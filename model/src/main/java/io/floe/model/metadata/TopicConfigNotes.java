@@ -1,9 +1,9 @@
 package io.floe.model.metadata;
 
-import java.util.function.IntSupplier;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Explains the settings of a topic that do not apply as they are written.
@@ -40,7 +40,8 @@ public final class TopicConfigNotes {
   /// Why a topic is not compacted although its policy says so, or null.
   ///
   /// @param level the cluster's, which is asked for only if it matters
-  public static @Nullable String whyNotCompacted(String cleanupPolicy, boolean isInternal, IntSupplier level) {
+  public static @Nullable String whyNotCompacted(
+      String cleanupPolicy, boolean isInternal, IntSupplier level) {
     if (!cleanupPolicy.contains("compact")) {
       return null;
     }
@@ -50,7 +51,9 @@ public final class TopicConfigNotes {
     int needed = FeatureLevel.COMPACTION.number();
     return level.getAsInt() >= needed
         ? null
-        : "compaction needs feature level " + needed + "; upgrade every node, then run 'floe cluster upgrade finalize'";
+        : "compaction needs feature level "
+            + needed
+            + "; upgrade every node, then run 'floe cluster upgrade finalize'";
   }
 
   private static @Nullable String note(TopicConfig config, String value, int replicationFactor) {

@@ -188,7 +188,11 @@ final class ClusterRoutes {
         call,
         call.admin().finalizeUpgrade(call.caller(), level, call.isDryRun()),
         "the cluster",
-        "at feature level " + level + (compacted.isEmpty() ? "" : ", which starts to compact " + String.join(", ", compacted)));
+        "at feature level "
+            + level
+            + (compacted.isEmpty()
+                ? ""
+                : ", which starts to compact " + String.join(", ", compacted)));
   }
 
   private static ApiResponse backup(Call call) {

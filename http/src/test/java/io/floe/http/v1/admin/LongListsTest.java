@@ -3,13 +3,13 @@ package io.floe.http.v1.admin;
 import static io.floe.http.v1.admin.FixedMetadata.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.RecordAges;
-import io.floe.model.SegmentId;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.api.admin.Admin;
 import io.floe.http.testing.FakeNode;
+import io.floe.model.SegmentId;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.RecordAges;
+import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
@@ -77,13 +77,23 @@ class LongListsTest {
     PartitionRecord partition = topic.partitions().getFirst();
     SegmentRecord input = partition.chain().getFirst();
     var output =
-        new SegmentRecord(new SegmentId(9), 1, 0, input.writer(), input.replicas(), 1, input.state(), new RecordAges(0, 0));
+        new SegmentRecord(
+            new SegmentId(9),
+            1,
+            0,
+            input.writer(),
+            input.replicas(),
+            1,
+            input.state(),
+            new RecordAges(0, 0));
     partition = partition.withChain(partition.chain().with(0, output));
     FakeNode node = node(List.of(topic.withPartitions(topic.partitions().with(0, partition))));
 
     String url = "/v1/topics/t/segments?limit=1";
     assertThat(all(node, url, "id")).map(JsonNode::asLong).containsExactly(9L, 2L, 3L);
-    assertThat(all(node, url + "&order=newest", "id")).map(JsonNode::asLong).containsExactly(3L, 2L, 9L);
+    assertThat(all(node, url + "&order=newest", "id"))
+        .map(JsonNode::asLong)
+        .containsExactly(3L, 2L, 9L);
   }
 
   private static List<JsonNode> all(FakeNode node, String url, String field) {

@@ -67,15 +67,21 @@ class OperatorActionsTest {
   @Test
   @Order(1)
   void finalizesTheUpgrade() {
-    api.send(201, "POST", "/v1/topics", "{'name': 'table', 'configs': {'cleanup.policy': 'compact'}}");
+    api.send(
+        201, "POST", "/v1/topics", "{'name': 'table', 'configs': {'cleanup.policy': 'compact'}}");
     assertThat(api.get("/v1/topics/table/config").toString()).contains("compaction needs");
-    assertThat(api.get("/v1/features").get("topicsToCompact")).map(JsonNode::asText).containsExactly("table");
+    assertThat(api.get("/v1/features").get("topicsToCompact"))
+        .map(JsonNode::asText)
+        .containsExactly("table");
     Eventually.holds(
         () -> assertThat(api.get("/v1/features").get("canFinalize").asBoolean()).isTrue());
     assertThat(api.get("/v1/features").get("changes"))
         .map(JsonNode::asText)
         .isEqualTo(tunnel.cluster().upgradeStatus().changes());
-    assertThat(api.send(200, "POST", "/v1/features/finalize?dryRun=true", FINALIZE).get("message").asText())
+    assertThat(
+            api.send(200, "POST", "/v1/features/finalize?dryRun=true", FINALIZE)
+                .get("message")
+                .asText())
         .endsWith("which starts to compact table");
     assertThat(tunnel.cluster().upgradeStatus().level()).isEqualTo(1);
 
