@@ -9,6 +9,7 @@ import io.floe.bench.engine.EmbeddedBenchmark;
 import io.floe.bench.engine.EngineBenchmark;
 import io.floe.bench.engine.ValidationBenchmark;
 import io.floe.bench.node.CommitBenchmark;
+import io.floe.bench.node.CompactionBenchmark;
 import io.floe.bench.node.FailoverBenchmark;
 import io.floe.bench.node.GroupBenchmark;
 import io.floe.bench.node.MetadataBenchmark;
@@ -77,6 +78,7 @@ public final class BenchMain implements Runnable {
             .addSubcommand(new Groups())
             .addSubcommand(new Commits())
             .addSubcommand(new Transactions())
+            .addSubcommand(new Compaction())
             .addSubcommand(new Failover())
             .addSubcommand(new Streams())
             .addSubcommand(new Validation())
@@ -192,6 +194,16 @@ public final class BenchMain implements Runnable {
   static final class Transactions extends Subcommand {
     Transactions() {
       super("transactions", TransactionBenchmark::run);
+    }
+  }
+
+  @Command(
+      name = "compaction",
+      mixinStandardHelpOptions = true,
+      description = "A compaction pass: its memory with 20 million keys, and its rate. Floe and Kafka 4.3.")
+  static final class Compaction extends Subcommand {
+    Compaction() {
+      super("compaction", CompactionBenchmark::run);
     }
   }
 

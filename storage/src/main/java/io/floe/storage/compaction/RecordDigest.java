@@ -15,12 +15,15 @@ final class RecordDigest {
   private long fields;
   private long records;
 
-  private ByteBuffer view = ByteBuffer.allocate(0);
+  /// Contents that the CRC has not seen yet. It is slow for short inputs, and allocates for a
+  /// read-only heap buffer.
+  private final byte[] staged = new byte[4 << 10];
+
+  private int stagedBytes;
   private long batchFields;
 
   /// Announces the batch whose records follow.
   void beginBatch(ByteBuffer batches, int at, RecordCursor cursor) {
-    view = cursor.buffer().duplicate();
     int codec = Compression.of(BatchHeader.attributes(batches, at)).id();
     batchFields =
         ((long) BatchHeader.epoch(batches, at) << 32)
@@ -30,12 +33,26 @@ final class RecordDigest {
 
   void add(RecordCursor record) {
     int position = record.contentPosition();
-    contents.update(view.limit(position + record.contentSize()).position(position));
+    int end = position + record.contentSize();
+    while (position < end) {
+      int part = Math.min(end - position, staged.length - stagedBytes);
+      record.buffer().get(position, staged, stagedBytes, part);
+      position += part;
+      stagedBytes += part;
+      if (stagedBytes == staged.length) {
+        flush();
+      }
+    }
     mix(batchFields);
     mix(record.offset());
     mix(record.timestamp());
     mix(((long) record.keySize() << 32) | record.contentSize());
     records++;
+  }
+
+  private void flush() {
+    contents.update(staged, 0, stagedBytes);
+    stagedBytes = 0;
   }
 
   /// Each step is a bijection, so a change of one field always changes the result.
@@ -48,6 +65,8 @@ final class RecordDigest {
   }
 
   boolean matches(RecordDigest other) {
+    flush();
+    other.flush();
     return records == other.records
         && fields == other.fields
         && contents.getValue() == other.contents.getValue();
