@@ -200,7 +200,8 @@ public final class BenchMain implements Runnable {
   @Command(
       name = "compaction",
       mixinStandardHelpOptions = true,
-      description = "A compaction pass: its memory with 20 million keys, and its rate. Floe and Kafka 4.3.")
+      description =
+          "A compaction pass: its memory with 20 million keys, and its rate. Floe and Kafka 4.3.")
   static final class Compaction extends Subcommand {
     Compaction() {
       super("compaction", CompactionBenchmark::run);

@@ -21,7 +21,15 @@ public final class CleanerMemoryDriver {
       long beganNanos = System.nanoTime();
       long survivors = floe.clean(driver::sampleHeap);
       double seconds = (System.nanoTime() - beganNanos) / 1e9;
-      System.out.println(RESULT + survivors + " " + seconds + " " + driver.liveBytesMax / 1048576.0 + " " + peakResidentMiB());
+      System.out.println(
+          RESULT
+              + survivors
+              + " "
+              + seconds
+              + " "
+              + driver.liveBytesMax / 1048576.0
+              + " "
+              + peakResidentMiB());
     }
   }
 

@@ -31,8 +31,8 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// A compaction pass over a real store, without a node: scan, reduction, one rewrite with its syncs,
-/// and its verification.
+/// A compaction pass over a real store, without a node: scan, reduction, one rewrite with its
+/// syncs, and its verification.
 public final class FloeCleaning implements AutoCloseable {
   static final int SEGMENT_BYTES = 64 << 20;
 
@@ -82,7 +82,8 @@ public final class FloeCleaning implements AutoCloseable {
   public void prepare() throws IOException {
     deleteOutput();
     for (SegmentFooter input : inputs) {
-      try (var file = Files.newInputStream(new StoreLayout(store.directory()).log(input.spec().id()))) {
+      try (var file =
+          Files.newInputStream(new StoreLayout(store.directory()).log(input.spec().id()))) {
         file.transferTo(OutputStream.nullOutputStream());
       }
     }
@@ -94,10 +95,15 @@ public final class FloeCleaning implements AutoCloseable {
   public long clean(Runnable atPeak) throws IOException {
     CleanerSettings settings =
         new CleanerSettings(
-            Cleaner.scratchDirectory(store), Long.MAX_VALUE, new CleaningRule(0, 0), 1 << 20, codec -> LZ4_DEFAULT_LEVEL);
+            Cleaner.scratchDirectory(store),
+            Long.MAX_VALUE,
+            new CleaningRule(0, 0),
+            1 << 20,
+            codec -> LZ4_DEFAULT_LEVEL);
     try (Cleaner cleaner = new Cleaner(settings, bytes -> {})) {
       for (SegmentFooter input : inputs) {
-        cleaner.beginSegment(input.spec().id(), input.spec().baseOffset(), input.endOffset(), input.digest());
+        cleaner.beginSegment(
+            input.spec().id(), input.spec().baseOffset(), input.endOffset(), input.digest());
         read(input.spec(), input.endOffset(), batches -> cleaner.scan(batches, ALL));
         cleaner.endSegment();
       }
@@ -115,10 +121,15 @@ public final class FloeCleaning implements AutoCloseable {
     }
   }
 
-  private long rewrite(Cleaner cleaner, Runnable atPeak) throws CleaningException, StoreException, IOException {
+  private long rewrite(Cleaner cleaner, Runnable atPeak)
+      throws CleaningException, StoreException, IOException {
     SegmentCopy copy = store.beginCopy(SegmentSpec.rewritten(OUTPUT, PARTITION, 0, 0));
     Rewriter rewriter =
-        cleaner.rewrite(0, inputs.size() - 1, OUTPUT, batches -> copy.append(batches).toCompletableFuture().join());
+        cleaner.rewrite(
+            0,
+            inputs.size() - 1,
+            OUTPUT,
+            batches -> copy.append(batches).toCompletableFuture().join());
     for (SegmentFooter input : inputs) {
       read(input.spec(), input.endOffset(), batches -> rewriter.append(batches, ALL));
     }
@@ -131,7 +142,8 @@ public final class FloeCleaning implements AutoCloseable {
     return output.records();
   }
 
-  private void read(SegmentSpec segment, long endOffset, Reader reader) throws CleaningException, StoreException, IOException {
+  private void read(SegmentSpec segment, long endOffset, Reader reader)
+      throws CleaningException, StoreException, IOException {
     for (long offset = segment.baseOffset(); offset < endOffset; ) {
       try (LogSlice slice = store.reads().read(segment.id(), offset, endOffset, CHUNK_BYTES)) {
         reader.accept(slice.asBuffer());
@@ -177,7 +189,9 @@ public final class FloeCleaning implements AutoCloseable {
     private SegmentCopy flush() {
       if (copy == null) {
         digest = ChainDigest.start(nextId);
-        copy = store.beginCopy(new SegmentSpec(new SegmentId(nextId++), PARTITION, endOffset, 0, false));
+        copy =
+            store.beginCopy(
+                new SegmentSpec(new SegmentId(nextId++), PARTITION, endOffset, 0, false));
       }
       BatchRun run = BatchRun.verify(chunk.flip(), endOffset, 0, digest);
       endOffset = run.endOffset();

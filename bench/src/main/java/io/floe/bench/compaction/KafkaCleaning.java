@@ -97,7 +97,8 @@ public final class KafkaCleaning implements AutoCloseable {
   public long clean() throws IOException {
     UnifiedLog dirty = Objects.requireNonNull(log);
     try {
-      Map.Entry<Long, CleanerStats> result = cleaner.clean(new LogToClean(dirty, 0, dirty.logEndOffset(), true));
+      Map.Entry<Long, CleanerStats> result =
+          cleaner.clean(new LogToClean(dirty, 0, dirty.logEndOffset(), true));
       if (result.getKey() != dirty.logEndOffset()) {
         throw new BenchException("Kafka's pass ended early, at offset " + result.getKey());
       }

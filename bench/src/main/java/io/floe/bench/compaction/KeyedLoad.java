@@ -18,7 +18,12 @@ public record KeyedLoad(Compression codec, int records, int keys, int valueBytes
 
   public String title() {
     return String.format(
-        Locale.ROOT, "%s, %,d × %d B, %,d keys", codec.name().toLowerCase(Locale.ROOT), records, valueBytes, keys);
+        Locale.ROOT,
+        "%s, %,d × %d B, %,d keys",
+        codec.name().toLowerCase(Locale.ROOT),
+        records,
+        valueBytes,
+        keys);
   }
 
   /// Generates the batches, with offsets from 0 and epoch 0. Each is valid during the call.
@@ -54,7 +59,9 @@ public record KeyedLoad(Compression codec, int records, int keys, int valueBytes
     StringBuilder text = new StringBuilder();
     while (text.length() < TEXT_BYTES) {
       text.append("{\"user\":").append(random.nextInt(1_000_000));
-      text.append(",\"event\":\"view\",\"page\":\"/items/").append(random.nextInt(5_000)).append("\"}");
+      text.append(",\"event\":\"view\",\"page\":\"/items/")
+          .append(random.nextInt(5_000))
+          .append("\"}");
     }
     return ByteBuffer.wrap(text.toString().getBytes(StandardCharsets.UTF_8));
   }

@@ -29,6 +29,11 @@ public final class CompactionBenchmark {
   private static final String LIVE_HEAP = "live heap MiB";
 
   private static final int HEAP_MIB = 256;
+  private static final String JVM_FLAGS =
+      "-Xmx"
+          + HEAP_MIB
+          + "m --enable-native-access=ALL-UNNAMED"
+          + " --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED";
   private static final int MANY_KEYS = 20_000_000;
 
   /// A pass over many keys is long, and its memory does not vary.
@@ -81,7 +86,7 @@ public final class CompactionBenchmark {
       JavaProcess pass =
           JavaProcess.start(
               "the pass",
-              List.of(context.options().nodeFlags("-Xmx" + HEAP_MIB + "m --enable-native-access=ALL-UNNAMED").split(" +", -1)),
+              List.of(context.options().nodeFlags(JVM_FLAGS).split(" +", -1)),
               ClassPaths.own(),
               CleanerMemoryDriver.class.getName(),
               List.of(store.toString()),
@@ -106,7 +111,8 @@ public final class CompactionBenchmark {
     Path store = context.scratch().directory("floe");
     FloeCleaning.write(store, load);
     List<ByteBuffer> batches = new ArrayList<>();
-    load.forEachBatch(batch -> batches.add(ByteBuffer.allocate(batch.remaining()).put(batch).flip()));
+    load.forEachBatch(
+        batch -> batches.add(ByteBuffer.allocate(batch.remaining()).put(batch).flip()));
     try (FloeCleaning floe = new FloeCleaning(store)) {
       int warmUpRounds = context.options().isQuick() ? 0 : 2;
       for (int round = -warmUpRounds; round < context.options().rounds(); round++) {
@@ -128,13 +134,18 @@ public final class CompactionBenchmark {
       }
     }
     ratios.add(
-        Ratio.of(log.get(load.title(), FLOE, RATE), log.get(load.title(), KAFKA, RATE), Ratio.Direction.AT_LEAST, 1));
+        Ratio.of(
+            log.get(load.title(), FLOE, RATE),
+            log.get(load.title(), KAFKA, RATE),
+            Ratio.Direction.AT_LEAST,
+            1));
     ScratchDirectory.delete(store);
   }
 
   private static void requireLatestOnly(String name, long survivors, KeyedLoad load) {
     if (survivors != load.keys()) {
-      throw new BenchException(name + " kept " + survivors + " records of " + load.keys() + " keys");
+      throw new BenchException(
+          name + " kept " + survivors + " records of " + load.keys() + " keys");
     }
   }
 }

@@ -5,9 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.cli.output.ExitCodes;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
+import io.floe.model.PartitionId;
+import io.floe.model.SegmentId;
+import io.floe.model.TopicId;
 import io.floe.model.batch.BatchBuilder;
+import io.floe.model.batch.ChainDigest;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.MarkerBatch;
+import io.floe.storage.BatchRun;
+import io.floe.storage.SegmentSpec;
+import io.floe.storage.format.SegmentFooter;
+import io.floe.storage.format.SparseIndex;
 import io.floe.storage.inspect.SegmentInspection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,6 +111,26 @@ final class InspectSegmentCommandTest {
             "\"baseSequence\":-1,\"kind\":\"abort\"}",
             "{\"type\":\"marker\",\"offset\":0,\"timestamp\":0,\"kind\":\"abort\",\"producerId\":7,")
         .doesNotContain("\"record\"");
+  }
+
+  @Test
+  void showsARewrittenSegmentAndCountsItsRecordsNotItsOffsets() throws IOException {
+    command.path = directory.resolve("1.log");
+    ByteBuffer batch = new BatchBuilder(Compression.NONE, 0).begin(10).epoch(4).buildEmpty(25);
+    byte[] bytes = new byte[batch.remaining()];
+    batch.get(0, bytes);
+    Files.write(command.path, bytes);
+    PartitionId partition = new PartitionId(new TopicId(new UUID(1, 2)), 0);
+    SegmentSpec spec = SegmentSpec.rewritten(new SegmentId(1), partition, 10, 3);
+    long digest = BatchRun.verify(batch, 10, 4, ChainDigest.start(1)).digest();
+    SegmentFooter footer =
+        new SegmentFooter(spec, 35, batch.remaining(), digest, -1, new SparseIndex(), new byte[0]);
+    Files.write(directory.resolve("1.footer"), footer.encode());
+    assertThat(inspectFile())
+        .containsPattern(" 10 +0 +4 +none\n")
+        .contains("epoch 3 or later, rewritten by compaction");
+    command.isJson = true;
+    assertThat(inspectFile()).contains("\"count\":25,\"records\":0", "\"rewritten\":true");
   }
 
   private String inspectFile() {

@@ -1,6 +1,7 @@
 package io.floe.storage.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
@@ -63,13 +64,15 @@ class CleanerPropertyTest {
     Random random = log.random;
     List<TestSegment> inputs = List.copyOf(log.segments);
     int endOffset = (int) inputs.getLast().endOffset();
-    CleaningRule rule = new CleaningRule(random.nextInt(endOffset / 4 + 1), random.nextInt(endOffset));
+    CleaningRule rule =
+        new CleaningRule(random.nextInt(endOffset / 4 + 1), random.nextInt(endOffset));
     int batchBytesMax = random.nextBoolean() ? 1 << 20 : 200;
     Map<String, Long> latest = new HashMap<>();
     for (TestSegment input : inputs) {
       input.entries().forEach(entry -> latest.put(String.valueOf(entry.key()), entry.offset()));
     }
-    CleanerSettings settings = new CleanerSettings(directory, Long.MAX_VALUE, rule, batchBytesMax, codec -> 1);
+    CleanerSettings settings =
+        new CleanerSettings(directory, Long.MAX_VALUE, rule, batchBytesMax, codec -> 1);
     try (Cleaner cleaner = new Cleaner(settings, bytes -> {}, limits)) {
       for (TestSegment input : inputs) {
         if (random.nextInt(5) == 0) {
@@ -99,10 +102,12 @@ class CleanerPropertyTest {
     }
   }
 
-  private static List<TestSegment.Entry> survivors(TestSegment input, Map<String, Long> latest, CleaningRule rule) {
+  private static List<TestSegment.Entry> survivors(
+      TestSegment input, Map<String, Long> latest, CleaningRule rule) {
     return input.entries().stream()
         .filter(entry -> entry.offset() >= rule.logStartOffset())
-        .filter(entry -> entry.key() == null || Objects.equals(latest.get(entry.key()), entry.offset()))
+        .filter(
+            entry -> entry.key() == null || Objects.equals(latest.get(entry.key()), entry.offset()))
         .filter(entry -> !isTombstone(entry) || entry.offset() >= rule.tombstonesExpiredBelow())
         .toList();
   }
@@ -111,7 +116,8 @@ class CleanerPropertyTest {
     return entry.key() != null && entry.value() == null;
   }
 
-  private static void checkSummary(SegmentSummary summary, TestSegment input, List<TestSegment.Entry> survivors) {
+  private static void checkSummary(
+      SegmentSummary summary, TestSegment input, List<TestSegment.Entry> survivors) {
     int records = input.entries().size();
     assertThat(summary)
         .isEqualTo(
@@ -121,7 +127,9 @@ class CleanerPropertyTest {
                 input.whole().remaining(),
                 records,
                 survivors.size(),
-                survivors.size() < records || input.batches().stream().anyMatch(batch -> BatchHeader.isTransactional(batch, 0)),
+                survivors.size() < records
+                    || input.batches().stream()
+                        .anyMatch(batch -> BatchHeader.isTransactional(batch, 0)),
                 summary.survivingBytes(),
                 survivors.stream()
                     .filter(CleanerPropertyTest::isTombstone)
@@ -132,7 +140,10 @@ class CleanerPropertyTest {
 
   private static void checkBatches(TestSegment output, List<TestSegment> group, int batchBytesMax) {
     int largest =
-        group.stream().flatMap(input -> input.batches().stream()).mapToInt(ByteBuffer::remaining).reduce(batchBytesMax, Math::max);
+        group.stream()
+            .flatMap(input -> input.batches().stream())
+            .mapToInt(ByteBuffer::remaining)
+            .reduce(batchBytesMax, Math::max);
     long offset = group.getFirst().baseOffset();
     for (RecordBatch batch : MemoryRecords.readableRecords(output.whole()).batches()) {
       assertThat(batch.baseOffset()).isEqualTo(offset);
@@ -173,7 +184,8 @@ class CleanerPropertyTest {
 
     void grow() {
       for (int i = random.nextInt(1, 4); i > 0; i--) {
-        TestSegment segment = new TestSegment(new SegmentId(nextId++), new ArrayList<>(), new ArrayList<>());
+        TestSegment segment =
+            new TestSegment(new SegmentId(nextId++), new ArrayList<>(), new ArrayList<>());
         epoch += random.nextInt(2);
         for (int batches = random.nextInt(1, 10); batches > 0; batches--) {
           if (random.nextInt(4) == 0) {
@@ -193,13 +205,18 @@ class CleanerPropertyTest {
       if (random.nextBoolean()) {
         segment.aborts().add(new AbortedTransaction(PRODUCER, firstOffset, offset));
       }
-      add(segment, builder().producer(PRODUCER, (short) 0, -1).transactional().control()
-          .append(1, ByteBuffer.allocate(4), ByteBuffer.allocate(6)));
+      add(
+          segment,
+          builder()
+              .producer(PRODUCER, (short) 0, -1)
+              .transactional()
+              .control()
+              .append(1, ByteBuffer.allocate(4), ByteBuffer.allocate(6)));
     }
 
     private BatchBuilder builder() {
       if (random.nextInt(4) == 0) {
-        codec = Compression.values()[random.nextInt(Compression.values().length)];
+        codec = Compression.of((short) random.nextInt(Compression.values().length));
       }
       BatchBuilder builder = new BatchBuilder(codec, 0).begin(offset).epoch(epoch);
       return random.nextInt(3) == 0 ? builder.logAppendTime(7_000 + random.nextInt(2)) : builder;
@@ -207,11 +224,14 @@ class CleanerPropertyTest {
 
     private BatchBuilder records(BatchBuilder builder) {
       for (int i = random.nextInt(1, 12); i > 0; i--) {
-        long timestamp = random.nextInt(20) == 0 ? -1 : 1_700_000_000_000L + random.nextInt(100_000);
+        long timestamp =
+            random.nextInt(20) == 0 ? -1 : 1_700_000_000_000L + random.nextInt(100_000);
         int key = random.nextInt(keys);
         builder.append(
             timestamp,
-            random.nextInt(20) == 0 ? null : TestSegment.bytes(key == 0 ? "" : "k".repeat(key % 20) + key),
+            random.nextInt(20) == 0
+                ? null
+                : TestSegment.bytes(key == 0 ? "" : "k".repeat(key % 20) + key),
             bytesOrNull(),
             random.nextInt(4) == 0 ? List.of(new RecordHeader("é", bytesOrNull())) : List.of());
       }

@@ -3,6 +3,7 @@ package io.floe.storage.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
 import com.sun.management.ThreadMXBean;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchBuilder;
@@ -38,7 +39,11 @@ class CleanerResourcesTest {
   }
 
   private Cleaner cleaner(CleanerLimits limits, IntConsumer scratchIo) {
-    return new Cleaner(new CleanerSettings(scratch(), scratchBytesMax, new CleaningRule(0, 0), 1 << 20, codec -> 1), scratchIo, limits);
+    return new Cleaner(
+        new CleanerSettings(
+            scratch(), scratchBytesMax, new CleaningRule(0, 0), 1 << 20, codec -> 1),
+        scratchIo,
+        limits);
   }
 
   /// The key of a record is its offset modulo `keys`.
@@ -57,11 +62,15 @@ class CleanerResourcesTest {
   }
 
   /// What a whole pass allocates, which also bounds what it holds.
-  private long allocatedBytes(CleanerLimits limits, int records, int keys) throws CleaningException {
+  private long allocatedBytes(CleanerLimits limits, int records, int keys)
+      throws CleaningException {
     TestSegment input = segment(1, 0, records, keys);
-    ByteBuffer batches = input.whole().asReadOnlyBuffer();
+    ByteBuffer whole = input.whole();
+    // Direct and read-only, as the store's large reads are.
+    ByteBuffer batches =
+        ByteBuffer.allocateDirect(whole.remaining()).put(whole).flip().asReadOnlyBuffer();
     long digest = input.digest();
-    ByteBuffer stored = ByteBuffer.allocate(2 * batches.remaining());
+    ByteBuffer stored = ByteBuffer.allocateDirect(2 * batches.remaining());
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getCurrentThreadAllocatedBytes();
     try (Cleaner cleaner = cleaner(limits, bytes -> {})) {
@@ -97,14 +106,17 @@ class CleanerResourcesTest {
     int records = 4_000_000;
     // The smallest object per record would add 61 MiB, and all entries 92 MiB.
     for (int keys : List.of(1, records / 2, records)) {
-      assertThat(allocatedBytes(CleanerLimits.DEFAULT, records, keys)).as("%d keys", keys).isLessThan(40 << 20);
+      assertThat(allocatedBytes(CleanerLimits.DEFAULT, records, keys))
+          .as("%d keys", keys)
+          .isLessThan(40 << 20);
     }
   }
 
   @Test
   void oneHotKeyIsWrittenToScratchOnlyOnce() throws Exception {
     long[] transferred = {0};
-    try (Cleaner cleaner = cleaner(new CleanerLimits(2, 1_024, 0, 8, 20), bytes -> transferred[0] += bytes)) {
+    try (Cleaner cleaner =
+        cleaner(new CleanerLimits(2, 1_024, 0, 8, 20), bytes -> transferred[0] += bytes)) {
       segment(1, 0, 10_000, 1).scan(cleaner);
       assertThat(cleaner.reduce(progress -> {}).getFirst().survivors()).isEqualTo(1);
     }
@@ -117,18 +129,21 @@ class CleanerResourcesTest {
     TestSegment first = segment(1, 0, 1_000, 10);
     try (Cleaner cleaner = cleaner(new CleanerLimits(2, 64, 0, 256, 20), bytes -> {})) {
       first.scan(cleaner);
-      CleaningException failure = catchThrowableOfType(CleaningException.class, () -> segment(2, 1_000, 5_000, 10).scan(cleaner));
+      CleaningException failure =
+          catchThrowableOfType(
+              CleaningException.class, () -> segment(2, 1_000, 5_000, 10).scan(cleaner));
       assertThat(failure).hasMessageContaining("100000 bytes");
       assertThat(failure.category()).isEqualTo(CleaningException.Category.NO_SPACE);
       cleaner.discardSegment();
       cleaner.reduce(progress -> {});
-      assertThat(TestSegment.rewrite(cleaner, 0, List.of(first), 3).offsets()).isEqualTo(LongStream.range(990, 1_000).boxed().toList());
+      assertThat(TestSegment.rewrite(cleaner, 0, List.of(first), 3).offsets())
+          .isEqualTo(LongStream.range(990, 1_000).boxed().toList());
     }
   }
 
   @Test
   void splitsReuseTheirScratchSpace() throws Exception {
-    // Three levels of splitting would need four times the entries' 192,000 bytes without reuse.
+    // Two levels of splitting would need three times the entries' 192,000 bytes without reuse.
     scratchBytesMax = 320_000;
     try (Cleaner cleaner = cleaner(SMALL, bytes -> {})) {
       segment(1, 0, 8_000, 8_000).scan(cleaner);
@@ -141,7 +156,9 @@ class CleanerResourcesTest {
   void aScratchFileThatCannotBeWrittenIsAnError() throws Exception {
     Files.createFile(scratch());
     try (Cleaner cleaner = cleaner(SMALL, bytes -> {})) {
-      CleaningException failure = catchThrowableOfType(CleaningException.class, () -> segment(1, 0, 1_000, 10).scan(cleaner));
+      CleaningException failure =
+          catchThrowableOfType(
+              CleaningException.class, () -> segment(1, 0, 1_000, 10).scan(cleaner));
       assertThat(failure).hasMessageContaining(scratch().toString());
       assertThat(failure.category()).isEqualTo(CleaningException.Category.IO);
     }
@@ -149,7 +166,8 @@ class CleanerResourcesTest {
 
   @Test
   void aScratchBlockIsCheckedWhenItIsRead() throws Exception {
-    CleanerSettings settings = new CleanerSettings(scratch(), Long.MAX_VALUE, new CleaningRule(0, 0), 1, codec -> 1);
+    CleanerSettings settings =
+        new CleanerSettings(scratch(), Long.MAX_VALUE, new CleaningRule(0, 0), 1, codec -> 1);
     try (ScratchFile file = new ScratchFile(new ScratchSpace(settings, SMALL, bytes -> {}))) {
       long[] words = new Random(1).longs(20_000).toArray();
       long position = file.write(words, words.length);
@@ -157,7 +175,8 @@ class CleanerResourcesTest {
       long[] read = new long[words.length];
       file.read(position, read, read.length);
       assertThat(Arrays.equals(read, words)).isTrue();
-      assertThatThrownBy(() -> file.read(position + 1, read, read.length)).hasMessageContaining("CRC");
+      assertThatThrownBy(() -> file.read(position + 1, read, read.length))
+          .hasMessageContaining("CRC");
     }
   }
 

@@ -4,6 +4,7 @@ import static io.floe.storage.compaction.TestSegment.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
@@ -31,7 +32,9 @@ class CleanerTest {
 
   private Cleaner cleaner() {
     return new Cleaner(
-        new CleanerSettings(directory, Long.MAX_VALUE, new CleaningRule(0, 0), batchBytesMax, codec -> level), bytes -> {});
+        new CleanerSettings(
+            directory, Long.MAX_VALUE, new CleaningRule(0, 0), batchBytesMax, codec -> level),
+        bytes -> {});
   }
 
   private Cleaner reduced(TestSegment... inputs) throws CleaningException {
@@ -52,11 +55,18 @@ class CleanerTest {
   /// Each batch as `base offset+offsets:records`.
   private static List<String> shape(TestSegment segment) {
     return segment.batches().stream()
-        .map(batch -> BatchHeader.baseOffset(batch, 0) + "+" + (BatchHeader.lastOffsetDelta(batch, 0) + 1) + ":" + BatchHeader.recordCount(batch, 0))
+        .map(
+            batch ->
+                BatchHeader.baseOffset(batch, 0)
+                    + "+"
+                    + (BatchHeader.lastOffsetDelta(batch, 0) + 1)
+                    + ":"
+                    + BatchHeader.recordCount(batch, 0))
         .toList();
   }
 
-  private static CleaningException failure(CleaningException.Category category, ThrowingCallable call) {
+  private static CleaningException failure(
+      CleaningException.Category category, ThrowingCallable call) {
     CleaningException failure = catchThrowableOfType(CleaningException.class, call);
     assertThat(failure).isNotNull();
     assertThat(failure.category()).isEqualTo(category);
@@ -66,13 +76,16 @@ class CleanerTest {
   @Test
   void aKeylessRecordIsKept() throws Exception {
     ByteBuffer withoutAnything =
-        TestSegment.copy(new BatchBuilder(Compression.NONE, 0).begin(4).epoch(1).append(1, null, null).build());
+        TestSegment.copy(
+            new BatchBuilder(Compression.NONE, 0).begin(4).epoch(1).append(1, null, null).build());
     TestSegment input = TestSegment.of(1, batch(0, 1, "=1", "a=1", "=1", "a=2"), withoutAnything);
-    CleanerSettings allExpired = new CleanerSettings(directory, 0, new CleaningRule(0, 100), 1 << 20, codec -> 1);
+    CleanerSettings allExpired =
+        new CleanerSettings(directory, 0, new CleaningRule(0, 100), 1 << 20, codec -> 1);
     try (Cleaner cleaner = new Cleaner(allExpired, bytes -> {})) {
       input.scan(cleaner);
       cleaner.reduce(progress -> {});
-      assertThat(TestSegment.rewrite(cleaner, 0, List.of(input), 2).offsets()).containsExactly(0L, 2L, 3L, 4L);
+      assertThat(TestSegment.rewrite(cleaner, 0, List.of(input), 2).offsets())
+          .containsExactly(0L, 2L, 3L, 4L);
     }
   }
 
@@ -85,18 +98,28 @@ class CleanerTest {
     undecodable.putShort(BatchHeader.ATTRIBUTES, (short) Compression.GZIP.id());
     BatchHeader.setMaxTimestamp(undecodable, 0, 1);
     ByteBuffer cut = batch(4, 1, "c=1").limit(65);
-    for (ByteBuffer bad : List.of(flipped, undecodable, cut, batch(5, 1, "c=1"), batch(4, 0, "c=1"), batch(4, 1, "c=1", "d=1"))) {
+    for (ByteBuffer bad :
+        List.of(
+            flipped,
+            undecodable,
+            cut,
+            batch(5, 1, "c=1"),
+            batch(4, 0, "c=1"),
+            batch(4, 1, "c=1", "d=1"))) {
       try (Cleaner cleaner = cleaner()) {
         sound.scan(cleaner);
         cleaner.beginSegment(new SegmentId(2), 3, 5, 0);
         ByteBuffer batches = TestSegment.join(List.of(batch(3, 1, "a=2"), bad));
-        CleaningException failure = failure(CleaningException.Category.DAMAGED, () -> cleaner.scan(batches, TestSegment.ALL));
+        CleaningException failure =
+            failure(
+                CleaningException.Category.DAMAGED, () -> cleaner.scan(batches, TestSegment.ALL));
         assertThat(failure.offset()).hasValue(4);
         assertThat(failure).hasMessageContaining("offset 4");
         cleaner.discardSegment();
         assertThat(cleaner.reduce(progress -> {})).hasSize(1);
         // a=2 lies in the discarded segment, so it supersedes nothing.
-        assertThat(TestSegment.rewrite(cleaner, 0, List.of(sound), 3).offsets()).containsExactly(0L, 2L);
+        assertThat(TestSegment.rewrite(cleaner, 0, List.of(sound), 3).offsets())
+            .containsExactly(0L, 2L);
       }
     }
   }
@@ -107,24 +130,37 @@ class CleanerTest {
     try (Cleaner cleaner = cleaner()) {
       input.begin(cleaner);
       cleaner.scan(input.batches().getFirst(), TestSegment.ALL);
-      assertThat(failure(CleaningException.Category.DAMAGED, cleaner::endSegment).offset()).hasValue(1);
+      assertThat(failure(CleaningException.Category.DAMAGED, cleaner::endSegment).offset())
+          .hasValue(1);
       // The CRC does not cover the epoch.
       cleaner.scan(batch(1, 9, "b=1"), TestSegment.ALL);
-      assertThat(failure(CleaningException.Category.DAMAGED, cleaner::endSegment)).hasMessageContaining("digest");
+      assertThat(failure(CleaningException.Category.DAMAGED, cleaner::endSegment))
+          .hasMessageContaining("digest");
     }
   }
 
   @Test
   void refusesASecondReadThatDiffersFromTheFirst() throws Exception {
     BatchBuilder builder = new BatchBuilder(Compression.NONE, 0);
-    ByteBuffer first = TestSegment.build(builder.begin(0).epoch(1).producer(1, (short) 0, 0).transactional(), "a=1");
-    ByteBuffer second = TestSegment.build(builder.begin(1).epoch(1).producer(2, (short) 0, 0).transactional(), "b=1");
-    TestSegment input = new TestSegment(new SegmentId(1), List.of(first, second), List.of(new AbortedTransaction(1, 0, 5)));
-    TestSegment otherAborts = new TestSegment(input.id(), input.batches(), List.of(new AbortedTransaction(2, 1, 5)));
+    ByteBuffer first =
+        TestSegment.build(
+            builder.begin(0).epoch(1).producer(1, (short) 0, 0).transactional(), "a=1");
+    ByteBuffer second =
+        TestSegment.build(
+            builder.begin(1).epoch(1).producer(2, (short) 0, 0).transactional(), "b=1");
+    TestSegment input =
+        new TestSegment(
+            new SegmentId(1), List.of(first, second), List.of(new AbortedTransaction(1, 0, 5)));
+    TestSegment otherAborts =
+        new TestSegment(input.id(), input.batches(), List.of(new AbortedTransaction(2, 1, 5)));
     try (Cleaner cleaner = reduced(input)) {
-      failure(CleaningException.Category.MISMATCH, () -> TestSegment.rewrite(cleaner, 0, List.of(otherAborts), 2));
+      failure(
+          CleaningException.Category.MISMATCH,
+          () -> TestSegment.rewrite(cleaner, 0, List.of(otherAborts), 2));
       TestSegment otherBytes = TestSegment.of(1, first, batch(1, 1, "c=1"));
-      failure(CleaningException.Category.DAMAGED, () -> TestSegment.rewrite(cleaner, 0, List.of(otherBytes), 2));
+      failure(
+          CleaningException.Category.DAMAGED,
+          () -> TestSegment.rewrite(cleaner, 0, List.of(otherBytes), 2));
     }
   }
 
@@ -135,15 +171,24 @@ class CleanerTest {
     ByteBuffer flipped = batch(1, 1, "b=1");
     flipped.put(flipped.limit() - 2, (byte) '2');
     BatchBuilder builder = new BatchBuilder(Compression.NONE, 0).begin(1).epoch(1);
-    ByteBuffer otherTime = builder.append(5, TestSegment.bytes("b"), TestSegment.bytes("1")).build();
-    ByteBuffer otherCodec = TestSegment.build(new BatchBuilder(Compression.GZIP, 0).begin(1).epoch(1), "b=1");
+    ByteBuffer otherTime =
+        builder.append(5, TestSegment.bytes("b"), TestSegment.bytes("1")).build();
+    ByteBuffer otherCodec =
+        TestSegment.build(new BatchBuilder(Compression.GZIP, 0).begin(1).epoch(1), "b=1");
     try (Cleaner cleaner = reduced(input)) {
       Rewriter rewriter = cleaner.rewrite(0, 0, new SegmentId(2), batches -> {});
       rewriter.append(input.whole(), TestSegment.ALL);
       rewriter.finish();
       assertThat(rejection(rewriter, first, flipped)).contains("CRC");
-      assertThat(rejection(rewriter, batch(0, 1, "a=1", "b=1"))).contains("batches that were written");
-      for (ByteBuffer other : List.of(batch(1, 1, "b=2"), batch(1, 2, "b=1"), otherTime, otherCodec, TestSegment.empty(1, 1, 1))) {
+      assertThat(rejection(rewriter, batch(0, 1, "a=1", "b=1")))
+          .contains("batches that were written");
+      for (ByteBuffer other :
+          List.of(
+              batch(1, 1, "b=2"),
+              batch(1, 2, "b=1"),
+              otherTime,
+              otherCodec,
+              TestSegment.empty(1, 1, 1))) {
         assertThat(rejection(rewriter, first, other)).contains("should survive");
       }
     }
@@ -163,9 +208,18 @@ class CleanerTest {
   @Test
   void copiesABatchThatLosesNothingAndFollowsNoGap() throws Exception {
     ByteBuffer idempotent =
-        TestSegment.build(new BatchBuilder(Compression.GZIP, 0).begin(0).epoch(1).producer(4, (short) 0, 8), "a=1", "b=1");
+        TestSegment.build(
+            new BatchBuilder(Compression.GZIP, 0).begin(0).epoch(1).producer(4, (short) 0, 8),
+            "a=1",
+            "b=1");
     TestSegment output =
-        clean(TestSegment.of(1, idempotent, batch(2, 1, "c=1", "d=1", "e=1"), batch(5, 1, "e=2", "c=2"), batch(7, 1, "f=1")));
+        clean(
+            TestSegment.of(
+                1,
+                idempotent,
+                batch(2, 1, "c=1", "d=1", "e=1"),
+                batch(5, 1, "e=2", "c=2"),
+                batch(7, 1, "f=1")));
     assertThat(shape(output)).containsExactly("0+2:2", "2+5:3", "7+1:1");
     assertThat(output.batches().getFirst()).isEqualTo(idempotent);
   }
@@ -200,7 +254,8 @@ class CleanerTest {
   void recordsFarApartDoNotShareABatch() throws Exception {
     BatchBuilder builder = new BatchBuilder(Compression.NONE, 0).begin(2L + GIB).epoch(1);
     ByteBuffer late = builder.append(1_000, TestSegment.bytes("b"), null).build();
-    TestSegment output = clean(TestSegment.of(1, batch(0, 1, "a=1", "a=2"), TestSegment.empty(2, 1, GIB), late));
+    TestSegment output =
+        clean(TestSegment.of(1, batch(0, 1, "a=1", "a=2"), TestSegment.empty(2, 1, GIB), late));
     assertThat(shape(output)).containsExactly("0+2:1", "2+" + GIB + ":0", (2L + GIB) + "+1:1");
 
     late = builder.begin(3).epoch(1).append(1L << 32, TestSegment.bytes("b"), null).build();
@@ -212,10 +267,12 @@ class CleanerTest {
   void aBatchAtTheLimitDoesNotGrowPastIt() throws Exception {
     ByteBuffer one = batch(100_000, 1, "a=" + "x".repeat(500));
     batchBytesMax = one.remaining();
-    assertThat(shape(clean(TestSegment.of(1, TestSegment.empty(0, 1, 100_000), one)))).containsExactly("0+100000:0", "100000+1:1");
+    assertThat(shape(clean(TestSegment.of(1, TestSegment.empty(0, 1, 100_000), one))))
+        .containsExactly("0+100000:0", "100000+1:1");
 
     ByteBuffer two = batch(100_000, 1, "a=" + "x".repeat(500), "b=1");
-    assertThat(shape(clean(TestSegment.of(1, TestSegment.empty(0, 1, 100_000), two)))).containsExactly("0+100001:1", "100001+1:1");
+    assertThat(shape(clean(TestSegment.of(1, TestSegment.empty(0, 1, 100_000), two))))
+        .containsExactly("0+100001:1", "100001+1:1");
   }
 
   @Test
@@ -229,7 +286,10 @@ class CleanerTest {
   @Test
   void estimatesTheSurvivingBytesGenerously() throws Exception {
     TestSegment input =
-        TestSegment.of(1, batch(0, 1, "a=" + "x".repeat(50_000), "b=" + "x".repeat(900)), batch(2, 1, "a=1", "c"));
+        TestSegment.of(
+            1,
+            batch(0, 1, "a=" + "x".repeat(50_000), "b=" + "x".repeat(900)),
+            batch(2, 1, "a=1", "c"));
     try (Cleaner cleaner = cleaner()) {
       input.scan(cleaner);
       long estimate = cleaner.reduce(progress -> {}).getFirst().survivingBytes();
@@ -241,7 +301,8 @@ class CleanerTest {
   @Test
   void compressesAtTheTopicsLevel() throws Exception {
     BatchBuilder builder = new BatchBuilder(Compression.GZIP, 0).begin(0).epoch(1);
-    TestSegment input = TestSegment.of(1, TestSegment.build(builder, "a=1", "a=" + "xyz".repeat(10_000)));
+    TestSegment input =
+        TestSegment.of(1, TestSegment.build(builder, "a=1", "a=" + "xyz".repeat(10_000)));
     int fast = clean(input).whole().remaining();
     level = 9;
     assertThat(clean(input).whole().remaining()).isLessThan(fast);
@@ -251,7 +312,10 @@ class CleanerTest {
   void keepsAHeaderKeyThatIsNotUtf8() throws Exception {
     BatchBuilder builder = new BatchBuilder(Compression.NONE, 0).begin(0).epoch(1);
     builder.append(1, TestSegment.bytes("a"), null);
-    ByteBuffer batch = builder.append(1, TestSegment.bytes("a"), null, List.of(new RecordHeader("h", null))).build();
+    ByteBuffer batch =
+        builder
+            .append(1, TestSegment.bytes("a"), null, List.of(new RecordHeader("h", null)))
+            .build();
     batch.put(batch.limit() - 2, (byte) 0xFF);
     BatchHeader.setMaxTimestamp(batch, 0, 1);
     ByteBuffer output = clean(TestSegment.of(1, batch)).whole();
@@ -260,8 +324,10 @@ class CleanerTest {
 
   @Test
   void refusesToMergeAcrossAGap() throws Exception {
-    try (Cleaner cleaner = reduced(TestSegment.of(1, batch(0, 1, "a=1")), TestSegment.of(2, batch(5, 1, "a=2")))) {
-      assertThatThrownBy(() -> cleaner.rewrite(0, 1, new SegmentId(3), batches -> {})).hasMessageContaining("gap at offset 1");
+    try (Cleaner cleaner =
+        reduced(TestSegment.of(1, batch(0, 1, "a=1")), TestSegment.of(2, batch(5, 1, "a=2")))) {
+      assertThatThrownBy(() -> cleaner.rewrite(0, 1, new SegmentId(3), batches -> {}))
+          .hasMessageContaining("gap at offset 1");
     }
   }
 }

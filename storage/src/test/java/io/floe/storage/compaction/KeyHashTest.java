@@ -1,6 +1,7 @@
 package io.floe.storage.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.floe.storage.compaction;
 import static io.floe.storage.compaction.TestSegment.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchBuilder;
@@ -46,7 +47,8 @@ class RewrittenSegmentTest {
   private static final long FAR = 106L + 2L * GIB;
   private static final long END = FAR + 10;
   private static final SegmentId ID = new SegmentId(1);
-  private static final SegmentSpec SPEC = SegmentSpec.rewritten(ID, TestLog.spec(1).partition(), 100, 3);
+  private static final SegmentSpec SPEC =
+      SegmentSpec.rewritten(ID, TestLog.spec(1).partition(), 100, 3);
 
   /// Records at 100, 104, 105 and [#FAR] + 2, in three epochs that are all above the segment's.
   private static final TestSegment OUTPUT =
@@ -68,7 +70,8 @@ class RewrittenSegmentTest {
   }
 
   private static ByteBuffer sparse(long baseOffset, ByteBuffer batch) {
-    BatchBuilder builder = new BatchBuilder(Compression.NONE, 0).begin(baseOffset).epoch(BatchHeader.epoch(batch, 0));
+    BatchBuilder builder =
+        new BatchBuilder(Compression.NONE, 0).begin(baseOffset).epoch(BatchHeader.epoch(batch, 0));
     for (RecordCursor record = new BatchReader(1).open(batch, 0); record.next(); ) {
       builder.copy(record);
     }
@@ -81,7 +84,16 @@ class RewrittenSegmentTest {
 
   private SegmentStore open(StorageIo io) throws StoreException {
     // An index entry for about every second batch.
-    StoreSettings settings = new StoreSettings(layout().directory(), StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 64, 100, 32 << 10, 2);
+    StoreSettings settings =
+        new StoreSettings(
+            layout().directory(),
+            StoreSettings.Io.FILE_CHANNEL,
+            1 << 20,
+            1 << 20,
+            64,
+            100,
+            32 << 10,
+            2);
     return SegmentStores.open(settings, new StoreTuning(64 << 10, 30_000_000_000L, 32), () -> io);
   }
 
@@ -98,7 +110,8 @@ class RewrittenSegmentTest {
   private static void checkReads(SegmentStore store) throws Exception {
     SegmentReads reads = store.reads();
     for (ByteBuffer batch : OUTPUT.batches()) {
-      for (long offset : List.of(BatchHeader.baseOffset(batch, 0), BatchHeader.nextOffset(batch, 0) - 1)) {
+      for (long offset :
+          List.of(BatchHeader.baseOffset(batch, 0), BatchHeader.nextOffset(batch, 0) - 1)) {
         try (LogSlice slice = reads.read(ID, offset, END, 1)) {
           assertThat(slice.asBuffer()).isEqualTo(batch);
           assertThat(slice.nextOffset()).isEqualTo(BatchHeader.nextOffset(batch, 0));
@@ -136,9 +149,12 @@ class RewrittenSegmentTest {
       assertThat(store.producerState(ID).toCompletableFuture().join()).isEqualTo(TestLog.TABLE);
     }
     List<Integer> records = new ArrayList<>();
-    SegmentInspection.Report report = new SegmentInspection().inspect(layout().log(ID), (batch, bytes) -> records.add(batch.records()));
+    SegmentInspection.Report report =
+        new SegmentInspection()
+            .inspect(layout().log(ID), (batch, bytes) -> records.add(batch.records()));
     assertThat(report.isSound()).isTrue();
-    assertThat(report.identity()).isEqualTo(new SegmentInspection.Identity(ID, SPEC.partition(), 3, true));
+    assertThat(report.identity())
+        .isEqualTo(new SegmentInspection.Identity(ID, SPEC.partition(), 3, true));
     assertThat(records).containsExactly(1, 2, 0, 0, 1, 0);
   }
 
@@ -152,7 +168,8 @@ class RewrittenSegmentTest {
       checkReads(store);
     }
     setSecondEpoch(7);
-    assertThatThrownBy(() -> SegmentInspection.rebuild(ID, layout().log(ID), 100)).hasMessageContaining("EPOCH");
+    assertThatThrownBy(() -> SegmentInspection.rebuild(ID, layout().log(ID), 100))
+        .hasMessageContaining("EPOCH");
   }
 
   @Test
@@ -163,25 +180,31 @@ class RewrittenSegmentTest {
         setSecondEpoch(epoch);
         assertThat(scrub(store))
             .isInstanceOfSatisfying(
-                ScrubResult.Damaged.class, damaged -> assertThat(damaged.ranges()).anyMatch(range -> range.contains(101)));
+                ScrubResult.Damaged.class,
+                damaged -> assertThat(damaged.ranges()).anyMatch(range -> range.contains(101)));
       }
     }
   }
 
   private void setSecondEpoch(int epoch) throws IOException {
     try (FileChannel file = FileChannel.open(layout().log(ID), StandardOpenOption.WRITE)) {
-      file.write(ByteBuffer.allocate(4).putInt(0, epoch), OUTPUT.batches().getFirst().remaining() + BatchHeader.EPOCH);
+      file.write(
+          ByteBuffer.allocate(4).putInt(0, epoch),
+          OUTPUT.batches().getFirst().remaining() + BatchHeader.EPOCH);
     }
   }
 
   @Test
   void epochsMayRiseOnlyInARewrittenSegmentAndNeverFall() throws Exception {
     try (SegmentStore store = open()) {
-      SegmentCopy ordinary = store.beginCopy(new SegmentSpec(new SegmentId(2), SPEC.partition(), 100, 4, false));
-      assertThatThrownBy(() -> ordinary.append(OUTPUT.whole()).toCompletableFuture().join()).hasMessageContaining("offset 101 is not valid: EPOCH");
+      SegmentCopy ordinary =
+          store.beginCopy(new SegmentSpec(new SegmentId(2), SPEC.partition(), 100, 4, false));
+      assertThatThrownBy(() -> ordinary.append(OUTPUT.whole()).toCompletableFuture().join())
+          .hasMessageContaining("offset 101 is not valid: EPOCH");
       SegmentCopy rewritten = store.beginCopy(SPEC);
       rewritten.append(batch(100, 5, "a=1")).toCompletableFuture().join();
-      assertThatThrownBy(() -> rewritten.append(batch(101, 4, "b=1")).toCompletableFuture().join()).hasMessageContaining("offset 101 is not valid: EPOCH");
+      assertThatThrownBy(() -> rewritten.append(batch(101, 4, "b=1")).toCompletableFuture().join())
+          .hasMessageContaining("offset 101 is not valid: EPOCH");
     }
   }
 

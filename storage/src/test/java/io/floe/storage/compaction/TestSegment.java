@@ -1,6 +1,7 @@
 package io.floe.storage.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
@@ -56,7 +57,8 @@ record TestSegment(SegmentId id, List<ByteBuffer> batches, List<AbortedTransacti
   }
 
   static ByteBuffer empty(long baseOffset, int epoch, int offsets) {
-    return copy(new BatchBuilder(Compression.NONE, 0).begin(baseOffset).epoch(epoch).buildEmpty(offsets));
+    return copy(
+        new BatchBuilder(Compression.NONE, 0).begin(baseOffset).epoch(epoch).buildEmpty(offsets));
   }
 
   static ByteBuffer bytes(String text) {
@@ -105,7 +107,8 @@ record TestSegment(SegmentId id, List<ByteBuffer> batches, List<AbortedTransacti
   }
 
   /// Rewrites and verifies a group, whose first segment has that index in the pass.
-  static TestSegment rewrite(Cleaner cleaner, int first, List<TestSegment> group, long id) throws CleaningException {
+  static TestSegment rewrite(Cleaner cleaner, int first, List<TestSegment> group, long id)
+      throws CleaningException {
     TestSegment output = new TestSegment(new SegmentId(id), new ArrayList<>(), List.of());
     Rewriter rewriter = cleaner.rewrite(first, first + group.size() - 1, output.id, output::addAll);
     for (TestSegment input : group) {
@@ -119,7 +122,11 @@ record TestSegment(SegmentId id, List<ByteBuffer> batches, List<AbortedTransacti
     verifier.finish();
     assertThat(result)
         .isEqualTo(
-            new Rewriter.Output(group.getLast().endOffset(), output.digest(), output.whole().remaining(), result.records()));
+            new Rewriter.Output(
+                group.getLast().endOffset(),
+                output.digest(),
+                output.whole().remaining(),
+                result.records()));
     return output;
   }
 

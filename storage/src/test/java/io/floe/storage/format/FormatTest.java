@@ -108,6 +108,15 @@ class FormatTest {
   }
 
   @Test
+  void marksARewrittenSegmentWithOneFlag() throws Exception {
+    SegmentSpec spec = SegmentSpec.rewritten(spec().id(), spec().partition(), 100, 7);
+    byte[] bytes = new SegmentFooter(spec, 200, 0, 0, 0, new SparseIndex(), new byte[0]).encode();
+    String flagged = SPEC.substring(0, SPEC.length() - 2) + "04";
+    assertThat(bytes).isEqualTo(envelope(1, 3, flagged + "00000000000000c8" + "00".repeat(28)));
+    assertThat(SegmentFooter.decode(bytes, "x").spec()).isEqualTo(spec);
+  }
+
+  @Test
   void writesMarksAsEver() throws Exception {
     TreeMap<SegmentId, StoreMarks.Marks> marks = new TreeMap<>();
     marks.put(
