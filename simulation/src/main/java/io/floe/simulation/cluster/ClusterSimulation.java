@@ -506,7 +506,8 @@ public final class ClusterSimulation {
         boolean counts =
             listed.contains(victim.replica())
                 || (file != null && file.isSealed() && !isLossKnown(listed));
-        if (counts && lost + 1 >= segment.ackQuorum()) {
+        // A lowered replication factor can leave fewer replicas than the ack quorum.
+        if (counts && lost + 1 >= Math.min(segment.ackQuorum(), listed.size())) {
           return false;
         }
       }
