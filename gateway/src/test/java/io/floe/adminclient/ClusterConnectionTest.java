@@ -273,7 +273,8 @@ final class ClusterConnectionTest {
       reader.next();
       reader.next();
       reader.processed();
-      CompletableFuture<Boolean> more = CompletableFuture.supplyAsync(reader::hasNext);
+      CompletableFuture<Boolean> more =
+          CompletableFuture.supplyAsync(reader::hasNext, task -> new Thread(task).start());
       assertThat(idle.hasNext()).isFalse();
       assertThat(more).isNotDone();
     }
@@ -297,7 +298,8 @@ final class ClusterConnectionTest {
   void endsTheIterationWhenClosedMeanwhile() throws Exception {
     remote.topics().create("t", 1, 1, Map.of());
     RemoteRecords records = remote.consume(ConsumeOptions.earliest("t"));
-    CompletableFuture<Boolean> next = CompletableFuture.supplyAsync(records::hasNext);
+    CompletableFuture<Boolean> next =
+        CompletableFuture.supplyAsync(records::hasNext, task -> new Thread(task).start());
     Thread.sleep(200);
     records.close();
     assertThat(next.get(60, TimeUnit.SECONDS)).isFalse();

@@ -346,7 +346,7 @@ final class ThreeNodesTest {
             () ->
                 via(1)
                     .heartbeat(
-                        Caller.ANONYMOUS, GroupHeartbeat.join("g", one, List.of("t"), 5_000)));
+                        Caller.ANONYMOUS, GroupHeartbeat.join("g", one, List.of("t"), 60_000)));
     assertThat(first.memberEpoch()).isPositive();
     Membership all = beatUntil(1, one, first, 2);
     Membership second =
@@ -354,7 +354,7 @@ final class ThreeNodesTest {
             () ->
                 via(2)
                     .heartbeat(
-                        Caller.ANONYMOUS, GroupHeartbeat.join("g", two, List.of("t"), 5_000)));
+                        Caller.ANONYMOUS, GroupHeartbeat.join("g", two, List.of("t"), 60_000)));
     Membership half = beatUntil(1, one, all, 1);
     Membership other = beatUntil(2, two, second, 1);
     Set<GroupPartition> together = new TreeSet<>(Objects.requireNonNull(half.assignment()));

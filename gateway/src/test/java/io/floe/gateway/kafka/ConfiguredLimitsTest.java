@@ -5,7 +5,10 @@ import static io.floe.gateway.kafka.RawClient.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
+import io.floe.gateway.MemoryPartition;
 import io.floe.gateway.kafka.protocol.Topology;
+import io.floe.model.batch.BatchInfo;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
@@ -130,7 +133,8 @@ final class ConfiguredLimitsTest {
 
   @Test
   void pinsOneAnswerOfAConnectionHoweverManyFetchesItSends() throws Exception {
-    try (GatewayFixture fixture = GatewayFixture.start();
+    // The first answer does not fit into the sockets.
+    try (GatewayFixture fixture = GatewayFixture.start("send-buffer = 64KiB");
         RawClient client = new RawClient(fixture.port());
         RawClient slow = new RawClient(fixture.port(), 4_096)) {
       Uuid id = topic(fixture);
@@ -155,9 +159,13 @@ final class ConfiguredLimitsTest {
         RawClient client = new RawClient(fixture.port());
         RawClient slow = new RawClient(fixture.port(), 4_096)) {
       Uuid id = topic(fixture);
+      // Not through the listener: the short transfer timeout applies to requests too.
+      MemoryPartition partition = fixture.log.memory("t", 0);
       for (int i = 0; i < 24; i++) {
-        assertThat(produce(client, id, batch("x".repeat(900_000)))).isEqualTo(Errors.NONE);
+        ByteBuffer bytes = batch("x".repeat(900_000)).buffer();
+        partition.append(bytes, BatchInfo.of(bytes, 0), _ -> {});
       }
+      await(() -> partition.highWatermark() == 24);
       // More than the buffers of two sockets take.
       FetchRequestData all = Requests.fetch("t", id, 0).setMaxBytes(Integer.MAX_VALUE);
       all.topics().get(0).partitions().get(0).setPartitionMaxBytes(Integer.MAX_VALUE);

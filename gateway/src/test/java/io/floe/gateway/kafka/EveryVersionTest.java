@@ -55,7 +55,10 @@ final class EveryVersionTest {
     try (RawClient client = new RawClient(fixture.port())) {
       client.call(
           ApiKeys.PRODUCE, 13, Requests.produce("t", id, -1, RawClient.batch("a", "b", "c")));
-      untilServed(client);
+      // The digits are in all four partitions of the offsets topic, which load independently.
+      for (String group : List.of("0", "1", "2", "3", "g")) {
+        untilServed(client, group);
+      }
       client.call(
           ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, GroupBodies.consumerHeartbeat(1, "consumers"));
       client.call(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, GroupBodies.streamsHeartbeat("streams"));
@@ -63,10 +66,10 @@ final class EveryVersionTest {
   }
 
   /// The coordinator follows the metadata in its own time.
-  private static void untilServed(RawClient client) throws Exception {
+  private static void untilServed(RawClient client, String group) throws Exception {
     while (true) {
       OffsetCommitResponseData answer =
-          client.call(ApiKeys.OFFSET_COMMIT, 9, GroupBodies.commit("g", "t", id));
+          client.call(ApiKeys.OFFSET_COMMIT, 9, GroupBodies.commit(group, "t", id));
       if (answer.topics().get(0).partitions().get(0).errorCode() == Errors.NONE.code()) {
         return;
       }

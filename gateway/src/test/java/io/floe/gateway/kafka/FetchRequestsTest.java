@@ -44,7 +44,11 @@ final class FetchRequestsTest {
 
   @BeforeEach
   void start() throws Exception {
-    fixture = GatewayFixture.start("response-memory = 1MiB");
+    start("");
+  }
+
+  private void start(String settings) throws Exception {
+    fixture = GatewayFixture.start("response-memory = 1MiB\n" + settings);
     id = Topology.uuid(fixture.log.create("t", 3, Map.of()).id());
     partition = fixture.log.memory("t", 0);
     client = new RawClient(fixture.port());
@@ -415,8 +419,8 @@ final class FetchRequestsTest {
       consumer.assign(List.of(name));
       assertThat(consumer.endOffsets(List.of(name))).containsEntry(name, end);
       int records = 0;
-      for (int i = 0; i < 10 && consumer.position(name) < end; i++) {
-        records += consumer.poll(Duration.ofSeconds(1)).count();
+      while (consumer.position(name) < end) {
+        records += consumer.poll(Duration.ofMillis(50)).count();
       }
       assertThat(records).isEqualTo(1);
       assertThat(consumer.position(name)).isEqualTo(end);
@@ -445,6 +449,8 @@ final class FetchRequestsTest {
 
   @Test
   void answersWaitingFetchWhenTheGatewayCloses() throws Exception {
+    stop();
+    start("shutdown-timeout = 30s");
     sendWaiting(1, 25_000);
     await(() -> partition.openWaits() == 1);
     long begin = System.nanoTime();
@@ -455,6 +461,9 @@ final class FetchRequestsTest {
 
   @Test
   void pinsBoundedMemoryForClientsThatDoNotRead() throws Exception {
+    stop();
+    // No answer fits into the sockets, so a slice that is open stays open.
+    start("send-buffer = 64KiB");
     for (int i = 0; i < 8; i++) {
       produce(0, batch("x".repeat(400_000)));
     }

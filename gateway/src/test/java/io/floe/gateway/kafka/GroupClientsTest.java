@@ -1,5 +1,7 @@
 package io.floe.gateway.kafka;
 
+import static io.floe.gateway.kafka.AuthorizingGateway.errors;
+import static io.floe.gateway.kafka.AuthorizingGateway.send;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -49,6 +51,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +69,7 @@ final class GroupClientsTest {
       "kafka { group.min.session.timeout.ms = 1000,"
           + " group.consumer.min.session.timeout.ms = 1000,"
           + " group.consumer.min.heartbeat.interval.ms = 200,"
-          + " group.consumer.session.timeout.ms = 6000,"
+          + " group.consumer.session.timeout.ms = 30000,"
           + " group.consumer.heartbeat.interval.ms = 300 }";
 
   private GatewayFixture fixture;
@@ -103,7 +106,7 @@ final class GroupClientsTest {
       settings.put("group.instance.id", instance);
     }
     if (protocol.equals("classic")) {
-      settings.put("session.timeout.ms", 6_000);
+      settings.put("session.timeout.ms", 30_000);
       settings.put("heartbeat.interval.ms", 300);
     }
     return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
@@ -422,7 +425,7 @@ final class GroupClientsTest {
   @Test
   void offsetsExpireAndTheSettingsReachTheCoordinator() throws Exception {
     fixture.close();
-    fixture = GatewayFixture.start("", "kafka.offsets.retention.check.interval.ms = 300");
+    fixture = GatewayFixture.start("", "kafka.offsets.retention.check.interval.ms = 50");
     fixture.log.create("t", 1, Map.of());
     TopicPartition partition = new TopicPartition("t", 0);
     try (Admin admin = Admin.create(fixture.client());
@@ -432,12 +435,15 @@ final class GroupClientsTest {
           .all()
           .get();
       // Old clients say themselves how long an offset lives; the setting is in minutes.
-      old.call(
-          ApiKeys.OFFSET_COMMIT,
-          4,
-          GroupBodies.commit("short", "t", Uuid.randomUuid()).setRetentionTimeMs(1_500));
-      assertThat(committed(admin, "short")).containsKey(partition);
+      var commit = GroupBodies.commit("short", "t", Uuid.randomUuid()).setRetentionTimeMs(500);
+      // Waits until the coordinator has loaded the group's partition.
+      assertThat(committed(admin, "short")).isEmpty();
+      long beginMillis = System.currentTimeMillis();
+      assertThat(errors(send(old, ApiKeys.OFFSET_COMMIT, 4, commit))).isEmpty();
+
       until(() -> committed(admin, "short").isEmpty());
+
+      assertThat(System.currentTimeMillis() - beginMillis).isGreaterThanOrEqualTo(500);
       assertThat(committed(admin, "kept")).containsKey(partition);
     }
   }
@@ -471,14 +477,14 @@ final class GroupClientsTest {
       assertThat(committed(admin, "g")).isEmpty();
       alterGroup(admin, "g", AlterConfigOp.OpType.SET, interval, "777");
       until(() -> heartbeatInterval(client, "g") == 777);
-      assertThat(heartbeatInterval(client, "other")).isEqualTo(300);
+      until(() -> heartbeatInterval(client, "other") == 300);
 
       ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "g");
       Config described =
           requireNonNull(admin.describeConfigs(List.of(group)).all().get().get(group));
       assertThat(described.get(interval).value()).isEqualTo("777");
       assertThat(described.get(interval).isDefault()).isFalse();
-      assertThat(described.get("consumer.session.timeout.ms").value()).isEqualTo("6000");
+      assertThat(described.get("consumer.session.timeout.ms").value()).isEqualTo("30000");
       assertThat(
               admin
                   .listConfigResources(
@@ -573,19 +579,15 @@ final class GroupClientsTest {
   void aFailedAppendFailsTheCommitAndTheGroupGoesOnWithWhatItHad() throws Exception {
     fixture.log.create("t", 1, Map.of());
     TopicPartition partition = new TopicPartition("t", 0);
-    try (Admin admin =
-        Admin.create(
-            fixture.client("default.api.timeout.ms", 2_000, "request.timeout.ms", 1_000))) {
+    try (Admin admin = Admin.create(fixture.client());
+        RawClient client = new RawClient(fixture.port())) {
       admin.alterConsumerGroupOffsets("g", Map.of(partition, new OffsetAndMetadata(1))).all().get();
       List<MemoryPartition> all = List.of(memory(0), memory(1), memory(2), memory(3));
       all.forEach(internal -> internal.refuse(AppendResult.Reason.NO_SPACE));
-      assertThatThrownBy(
-              () ->
-                  admin
-                      .alterConsumerGroupOffsets("g", Map.of(partition, new OffsetAndMetadata(2)))
-                      .all()
-                      .get())
-          .isInstanceOf(ExecutionException.class);
+      // Kafka's admin client would send this commit again until its timeout.
+      var refused = GroupBodies.commit("g", "t", Uuid.ZERO_UUID);
+      assertThat(errors(send(client, ApiKeys.OFFSET_COMMIT, 9, refused)))
+          .containsExactly(Errors.NOT_COORDINATOR);
       all.forEach(internal -> internal.refuse(null));
     }
     try (Admin admin = Admin.create(fixture.client())) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -97,11 +98,14 @@ final class ProduceRequestsTest {
 
   @Test
   void sendsAProducerToTheNewWriterOnceThatOneKnows() throws Exception {
-    CompletableFuture<Boolean> shown = new CompletableFuture<>();
-    handOver(shown);
-    assertThat(client.hasBytesWithin(150)).as("it would be sent back").isFalse();
-    shown.complete(true);
+    long begin = System.nanoTime();
+
+    handOver(new CompletableFuture<Boolean>().completeOnTimeout(true, 200, TimeUnit.MILLISECONDS));
+
     assertSentToNode8((ProduceResponseData) client.receive().data());
+    assertThat(Duration.ofNanos(System.nanoTime() - begin))
+        .as("any earlier, it would be sent back")
+        .isGreaterThanOrEqualTo(Duration.ofMillis(200));
   }
 
   @Test

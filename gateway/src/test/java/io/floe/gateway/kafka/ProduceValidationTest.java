@@ -37,7 +37,7 @@ final class ProduceValidationTest {
 
   @BeforeEach
   void start() throws Exception {
-    fixture = GatewayFixture.start("floe.gateway.network-threads = 1");
+    fixture = GatewayFixture.start("network-threads = 1");
     fixture.log.create("t", 1, Map.of());
     partition = fixture.log.memory("t", 0);
     client = new RawClient(fixture.port());

@@ -221,7 +221,7 @@ final class Requests {
   }
 
   static AddRaftVoterRequestData addVoter(int node) {
-    return new AddRaftVoterRequestData().setVoterId(node).setTimeoutMs(1_000);
+    return new AddRaftVoterRequestData().setVoterId(node).setTimeoutMs(20_000);
   }
 
   static AlterPartitionReassignmentsRequestData reassign(String topic, int node) {

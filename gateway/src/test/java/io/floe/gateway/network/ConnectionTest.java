@@ -101,12 +101,13 @@ final class ConnectionTest {
       Exchange exchange = connection.received(memory.tryAllocate(10));
       ByteBuffer answer = ByteBuffer.allocate(8 << 20);
       exchange.answer(new Answer.Message(ByteBufferSend.sizePrefixed(answer)));
+      long before = System.nanoTime();
       connection.advance();
       // What the sockets' buffers take goes out; nobody reads it.
       selector.poll(1_000);
       long begin = System.nanoTime();
       assertThat(connection.sweep(begin, null, true)).isNull();
-      assertThat(connection.sweep(begin + seconds(29), null, true)).isNull();
+      assertThat(connection.sweep(before + seconds(29), null, true)).isNull();
       assertThat(connection.sweep(begin + seconds(31), null, false)).isNull();
       assertThat(connection.sweep(begin + seconds(31), null, true)).contains("too slowly");
       assertThat(client.isOpen()).isTrue();

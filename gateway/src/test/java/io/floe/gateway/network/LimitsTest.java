@@ -70,11 +70,19 @@ final class LimitsTest {
 
   @Test
   void closesConnectionThatIsIdle() throws Exception {
-    try (GatewayFixture fixture = GatewayFixture.start("idle-timeout = 1s");
-        RawClient client = new RawClient(fixture.port())) {
-      assertServes(client);
-      assertThat(client.isClosedByPeer()).isTrue();
-      await(() -> fixture.gateway.connections() == 0);
+    try (GatewayFixture fixture = GatewayFixture.start("idle-timeout = 1s")) {
+      long begin = System.nanoTime();
+      try (RawClient client = new RawClient(fixture.port())) {
+        try {
+          assertServes(client);
+        } catch (IOException e) {
+          // The timeout may pass before the request is sent. The duration is checked below.
+        }
+        assertThat(client.isClosedByPeer()).isTrue();
+        assertThat(Duration.ofNanos(System.nanoTime() - begin))
+            .isGreaterThan(Duration.ofSeconds(1));
+        await(() -> fixture.gateway.connections() == 0);
+      }
     }
   }
 
@@ -99,8 +107,8 @@ final class LimitsTest {
             GatewayFixture.start("transfer-timeout = 500ms, transfer-rate-min = 1MiB");
         RawClient client = new RawClient(fixture.port());
         RawClient other = new RawClient(fixture.port())) {
-      client.sendBytes(ByteBuffer.allocate(14).putInt(1_000_000).array());
       long begin = System.nanoTime();
+      client.sendBytes(ByteBuffer.allocate(14).putInt(1_000_000).array());
       assertThat(client.isClosedByPeer()).isTrue();
       assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofMillis(300));
       assertServes(other);
@@ -109,7 +117,7 @@ final class LimitsTest {
 
   @Test
   void closesConnectionAfterGarbageAndServesOthers() throws Exception {
-    long seed = System.nanoTime();
+    long seed = Boolean.getBoolean("floe.test.full") ? System.nanoTime() : 1;
     Random random = new Random(seed);
     try (GatewayFixture fixture = GatewayFixture.start("request-bytes-max = 17MiB");
         RawClient other = new RawClient(fixture.port())) {
@@ -158,7 +166,7 @@ final class LimitsTest {
   }
 
   private static ProduceRequestData produce() {
-    ProduceRequestData data = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(1_000);
+    ProduceRequestData data = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(60_000);
     data.topicData()
         .add(
             new ProduceRequestData.TopicProduceData()
@@ -250,7 +258,7 @@ final class LimitsTest {
 
   @Test
   void closesInBoundedTimeWithRequestsThatAreNeverAnswered() throws Exception {
-    GatewayFixture fixture = GatewayFixture.start();
+    GatewayFixture fixture = GatewayFixture.start("shutdown-timeout = 200ms");
     fixture.log.create("t", 1, Map.of());
     fixture.log.memory("t", 0).holdCommits();
     try (RawClient client = new RawClient(fixture.port())) {

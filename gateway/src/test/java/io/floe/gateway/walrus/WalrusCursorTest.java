@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -377,6 +378,7 @@ class WalrusCursorTest {
   void whatAClientThatIsGoneNeverHeardOfGoesOutAgain() throws Exception {
     nodes.close();
     nodes = new WalrusNodes("command-timeout = 200ms");
+    nodes.log.create("t", 1, Map.of());
     nodes.startOther();
     put(3);
     nodes.answersToLose.set(Integer.MAX_VALUE);
@@ -400,7 +402,8 @@ class WalrusCursorTest {
   @Test
   void handsOutNothingWhileTheCursorCannotBeSaved() throws Exception {
     nodes.close();
-    nodes = new WalrusNodes("command-timeout = 1s");
+    nodes = new WalrusNodes("command-timeout = 200ms");
+    nodes.log.create("t", 1, Map.of());
     put(3);
     try (WalrusClient client = nodes.client()) {
       assertThat(client.ask("GET t")).isEqualTo("OK 0");

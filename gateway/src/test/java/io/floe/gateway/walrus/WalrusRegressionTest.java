@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.log.LogRead;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -44,7 +45,7 @@ class WalrusRegressionTest {
   void b17_whatCannotBeReadNowIsNeverSkipped() throws Exception {
     try (WalrusNodes nodes = new WalrusNodes("command-timeout = 300ms");
         WalrusClient client = nodes.client()) {
-      client.ask("REGISTER t");
+      nodes.log.create("t", 1, Map.of());
       client.ask("PUT t a");
       client.ask("PUT t b");
       var partition = nodes.log.memory("t", 0);
