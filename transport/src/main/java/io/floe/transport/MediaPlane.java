@@ -11,6 +11,7 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannelTransport;
+import io.aeron.driver.status.SenderPos;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.RegistrationException;
 import io.aeron.exceptions.StorageSpaceException;
@@ -23,12 +24,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemNanoClock;
+import org.agrona.concurrent.status.CountersReader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +50,8 @@ final class MediaPlane implements AutoCloseable {
 
   /// How long what is unread of a closed publication is kept for its receiver.
   private static final Duration LINGER = Duration.ofSeconds(1);
+
+  private static final long SENT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private static final long NAMES_PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long NAMES_PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
@@ -256,6 +261,26 @@ final class MediaPlane implements AutoCloseable {
   /// Makes the driver look at what it was given. Any thread.
   void wakeDriver() {
     driverIdle.wake();
+  }
+
+  /// Waits until the driver has sent everything that was offered to a publication, or until the
+  /// deadline. A driver that is closed drops what it has not sent.
+  void awaitSent(ExclusivePublication publication, long deadlineNanos) {
+    if (isBroken()) {
+      return;
+    }
+    CountersReader counters = aeron.countersReader();
+    int sent =
+        counters.findByTypeIdAndRegistrationId(
+            SenderPos.SENDER_POSITION_TYPE_ID, publication.registrationId());
+    while (sent != CountersReader.NULL_COUNTER_ID
+        && counters.getCounterValue(sent) < publication.position()
+        && publication.isConnected()
+        && !isBroken()
+        && System.nanoTime() - deadlineNanos < 0) {
+      wakeDriver();
+      LockSupport.parkNanos(SENT_PAUSE_NANOS);
+    }
   }
 
   boolean isBroken() {

@@ -1,5 +1,6 @@
 package io.floe.transport;
 
+import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.RegistrationException;
@@ -21,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   private static final long RESTART_PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
   private static final long RESTART_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
   private static final int RESTARTS_PER_MINUTE_MAX = 10;
-  private static final long FAREWELL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long FAREWELL_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
   private static final int FREE_PORT_TRIES = 20;
   private static final int REPORTS_MAX = 1_000;
 
@@ -504,13 +504,13 @@ final class TransportAgent implements Agent, Inbound.Receiver {
     if (!isClosing) {
       fail(new IllegalStateException("the transport thread was interrupted"));
     }
-    boolean hasLeft = false;
+    MediaPlane on = plane;
+    long deadlineNanos = System.nanoTime() + FAREWELL_NANOS_MAX;
     for (Peer peer : peers.values()) {
-      hasLeft |= peer.leave();
-    }
-    if (hasLeft) {
-      // The driver needs a round to send it.
-      LockSupport.parkNanos(FAREWELL_NANOS);
+      ExclusivePublication control = peer.send(Lane.CONTROL).publication();
+      if (peer.leave() && on != null && control != null) {
+        on.awaitSent(control, deadlineNanos);
+      }
     }
     closePlane("the transport was closed");
     drain();

@@ -1,0 +1,72 @@
+package io.floe.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.aeron.ExclusivePublication;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MediaPlaneTest {
+  @Test
+  void waitsForADriverThatIsLateWithTheLastFrame(@TempDir Path directory) throws Exception {
+    AtomicBoolean mustStall = new AtomicBoolean();
+    CompletableFuture<Boolean> stalled = new CompletableFuture<>();
+    CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+    Runnable onDriverWork =
+        () -> {
+          if (mustStall.get()) {
+            stalled.complete(true);
+            resumed.join();
+          }
+        };
+    try (Station b = Station.start(2)) {
+      try (MediaPlane plane =
+          MediaPlane.launch(
+              Station.settings(1, 1).build(),
+              directory.resolve("driver"),
+              Station.ANY,
+              (_, _) -> {},
+              _ -> {},
+              onDriverWork,
+              () -> {},
+              _ -> {})) {
+        ExclusivePublication control = connect(plane, b);
+        // Too short for a frame, so b counts it as refused.
+        UnsafeBuffer bytes = new UnsafeBuffer(new byte[3]);
+        mustStall.set(true);
+        long first = control.offer(bytes);
+        Station.await("the stall", stalled::isDone);
+        long last = control.offer(bytes);
+        resumed.completeOnTimeout(true, 100, TimeUnit.MILLISECONDS);
+        plane.awaitSent(control, System.nanoTime() + Duration.ofSeconds(60).toNanos());
+        assertThat(resumed).isDone();
+        assertThat(first).isPositive().isLessThan(last);
+      }
+      Station.await("both frames", () -> b.transport.statistics().framesRefused() == 2);
+    }
+  }
+
+  private static ExclusivePublication connect(MediaPlane plane, Station to) {
+    long registration =
+        plane.addPublication(
+            InetAddress.ofLiteral("127.0.0.1"), to.transport.address().port(), Lane.CONTROL);
+    Station.await(
+        "the connection",
+        () -> {
+          plane.work();
+          ExclusivePublication publication = plane.publication(registration);
+          return publication != null
+              && publication.isConnected()
+              && publication.availableWindow() > 0;
+        });
+    return Objects.requireNonNull(plane.publication(registration));
+  }
+}
