@@ -24,7 +24,7 @@ class BackPressureTest {
       Offer offer;
       long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
       int refusedInARow = 0;
-      // Full when refused for half a second on end, not only for a moment.
+      // Full when refused for half a second on end after the receiver has paused.
       while (refusedInARow < 500 && System.nanoTime() < deadline) {
         offer = a.offer(b, blocked, 10_000);
         if (offer == Offer.SENT) {
@@ -32,14 +32,12 @@ class BackPressureTest {
           refusedInARow = 0;
         } else {
           assertThat(offer).isEqualTo(Offer.BACK_PRESSURED);
-          refusedInARow++;
+          if (b.statistics(a, blocked).receivePauses() > 0) {
+            refusedInARow++;
+          }
           LockSupport.parkNanos(1_000_000);
         }
       }
-      // Budget, receiver's window and half a term of the sender: no more than that.
-      assertThat((long) sent * 10_000).isBetween(1L << 20, (1L << 20) + (2L << 20));
-      assertThat(b.held.size() * 10_128L).isLessThanOrEqualTo(1 << 20);
-      assertThat(b.statistics(a, blocked).receivePauses()).isPositive();
 
       // The other lanes go on, with long messages as well.
       for (StreamKind other : StreamKind.values()) {
@@ -50,6 +48,14 @@ class BackPressureTest {
         }
       }
       b.awaitMessages(100);
+      // A driver that was not scheduled may have reported the last of the window only now.
+      while (a.offer(b, blocked, 10_000) == Offer.SENT) {
+        sent++;
+      }
+      // Budget, receiver's window and half a term of the sender: no more than that.
+      assertThat((long) sent * 10_000).isBetween(1L << 20, (1L << 20) + (2L << 20));
+      assertThat(b.held.size() * 10_128L).isLessThanOrEqualTo(1 << 20);
+      assertThat(b.statistics(a, blocked).receivePauses()).isPositive();
 
       AtomicInteger calls = new AtomicInteger();
       a.transport.whenWritable(b.node, blocked, calls::incrementAndGet);

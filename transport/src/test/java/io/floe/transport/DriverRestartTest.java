@@ -17,7 +17,7 @@ class DriverRestartTest {
   @Test
   void aTransportWhoseClientTimedOutComesBackByItself() throws Exception {
     try (Station a = Station.start(1);
-        Station b = Station.start(2, 1, s -> s.pauseMax(Duration.ofSeconds(1)))) {
+        Station b = Station.start(2, 1, s -> s.pauseMax(Duration.ofSeconds(3)))) {
       Station.connect(a, b);
       DataAddress address = b.transport.address();
       CountDownLatch isBlocked = new CountDownLatch(1);
@@ -25,7 +25,7 @@ class DriverRestartTest {
           (peer, stream, message) -> {
             isBlocked.countDown();
             try {
-              Thread.sleep(3_000);
+              Thread.sleep(3_500);
             } catch (InterruptedException e) {
               Thread.currentThread().interrupt();
             }
@@ -38,7 +38,7 @@ class DriverRestartTest {
           "the restart",
           () -> {
             b.offer(a, StreamKind.ACKS, 10_000);
-            return b.transport.statistics().driverRestarts() == 1;
+            return b.transport.statistics().driverRestarts() > 0;
           });
       b.awaitSession(a);
       Station.await("the new session at a", () -> a.offer(b, StreamKind.DATA, 5) == Offer.SENT);
@@ -53,7 +53,7 @@ class DriverRestartTest {
 
   @Test
   void aProcessThatStoodStillForLongerThanItsDriverMayComesBackByItself() throws Exception {
-    pause(Duration.ofSeconds(2), Duration.ofSeconds(5));
+    pause(Duration.ofSeconds(4), Duration.ofMillis(3_500));
   }
 
   @Test

@@ -62,9 +62,9 @@ class ManyPeersTest {
           String lane = id + " " + message.stream();
           assertThat(number).as(lane).isEqualTo(next.getOrDefault(lane, 0));
           next.put(lane, number + 1);
-          while (bytes.hasRemaining()) {
-            assertThat(bytes.get()).isEqualTo((byte) (id + number));
-          }
+          byte[] body = new byte[bytes.remaining()];
+          java.util.Arrays.fill(body, (byte) (id + number));
+          assertThat(bytes.mismatch(ByteBuffer.wrap(body))).as(lane).isEqualTo(-1);
         }
         assertThat(reader.messages).hasSize(perReader);
         assertThat(reader.events).hasSize(3);

@@ -102,6 +102,9 @@ final class Station implements TransportListener, AutoCloseable {
     other.knows(one);
     one.awaitSession(other);
     other.awaitSession(one);
+    // A handshake may have arrived before its sender was known.
+    one.refused.removeIf(each -> each.reason() == HandshakeRefusal.UNKNOWN_NODE);
+    other.refused.removeIf(each -> each.reason() == HandshakeRefusal.UNKNOWN_NODE);
   }
 
   void knows(Station other) {
