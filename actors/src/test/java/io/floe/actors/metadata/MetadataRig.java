@@ -1,6 +1,7 @@
 package io.floe.actors.metadata;
 
 import com.typesafe.config.ConfigFactory;
+import io.floe.actors.TestKits;
 import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.actors.metrics.QuorumMetrics;
@@ -139,13 +140,14 @@ final class MetadataRig implements AutoCloseable {
     return ActorTestKit.create(
         "floe",
         NodeConfig.of(
-            ConfigFactory.parseString(
-                config
-                    + "\nfloe.journal.dir = \""
-                    + dir.resolve("journal")
-                    + "\"\nfloe.snapshot-store.dir = \""
-                    + dir.resolve("snapshots")
-                    + "\"")));
+                ConfigFactory.parseString(
+                    config
+                        + "\nfloe.journal.dir = \""
+                        + dir.resolve("journal")
+                        + "\"\nfloe.snapshot-store.dir = \""
+                        + dir.resolve("snapshots")
+                        + "\""))
+            .withFallback(TestKits.TIMEOUTS));
   }
 
   private static MetadataSettings settings(

@@ -20,6 +20,7 @@ import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
+import io.floe.testsupport.disk.SimulatedDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,14 +103,19 @@ class RaftActorTest {
   /// One step, one write and one word to the node for all that waits: it is what makes many changes
   /// cheap.
   @Test
-  void commandsThatComeTogetherAreAppliedTogether() {
-    try (MetadataRig life = life()) {
+  void commandsThatComeTogetherAreAppliedTogether() throws Exception {
+    try (SimulatedDisk disk = SimulatedDisk.mount(dir.resolve("journal"));
+        MetadataRig life = life();
+        AutoCloseable _ = disk.syncs()::release) {
       life.recovered();
       life.applied(new MetadataCommand.FoundCluster("c"));
       int commands = 50;
+      disk.syncs().hold();
       for (int i = 0; i < commands; i++) {
         life.submit(new MetadataCommand.FoundCluster("d" + i));
       }
+      life.status();
+      disk.syncs().release();
       int applied = 0;
       int notices = 0;
       while (applied < commands) {

@@ -90,7 +90,7 @@ final class AddressedNodesTest {
                 HostPort.parseList(seeds),
                 false,
                 new HostPort(address.host(), 9_000 + id),
-                ConfigFactory.parseString(CONFIG)));
+                ConfigFactory.parseString(CONFIG).withFallback(ThreeNodes.PATIENT)));
     nodes.add(node);
     return node;
   }

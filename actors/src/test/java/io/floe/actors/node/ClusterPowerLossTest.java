@@ -43,8 +43,8 @@ class ClusterPowerLossTest {
     disks = new SimulatedDisks(dir);
     cluster = ThreeNodes.start(dir, CONFIG);
     cluster.awaitFormed();
-    steady = cluster.create("steady", 3, Map.of());
-    rolling = cluster.create("rolling", 3, Map.of("segment.bytes", "16384"));
+    steady = cluster.createReplicated("steady", 3, Map.of());
+    rolling = cluster.createReplicated("rolling", 3, Map.of("segment.bytes", "16384"));
     load = new AppendLoad(cluster, List.of(steady, rolling));
   }
 

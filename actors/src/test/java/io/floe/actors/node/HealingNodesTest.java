@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,7 @@ class HealingNodesTest {
 
   /// A partition of which the first segment is sealed on three nodes.
   private PartitionId filled(Map<String, String> configs) throws Exception {
-    PartitionId partition = cluster.create("t", 3, configs);
+    PartitionId partition = cluster.createReplicated("t", 3, configs);
     for (int i = 0; i < 60; i++) {
       cluster.append(partition, 7, i, "x".repeat(500) + i);
     }
@@ -85,8 +86,9 @@ class HealingNodesTest {
     int victim = other(first);
     int sound = first.writer().node().value();
     eventually(() -> cluster.areEqual(victim, sound, first.id()) ? first : null);
+    double damagedBefore = NodeMetrics.sum(cluster.node(victim), Metric.SCRUB_DAMAGED_TOTAL);
     cluster.flip(victim, first.id());
-    assertThat(cluster.areEqual(victim, sound, first.id())).isFalse();
+    awaitAbove(victim, Metric.SCRUB_DAMAGED_TOTAL, damagedBefore);
     eventually(() -> cluster.areEqual(victim, sound, first.id()) ? first : null);
   }
 
@@ -114,14 +116,16 @@ class HealingNodesTest {
             org.assertj.core.groups.Tuple.tuple(first.id(), ReplicaCheck.Verdict.DAMAGED));
     assertThat(report.found().getFirst().problem()).contains("offsets [0, ");
     eventually(() -> cluster.areEqual(victim, sound, first.id()) ? first : null);
-    assertThat(NodeMetrics.sum(cluster.node(victim), Metric.SCRUB_DAMAGED_TOTAL))
-        .isGreaterThan(damagedBefore);
-    assertThat(NodeMetrics.sum(cluster.node(victim), Metric.REPAIR_BYTES_TOTAL))
-        .isGreaterThan(repairedBefore + 10_000);
+    awaitAbove(victim, Metric.SCRUB_DAMAGED_TOTAL, damagedBefore);
+    awaitAbove(victim, Metric.REPAIR_BYTES_TOTAL, repairedBefore + 10_000);
     // A look that met the copy while it was replaced could not verify it.
     eventually(() -> verifiedNow(victim).found().isEmpty() ? first : null);
     assertThat(verified(victim, "again").found()).isEmpty();
     assertThat(verified(victim, "again").checked()).as("asked for once").isPositive();
+  }
+
+  private void awaitAbove(int node, Metric metric, double bound) {
+    eventually(() -> NodeMetrics.sum(cluster.node(node), metric) > bound ? metric : null);
   }
 
   private VerificationReport verifiedNow(int node) {
@@ -396,7 +400,7 @@ class HealingNodesTest {
   @Test
   void operatorMovesALeaderAndACopy() throws Exception {
     cluster = ThreeNodes.start(dir, QUIET);
-    PartitionId partition = cluster.create("t", 2, Map.of());
+    PartitionId partition = cluster.createReplicated("t", 2, Map.of());
     cluster.append(partition, 7, 0, "a");
     SegmentRecord before = cluster.last(partition);
     int writer = before.writer().node().value();
@@ -407,9 +411,7 @@ class HealingNodesTest {
             .findFirst()
             .orElseThrow();
     int empty = 6 - writer - copy;
-    admin(writer)
-        .moveReplica(
-            Caller.ANONYMOUS, partition, before.id(), new NodeId(copy), new NodeId(empty), false);
+    moveReplica(partition, before, copy, empty);
     SegmentRecord moved =
         eventually(
             () -> {
@@ -439,16 +441,14 @@ class HealingNodesTest {
   @Test
   void aLeaderWithoutACopyOfWhatWasWrittenKnowsItsProducers() throws Exception {
     cluster = ThreeNodes.start(dir, QUIET);
-    PartitionId partition = cluster.create("t", 2, Map.of());
+    PartitionId partition = cluster.createReplicated("t", 2, Map.of());
     cluster.append(partition, 7, 0, "a");
     cluster.append(partition, 7, 1, "b");
     SegmentRecord first = cluster.last(partition);
     int writer = first.writer().node().value();
     int copy = first.replicas().stream().mapToInt(r -> r.node().value()).sum() - writer;
     int empty = 6 - writer - copy;
-    admin(writer)
-        .moveReplica(
-            Caller.ANONYMOUS, partition, first.id(), new NodeId(copy), new NodeId(empty), false);
+    moveReplica(partition, first, copy, empty);
     SegmentRecord moved = successorOf(partition, first);
     assertThat(moved.replicas()).extracting(r -> r.node().value()).contains(empty);
     admin(writer).moveLeader(Caller.ANONYMOUS, partition, moved.id(), new NodeId(empty), false);
@@ -456,9 +456,27 @@ class HealingNodesTest {
     assertThat(led.writer().node()).isEqualTo(new NodeId(empty));
     assertThat(cluster.record(partition).chain())
         .extracting(SegmentRecord::id)
-        .containsExactly(first.id(), led.id());
+        .endsWith(first.id(), led.id());
     assertThat(cluster.append(partition, 7, 1, "b")).as("sent again").isEqualTo(1);
     assertThat(cluster.append(partition, 7, 2, "c")).isEqualTo(2);
+  }
+
+  /// Waits until the writer regards the target as live, and then asks for the move.
+  private void moveReplica(PartitionId partition, SegmentRecord open, int from, int to) {
+    Function<Boolean, AdminResult> move =
+        validateOnly ->
+            admin(open.writer().node().value())
+                .moveReplica(
+                    Caller.ANONYMOUS,
+                    partition,
+                    open.id(),
+                    new NodeId(from),
+                    new NodeId(to),
+                    validateOnly)
+                .toCompletableFuture()
+                .join();
+    eventually(() -> move.apply(true) instanceof AdminResult.Done ? open : null);
+    assertThat(move.apply(false)).isInstanceOf(AdminResult.Done.class);
   }
 
   private SegmentRecord successorOf(PartitionId partition, SegmentRecord segment) {

@@ -7,6 +7,7 @@ import static io.floe.actors.node.TestNode.recordsOf;
 import static io.floe.actors.node.TestNode.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.Seeds;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
 import io.floe.storage.StoreException;
@@ -17,6 +18,7 @@ import io.floe.storage.io.Errno;
 import io.floe.testsupport.disk.Fault;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.PowerLoss;
+import io.floe.testsupport.disk.SimulatedDisk;
 import io.floe.testsupport.disk.Transfer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +60,7 @@ class NodeFaultsTest {
 
   @Test
   void losesNothingAcknowledgedWhenThePowerGoes() throws Exception {
-    long seed = Long.getLong("floe.seed", System.nanoTime());
+    long seed = Seeds.next();
     System.out.println("NodeFaultsTest: -Dfloe.seed=" + seed);
     Random random = new Random(seed);
     TreeMap<Long, String> acknowledged = new TreeMap<>();
@@ -156,41 +158,52 @@ class NodeFaultsTest {
 
   @Test
   void answersEveryAppendWhenItStops() throws Exception {
-    FloeNode node = start(1, "floe.node.drain-timeout = 50 ms");
-    createTopic(node, "t", 1, SMALL_SEGMENTS);
-    PartitionLog partition = partition(node, "t", 0);
-    TestNode.acked(append(partition, "first"));
-    io().delayCompletions(Duration.ofMillis(300), Duration.ofMillis(400));
-    List<CompletableFuture<AppendResult>> results = new ArrayList<>();
-    for (int i = 0; i < 300; i++) {
-      results.add(append(partition, "x".repeat(1_000)));
+    try (SimulatedDisk disk = SimulatedDisk.mount(dir.resolve("node"))) {
+      FloeNode node =
+          FloeNode.start(TestNode.settings(dir.resolve("node"), "floe.node.drain-timeout = 50 ms"));
+      createTopic(node, "t", 1, SMALL_SEGMENTS);
+      PartitionLog partition = partition(node, "t", 0);
+      TestNode.acked(append(partition, "first"));
+      holdSyncsOfTheStore(disk);
+      List<CompletableFuture<AppendResult>> results = new ArrayList<>();
+      for (int i = 0; i < 300; i++) {
+        results.add(append(partition, "x".repeat(1_000)));
+      }
+      CompletableFuture<Boolean> woken = new CompletableFuture<>();
+      var _ = partition.awaitBeyond(1_000_000, () -> woken.complete(true));
+      CompletableFuture<Void> answered =
+          CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
+              .orTimeout(60, TimeUnit.SECONDS)
+              .whenComplete((_, _) -> disk.syncs().release());
+      node.close();
+      answered.join();
+      assertThat(results.getLast().get()).isNotInstanceOf(AppendResult.Acked.class);
+      assertThat(woken).succeedsWithin(Duration.ofSeconds(60));
     }
-    CompletableFuture<Boolean> woken = new CompletableFuture<>();
-    var _ = partition.awaitBeyond(1_000_000, () -> woken.complete(true));
-    node.close();
-    for (CompletableFuture<AppendResult> result : results) {
-      assertThat(result).isDone();
-    }
-    assertThat(results.getLast().get()).isNotInstanceOf(AppendResult.Acked.class);
-    assertThat(woken).isDone();
   }
 
   /// A listener waits for the answers that it owes, and they for a disk or a quorum that hangs.
   @Test
   void stopsThoughAListenerStillWaitsForAnAppend() throws Exception {
-    FloeNode node = start(1, "floe.node.drain-timeout = 300 ms");
-    createTopic(node, "t", 1, Map.of());
-    PartitionLog partition = partition(node, "t", 0);
-    TestNode.acked(append(partition, "first"));
-    io().delayCompletions(Duration.ofSeconds(2), Duration.ofSeconds(2));
-    CompletableFuture<AppendResult> owed = append(partition, "second");
-    node.closeAfter(
-        () -> {
-          owed.join();
-          io().delayCompletions(Duration.ZERO, Duration.ZERO);
-        });
-    // By the end of the node: the disk would have acknowledged it after its write and its sync.
-    assertThat(owed).isDone();
-    assertThat(owed.get()).isNotInstanceOf(AppendResult.Acked.class);
+    try (SimulatedDisk disk = SimulatedDisk.mount(dir.resolve("node"))) {
+      FloeNode node =
+          FloeNode.start(
+              TestNode.settings(dir.resolve("node"), "floe.node.drain-timeout = 300 ms"));
+      createTopic(node, "t", 1, Map.of());
+      PartitionLog partition = partition(node, "t", 0);
+      TestNode.acked(append(partition, "first"));
+      holdSyncsOfTheStore(disk);
+      CompletableFuture<AppendResult> owed =
+          append(partition, "second")
+              .orTimeout(60, TimeUnit.SECONDS)
+              .whenComplete((_, _) -> disk.syncs().release());
+      node.closeAfter(owed::join);
+      // Only the end of the node can have answered it.
+      assertThat(owed.get()).isNotInstanceOf(AppendResult.Acked.class);
+    }
+  }
+
+  private void holdSyncsOfTheStore(SimulatedDisk disk) {
+    disk.syncs().hold(file -> file.startsWith(dir.resolve("node").resolve("store")));
   }
 }

@@ -116,7 +116,8 @@ class QuorumSyncTest {
 
     disks.of(held.getFirst()).syncs().release();
     assertThat(TestNode.acked(result)).isEqualTo(offset);
-    assertThat(NodeMetrics.sum(released, Metric.STORE_SYNC_DURATION_SECONDS)).isGreaterThan(syncs);
+    eventually(
+        () -> NodeMetrics.sum(released, Metric.STORE_SYNC_DURATION_SECONDS) > syncs ? log : null);
     eventually(() -> NodeMetrics.sum(released, Metric.STORE_INFLIGHT_BYTES) == 0 ? log : null);
   }
 
@@ -144,7 +145,7 @@ class QuorumSyncTest {
 
   /// A partition whose first record is synced on all three nodes.
   private static PartitionId replicatedPartition() throws Exception {
-    PartitionId partition = cluster.create("t" + UUID.randomUUID(), 3, Map.of());
+    PartitionId partition = cluster.createReplicated("t" + UUID.randomUUID(), 3, Map.of());
     cluster.append(partition, 7, 0, "first");
     for (int node = 1; node <= 3; node++) {
       awaitSynced(node, cluster.last(partition), 1);

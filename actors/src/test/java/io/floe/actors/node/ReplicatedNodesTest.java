@@ -88,7 +88,7 @@ class ReplicatedNodesTest {
                     seeds,
                     false,
                     new HostPort("127.0.0.1", 9_000 + id),
-                    ConfigFactory.parseString(config)));
+                    ConfigFactory.parseString(config).withFallback(ThreeNodes.PATIENT)));
           } catch (NodeStartException e) {
             throw new CompletionException(e);
           }
@@ -204,7 +204,7 @@ class ReplicatedNodesTest {
     for (; sequence < 100; sequence++) {
       expected.put(appendSomewhere(partition, sequence), "record " + sequence);
     }
-    assertThat(last(partition).epoch()).isGreaterThan(first.epoch());
+    eventually(() -> last(partition).epoch() > first.epoch() ? first : null);
     assertThat(last(partition).writer().node().value()).isNotEqualTo(writer);
     eventually(
         () -> NodeMetrics.sum(nodes.values(), Metric.SEALS_TOTAL, "failure") > 0 ? first : null);
@@ -237,6 +237,7 @@ class ReplicatedNodesTest {
     startThree("");
     TopicRecord topic = create("t", 1, 2, Map.of());
     PartitionId partition = new PartitionId(topic.id(), 0);
+    eventually(() -> last(partition).replicas().size() == 2 ? partition : null);
     SortedMap<Long, String> expected = new TreeMap<>();
     for (int sequence = 0; sequence < 20; sequence++) {
       expected.put(appendSomewhere(partition, sequence), "record " + sequence);
@@ -268,6 +269,7 @@ class ReplicatedNodesTest {
     startThree("");
     TopicRecord topic = create("t", 1, Map.of("segment.bytes", "16384"));
     PartitionId partition = new PartitionId(topic.id(), 0);
+    onThree(partition);
     for (int i = 0; i < 200; i++) {
       acked(append(eventually(() -> leader(partition)), "x".repeat(1_000)));
     }
@@ -419,6 +421,7 @@ class ReplicatedNodesTest {
     startThree("");
     TopicRecord topic = create("t", 1, Map.of("segment.bytes", "10240"));
     PartitionId partition = new PartitionId(topic.id(), 0);
+    onThree(partition);
     SortedMap<Long, String> expected = new TreeMap<>();
     int sequence = 0;
     for (; sequence < 40; sequence++) {
@@ -513,11 +516,23 @@ class ReplicatedNodesTest {
                 : null);
     assertThat(asked.log().admin().isLagging(Caller.ANONYMOUS, last(partition), asked.nodeId()))
         .isFalse();
-    assertThat(asked.log().admin().health(Caller.ANONYMOUS).toCompletableFuture().join().findings())
-        .noneMatch(
-            finding ->
-                finding.kind().equals("NODE_SILENT")
-                    && finding.nodes().contains(written.writer().node()));
+    // A health check also calls a node silent that takes a second to answer it.
+    eventually(
+        () ->
+            asked
+                    .log()
+                    .admin()
+                    .health(Caller.ANONYMOUS)
+                    .toCompletableFuture()
+                    .join()
+                    .findings()
+                    .stream()
+                    .noneMatch(
+                        finding ->
+                            finding.kind().equals("NODE_SILENT")
+                                && finding.nodes().contains(written.writer().node()))
+                ? partition
+                : null);
     nodes.put(stopped.value(), startLater(stopped.value(), "").join());
     eventually(
         () ->

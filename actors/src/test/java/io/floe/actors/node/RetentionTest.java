@@ -104,13 +104,21 @@ class RetentionTest {
   void oldSegmentsGoAndTheirFilesToo() throws Exception {
     long start;
     try (FloeNode node = start()) {
-      createTopic(node, "t", 1, Map.of("segment.bytes", "16384", "retention.ms", HOUR));
+      createTopic(node, "t", 1, Map.of("segment.bytes", "16384", "retention.ms", "-1"));
       PartitionLog partition = partition(node, "t", 0);
       for (int i = 0; i < 100; i++) {
         appendOld(partition, i);
       }
       long young = acked(append(partition, "young"));
+      // Only now: a check that saw old records alone would roll the segment under the young one.
+      submit(
+          node,
+          new MetadataCommand.AlterTopicConfigs(
+              topic(node, "t").id(),
+              -1,
+              List.of(new MetadataCommand.ConfigChange("retention.ms", HOUR))));
       eventually(() -> record(node).chain().size() == 1);
+      eventually(() -> partition.logStartOffset() == record(node).last().baseOffset());
       start = partition.logStartOffset();
       assertThat(start).isGreaterThan(80).isLessThanOrEqualTo(young);
       assertThat(partition.read(0, 1 << 20).join())

@@ -3,6 +3,7 @@ package io.floe.actors.node;
 import static io.floe.actors.node.TestNode.submit;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.api.Caller;
 import io.floe.api.admin.ClusterView;
@@ -50,6 +51,10 @@ final class ThreeNodes implements AutoCloseable {
 
   /// More than the messages and mailboxes that any acknowledgement passes on its way.
   private static final int ROUND_TRIPS = 10;
+
+  /// A thread that is not scheduled for a while must not cause a failover. A node that stops takes
+  /// leave, so nobody waits for this timeout.
+  static final Config PATIENT = ConfigFactory.parseString("floe.replication.peer-timeout = 15 s");
 
   final TreeMap<Integer, FloeNode> nodes = new TreeMap<>();
   private final List<HostPort> addresses = new ArrayList<>();
@@ -102,7 +107,7 @@ final class ThreeNodes implements AutoCloseable {
                     seeds,
                     false,
                     new HostPort("127.0.0.1", 9_000 + id),
-                    ConfigFactory.parseString(config)),
+                    ConfigFactory.parseString(config).withFallback(PATIENT)),
                 stores.apply(id));
           } catch (NodeStartException e) {
             throw new CompletionException(e);
@@ -203,6 +208,21 @@ final class ThreeNodes implements AutoCloseable {
                     new TopicId(UUID.randomUUID()), name, 1, replicas, new TreeMap<>(configs))))
         .isInstanceOf(CommandResult.Applied.class);
     return new PartitionId(TestNode.topic(any(), name).id(), 0);
+  }
+
+  /// Also waits until the open segment has all its replicas on every node. A topic that is created
+  /// before all nodes are known begins with fewer.
+  PartitionId createReplicated(String name, int replicas, Map<String, String> configs)
+      throws Exception {
+    PartitionId partition = create(name, replicas, configs);
+    eventually(() -> isReplicated(partition, replicas) ? partition : null);
+    return partition;
+  }
+
+  private boolean isReplicated(PartitionId partition, int replicas) {
+    return nodes.values().stream()
+        .map(node -> node.log().log().metadata().partition(partition))
+        .allMatch(record -> record != null && record.last().replicas().size() == replicas);
   }
 
   PartitionRecord record(PartitionId partition) {

@@ -29,7 +29,8 @@ class WrittenTopicTest {
       for (int id = 1; id <= 3; id++) {
         assertThat(isSyncingLater(cluster, id)).as("node " + id).isFalse();
       }
-      PartitionId written = cluster.create("written", 3, Map.of("floe.durability", "written"));
+      PartitionId written =
+          cluster.createReplicated("written", 3, Map.of("floe.durability", "written"));
       assertThat(cluster.append(written, 2, 0, "a")).isZero();
       ThreeNodes.eventually(
           () ->

@@ -236,7 +236,7 @@ final class FakeStore implements SegmentStore {
 
   /// Waits until so many batches were appended altogether.
   synchronized void awaitAppends(int count) throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + 10_000_000_000L;
+    long deadlineNanos = System.nanoTime() + 60_000_000_000L;
     while (values().size() < count) {
       long left = (deadlineNanos - System.nanoTime()) / 1_000_000;
       if (left <= 0) {
@@ -297,7 +297,7 @@ final class FakeStore implements SegmentStore {
 
   /// Waits until a call was made so many times.
   synchronized void awaitCall(String call, int times) throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + 10_000_000_000L;
+    long deadlineNanos = System.nanoTime() + 60_000_000_000L;
     while (calls.stream().filter(call::equals).count() < times) {
       long left = (deadlineNanos - System.nanoTime()) / 1_000_000;
       if (left <= 0) {

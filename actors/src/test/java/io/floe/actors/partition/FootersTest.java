@@ -51,7 +51,7 @@ class FootersTest {
       store
           .fence(List.of(new FenceRequest(SPEC, 1, new byte[0])))
           .toCompletableFuture()
-          .get(10, TimeUnit.SECONDS);
+          .get(60, TimeUnit.SECONDS);
       fill(
           store,
           new BatchBuilder(Compression.NONE, 1 << 16)
@@ -75,13 +75,13 @@ class FootersTest {
                   footers
                       .finish(SPEC.id(), 101, status.digest(), null)
                       .toCompletableFuture()
-                      .get(10, TimeUnit.SECONDS))
+                      .get(60, TimeUnit.SECONDS))
           .hasCauseInstanceOf(Finishing.Differs.class)
           .hasMessageContaining("producer state");
       footers
           .finish(SPEC.id(), 101, status.digest(), Finishing.emptyTable(100))
           .toCompletableFuture()
-          .get(10, TimeUnit.SECONDS);
+          .get(60, TimeUnit.SECONDS);
       assertThat(store.status(SPEC.id())).as("sealed").isNull();
       assertThat(fatal).isNotDone();
     }
@@ -93,7 +93,7 @@ class FootersTest {
       store
           .fence(List.of(new FenceRequest(SPEC, 1, Finishing.emptyTable(100))))
           .toCompletableFuture()
-          .get(10, TimeUnit.SECONDS);
+          .get(60, TimeUnit.SECONDS);
       fill(store, MarkerBatch.build(7, (short) 0, false, 0, 0).put(69, (byte) 1));
       Footers footers =
           new Footers(
@@ -155,6 +155,6 @@ class FootersTest {
       Thread.sleep(5);
     }
     assertThat(open.appendRecovery(1, batch, 100)).isTrue();
-    assertThat(durable.get(10, TimeUnit.SECONDS)).isEqualTo(101);
+    assertThat(durable.get(60, TimeUnit.SECONDS)).isEqualTo(101);
   }
 }

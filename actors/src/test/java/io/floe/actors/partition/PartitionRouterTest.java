@@ -4,6 +4,8 @@ import static io.floe.actors.partition.PartitionRig.acked;
 import static io.floe.actors.partition.PartitionRig.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.Seeds;
+import io.floe.actors.TestKits;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metrics.TrafficMetrics;
@@ -42,7 +44,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 class PartitionRouterTest {
-  private static final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
+  private static final ActorTestKit kit = TestKits.withManualTime();
 
   @AfterAll
   static void stop() {
@@ -295,7 +297,7 @@ class PartitionRouterTest {
 
   @Test
   void keepsOrderUnderRandomRollsAndStalls() throws Exception {
-    long seed = Long.getLong("floe.seed", System.nanoTime());
+    long seed = Seeds.next();
     System.out.println("PartitionRouterTest: -Dfloe.seed=" + seed);
     Random random = new Random(seed);
     PartitionRig rig = new PartitionRig(kit, 0, 2_000, Runnable::run);
@@ -366,7 +368,7 @@ class PartitionRouterTest {
   void keepsOrderWhenRoomIsPreparedDuringARoll() throws Exception {
     PartitionRig rig = new PartitionRig(kit, 0);
     CompletableFuture<AppendResult> first = rig.append("first");
-    rig.store.awaitAppends(1);
+    awaitAgeTimer(rig);
     rig.store.space(OpenSegment.Space.PREPARING);
     List<CompletableFuture<AppendResult>> results = append(rig, "a", "b");
     passTime(PartitionRig.AGE); // rolls while a and b wait for room
@@ -391,7 +393,7 @@ class PartitionRouterTest {
   void answersEverybodyWhenTheStoreFailsDuringARoll() throws Exception {
     PartitionRig rig = new PartitionRig(kit, 0);
     CompletableFuture<AppendResult> inFlight = rig.append("in flight");
-    rig.store.awaitAppends(1);
+    awaitAgeTimer(rig);
     passTime(PartitionRig.AGE); // waits for the sync
     CompletableFuture<AppendResult> queued = rig.append("queued");
     StoreException cause = new StoreException(StoreException.Category.FAILED, "for the test");
@@ -411,7 +413,7 @@ class PartitionRouterTest {
     rig.store.automatic();
     CompletableFuture<AppendResult> queued = rig.append("queued");
     rig.applyOnly(roll);
-    rig.tellChain();
+    tellChainAndWait(rig);
     passTime(Duration.ofSeconds(30)); // the answer is given up
     passUntil(rig, "open 2");
     acked(queued, 1);
@@ -427,7 +429,7 @@ class PartitionRouterTest {
     MetadataProtocol.Submit second = nextProposal(rig);
     rig.applyOnly(first);
     second.replyTo().tell(rig.applyOnly(second)); // before the partition hears of the first one
-    rig.tellChain();
+    tellChainAndWait(rig);
     passUntil(rig, "open 2");
     acked(queued, 1);
     assertThat(rig.fatal).isEmpty();
@@ -475,6 +477,18 @@ class PartitionRouterTest {
     assertThat(isSure(rig)).as("after the roll").isTrue();
     rig.served.state().moved();
     assertThat(isSure(rig)).as("another node writes").isFalse();
+  }
+
+  /// The writer starts the timer after the store has the first append, and before its next message.
+  private static void awaitAgeTimer(PartitionRig rig) throws Exception {
+    rig.store.awaitAppends(1);
+    assertThat(isSure(rig)).isTrue();
+  }
+
+  private static void tellChainAndWait(PartitionRig rig) {
+    rig.tellChain();
+    rig.metadataLog.awaitAssert(
+        () -> assertThat(rig.served.state().record()).isEqualTo(rig.record()));
   }
 
   private static boolean isSure(PartitionRig rig) throws Exception {

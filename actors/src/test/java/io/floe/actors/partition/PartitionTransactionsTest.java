@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.actors.TestKits;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogReadException;
 import io.floe.api.transaction.TransactionException;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /// Transactions through a partition's actors; the test is the coordinator.
 class PartitionTransactionsTest {
-  private static final ActorTestKit KIT = ActorTestKit.create();
+  private static final ActorTestKit KIT = TestKits.create();
   private static final long PRODUCER = 7;
   private static final Duration WAIT = Duration.ofSeconds(60);
 

@@ -4,6 +4,7 @@ import static io.floe.actors.partition.PartitionRig.acked;
 import static io.floe.actors.partition.PartitionRig.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.TestKits;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.api.log.AppendResult;
 import io.floe.consensus.replication.core.ProducerState;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /// The writer alone; the test is its router.
 class SegmentWriterTest {
-  private static final ActorTestKit KIT = ActorTestKit.create(ManualTime.config());
+  private static final ActorTestKit KIT = TestKits.withManualTime();
 
   private final PartitionRig rig = new PartitionRig(KIT, 0);
   private final TestProbe<PartitionCommand> router = KIT.createTestProbe();

@@ -3,6 +3,7 @@ package io.floe.actors.partition;
 import static io.floe.actors.partition.PartitionRig.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.TestKits;
 import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.pcollections.TreePVector;
 
 class ServedPartitionTest {
-  private static final ActorTestKit KIT = ActorTestKit.create();
+  private static final ActorTestKit KIT = TestKits.create();
   private static final WriterId WRITER = new WriterId(new NodeId(1), new ProcessIncarnation(1));
   private static final ReplicaId REPLICA = new ReplicaId(new NodeId(1), new StoreIncarnation(1));
 

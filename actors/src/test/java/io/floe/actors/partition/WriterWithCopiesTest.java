@@ -5,6 +5,7 @@ import static io.floe.actors.replication.ReplicationRig.after;
 import static io.floe.actors.replication.ReplicationRig.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.TestKits;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metrics.TrafficMetrics;
@@ -53,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The writer, on node 1, of a segment that other nodes copy; the test is those nodes, the router
 /// and the metadata log.
 class WriterWithCopiesTest {
-  private static final ActorTestKit KIT = ActorTestKit.create();
+  private static final ActorTestKit KIT = TestKits.create();
   private static final long BASE = 5;
   private static final long SEGMENT_BYTES = 128L << 20;
 
@@ -61,6 +62,11 @@ class WriterWithCopiesTest {
   private static final WriterSettings HASTY =
       new WriterSettings(
           100, 1 << 20, 100, 1 << 20, 10_000_000L, 200_000_000L, 5_000_000_000L, 50_000_000L);
+
+  /// Never takes a slow test thread for a stalled follower.
+  private static final WriterSettings PATIENT =
+      new WriterSettings(
+          100, 1 << 20, 100, 1 << 20, 100_000_000L, 200_000_000L, 5_000_000_000L, 60_000_000_000L);
 
   @TempDir Path dir;
   private final FakeStore store = new FakeStore();
@@ -232,7 +238,7 @@ class WriterWithCopiesTest {
 
   @Test
   void aFollowerFarBehindIsLeftOutOfTheNextSegmentAndOfThePlansAfterIt() throws Exception {
-    ActorRef<SegmentWriterCommand> writer = writer(cluster(4, 3), WriterSettings.DEFAULT);
+    ActorRef<SegmentWriterCommand> writer = writer(cluster(4, 3), PATIENT);
     ready(writer, 2);
     ready(writer, 3);
     store.automatic();

@@ -7,6 +7,7 @@ import static io.floe.actors.replication.ReplicationRig.fake;
 import static io.floe.actors.replication.ReplicationRig.sealedOn;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.TestKits;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -32,6 +33,7 @@ import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -39,6 +41,8 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -51,7 +55,7 @@ class RepairerTest {
   /// One more than are copied at once.
   private static final int SEGMENTS = 5;
 
-  private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
+  private final ActorTestKit kit = TestKits.withManualTime();
   private final TestProbe<MetadataProtocol> metadataLog = kit.createTestProbe();
   private final BlockingQueue<Copy> begun = new LinkedBlockingQueue<>();
   private final BlockingQueue<Look> looks = new LinkedBlockingQueue<>();
@@ -116,7 +120,7 @@ class RepairerTest {
             new ScrubSettings(Duration.ZERO, 1, 1, dir),
             cause -> {},
             new ReplicationMetrics());
-    return kit.spawn(
+    Behavior<Repairer.Command> repairer =
         Repairer.create(
             parts,
             state,
@@ -124,7 +128,19 @@ class RepairerTest {
             fake(Replication.Writers.class, (method, arguments) -> null),
             copying,
             segment -> {},
-            () -> hasRoom));
+            () -> hasRoom);
+    // Time must not pass before the repairer has started its timer.
+    CountDownLatch started = new CountDownLatch(1);
+    ActorRef<Repairer.Command> actor =
+        kit.spawn(
+            Behaviors.<Repairer.Command>setup(
+                context -> {
+                  Behavior<Repairer.Command> running = Behavior.start(repairer, context);
+                  started.countDown();
+                  return running;
+                }));
+    started.await();
+    return actor;
   }
 
   private void tick() {

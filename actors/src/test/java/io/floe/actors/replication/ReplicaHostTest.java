@@ -6,6 +6,7 @@ import static io.floe.actors.replication.ReplicationRig.fake;
 import static io.floe.actors.replication.ReplicationRig.sealedOn;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.TestKits;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class ReplicaHostTest {
-  private static final ActorTestKit KIT = ActorTestKit.create();
+  private static final ActorTestKit KIT = TestKits.create();
 
   private final TopicId topic = new TopicId(UUID.randomUUID());
 

@@ -5,6 +5,7 @@ import static io.floe.actors.replication.ReplicationRig.SELF;
 import static io.floe.actors.replication.ReplicationRig.fake;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.TestKits;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.partition.Footers;
@@ -75,7 +76,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// the sync, sees no report, releases the sync, and sees the report.
 @Timeout(120)
 class ReplicaSyncTest {
-  private static final ActorTestKit KIT = ActorTestKit.create();
+  private static final ActorTestKit KIT = TestKits.create();
   private static final int EPOCH = 1;
   private static final long ATTEMPT = 1;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -5,6 +5,7 @@ import static io.floe.actors.replication.ReplicationRig.fake;
 import static io.floe.actors.replication.ReplicationRig.sealedOn;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.TestKits;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.api.admin.VerificationReport;
@@ -34,7 +35,7 @@ class ReplicationStartTest {
   /// With an empty list of replicas, the report would say "done, nothing damaged".
   @Test
   void verificationCoversAllReplicasBeforeTheOtherActorsHaveStarted() throws Exception {
-    ActorTestKit kit = ActorTestKit.create();
+    ActorTestKit kit = TestKits.create();
     Replication.Spawner onlyTheScrubber =
         new Replication.Spawner() {
           @Override

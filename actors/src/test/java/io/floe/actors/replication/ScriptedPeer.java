@@ -59,7 +59,7 @@ final class ScriptedPeer implements AutoCloseable {
         TransportSettings.builder(
                 node, "c", new ProcessIncarnation(1), new DataAddress("127.0.0.1", 0))
             .directory(dir)
-            .peerTimeout(Duration.ofSeconds(8))
+            .peerTimeout(TIMEOUT)
             .build(),
         cause -> {});
   }

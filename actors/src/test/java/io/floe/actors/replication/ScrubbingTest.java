@@ -6,6 +6,7 @@ import static io.floe.actors.replication.ReplicationRig.fake;
 import static io.floe.actors.replication.ReplicationRig.sealedOn;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.TestKits;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.LivenessView;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class ScrubbingTest {
-  private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
+  private final ActorTestKit kit = TestKits.withManualTime();
   private final TestProbe<Scrubbing.ReportsAnswer> reports = kit.createTestProbe();
   private final BlockingQueue<Look> looks = new LinkedBlockingQueue<>();
   private final AtomicReference<@Nullable LivenessView> livenessView = new AtomicReference<>();

@@ -5,6 +5,7 @@ import static io.floe.actors.replication.ReplicationRig.SELF;
 import static io.floe.actors.replication.ReplicationRig.after;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.TestKits;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.PartitionId;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SealActorTest {
-  private static final ActorTestKit KIT = ActorTestKit.create();
+  private static final ActorTestKit KIT = TestKits.create();
 
   @TempDir Path dir;
 

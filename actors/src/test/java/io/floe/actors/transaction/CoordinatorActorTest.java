@@ -3,6 +3,7 @@ package io.floe.actors.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.floe.actors.TestKits;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
@@ -48,7 +49,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class CoordinatorActorTest {
   private static final NodeId NODE = new NodeId(1);
-  private static final ActorTestKit KIT = ActorTestKit.create();
+  private static final ActorTestKit KIT = TestKits.create();
 
   private final MetadataState metadata = metadata();
   private final BlockingQueue<Consumer<AppendResult>> appends = new LinkedBlockingQueue<>();
