@@ -2,6 +2,7 @@ package io.floe.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
@@ -42,6 +43,10 @@ final class EmbeddedClusterTest {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 4;
 
+  /// A pause of the machine must not move leaders.
+  private static final Config PATIENT =
+      ConfigFactory.parseString("floe.replication.peer-timeout = 20 s");
+
   @TempDir Path dir;
 
   /// `floe start --node-id 1 --cluster ADDRESS --seeds ADDRESS --kafka 127.0.0.1:0`.
@@ -56,7 +61,7 @@ final class EmbeddedClusterTest {
                 false,
                 anyPort,
                 true,
-                NodeConfig.of(ConfigFactory.empty()))
+                NodeConfig.of(PATIENT))
             .withKafka(anyPort));
   }
 
@@ -67,7 +72,8 @@ final class EmbeddedClusterTest {
         EmbeddedFloe embedded =
             EmbeddedFloe.start(
                 EmbeddedFloeSettings.of(dir.resolve("embedded"))
-                    .withCluster(2, "127.0.0.1:0", seed.toString()));
+                    .withCluster(2, "127.0.0.1:0", seed.toString())
+                    .withConfig(PATIENT));
         ClusterConnection kafka = ClusterConnection.connect(started.ready().kafka())) {
       Set<String> listeners = Set.of(started.ready().kafka(), String.valueOf(embedded.kafka()));
       eventually(() -> listeners(kafka).equals(listeners));

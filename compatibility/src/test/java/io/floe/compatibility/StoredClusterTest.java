@@ -112,12 +112,15 @@ final class StoredClusterTest {
 
   private void openThreeNodes(Path fixture) throws Exception {
     expected.addAll(Fixture.unpack(fixture, directory));
+    Map<String, String> settings = new HashMap<>(NO_EXPIRY);
+    // A pause of the machine must not move leaders under the checks.
+    settings.put("floe.replication.peer-timeout", "20 s");
     // The second run opens files of both versions.
     int runs = IS_FULL ? 2 : 1;
     for (int run = 0; run < runs; run++) {
       List<String> seeds =
           List.of(Loopback.freeAddress(), Loopback.freeAddress(), Loopback.freeAddress());
-      try (EmbeddedNodes nodes = new EmbeddedNodes(directory, seeds, NO_EXPIRY)) {
+      try (EmbeddedNodes nodes = new EmbeddedNodes(directory, seeds, settings)) {
         List<Future<String>> starts = new ArrayList<>();
         seeds.forEach(address -> starts.add(nodes.start(starts.size() + 1, address)));
         List<String> brokers = new ArrayList<>();

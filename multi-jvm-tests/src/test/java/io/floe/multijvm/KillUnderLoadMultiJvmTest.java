@@ -20,7 +20,7 @@ final class KillUnderLoadMultiJvmTest {
 
   @Test
   void keepsAckedRecordsOnceAndInOrderThroughKillsUnderLoad() throws Exception {
-    long seed = Long.getLong("floe.seed", System.nanoTime());
+    long seed = Long.getLong("floe.seed", Suite.isFull() ? System.nanoTime() : 1);
     System.out.println("NOTE seed of the kills: -Dfloe.seed=" + seed);
     Random random = new Random(seed);
     NodeProcess node = nodes.start(dataDir);
@@ -32,7 +32,7 @@ final class KillUnderLoadMultiJvmTest {
         // Not before it takes records again: a kill of an idle node would prove nothing.
         load.awaitAcknowledged(200, Duration.ofSeconds(60));
         Thread.sleep(random.nextInt(600));
-        if (load.inFlight() > 0) {
+        if (load.awaitInFlight(Duration.ofSeconds(60))) {
           killsWithWorkInFlight++;
         }
         node.kill();

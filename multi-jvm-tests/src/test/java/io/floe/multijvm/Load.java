@@ -131,6 +131,18 @@ final class Load implements AutoCloseable {
     return sent.get() - settled.get();
   }
 
+  /// Waits for a moment with records in flight, and tells whether one came.
+  boolean awaitInFlight(Duration limit) throws InterruptedException {
+    long deadlineNanos = System.nanoTime() + limit.toNanos();
+    while (inFlight() <= 0) {
+      if (System.nanoTime() > deadlineNanos) {
+        return false;
+      }
+      Thread.sleep(1);
+    }
+    return true;
+  }
+
   @Nullable Exception firstFailure() {
     return firstFailure.get();
   }

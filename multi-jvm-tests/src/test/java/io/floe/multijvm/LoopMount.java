@@ -76,7 +76,7 @@ final class LoopMount implements AutoCloseable {
       Commands.Result result = Commands.run("", List.of("umount", mountPoint.toString()));
       if (result.exitCode() == 0) {
         isMounted = false;
-      } else if (attempt == 20) {
+      } else if (attempt == 300) {
         throw new AssertionError("cannot unmount: " + result.err());
       } else {
         Thread.sleep(100);

@@ -46,7 +46,7 @@ final class PowerLossMultiJvmTest {
           disk.cutPower(unsynced);
 
           assertThat(node.awaitExit(Duration.ofSeconds(30))).isNotZero();
-          assertThat(node.logTail()).contains("ERROR");
+          assertThat(Files.readString(node.log())).contains("ERROR");
           disk.unmount();
           disk.mount();
           assertThat(Files.exists(unsynced) ? Files.size(unsynced) : 0).isZero();

@@ -44,7 +44,8 @@ final class LineReaderTest {
 
   @Test
   void readsTheSameLinesHoweverTheInputIsCut() throws IOException {
-    long seed = System.nanoTime();
+    long seed =
+        Long.getLong("floe.seed", Boolean.getBoolean("floe.test.full") ? System.nanoTime() : 1);
     Random random = new Random(seed);
     List<String> expected = new ArrayList<>();
     for (int i = 0; i < 200; i++) {

@@ -66,12 +66,14 @@ final class RunningNodeTest {
 
   @Test
   void keepsItsBoundAndAdvertisedAddressesWhenItRejoins() throws Exception {
+    // On 127.0.0.1, another test could take a port while the node is down.
+    String host = "127.0.0.77:";
     ServerSettings settings =
         parse(
                 "start",
                 "--data-dir=" + dir,
-                "--cluster=127.0.0.1:0",
-                "--kafka=127.0.0.1:0",
+                "--cluster=" + host + 0,
+                "--kafka=" + host + 0,
                 "--set=floe.cluster.advertised-host=localhost",
                 "--set=floe.gateway.listeners.outside.listen-port=0",
                 "--set=floe.gateway.listeners.outside.advertised-host=example.com",
@@ -85,8 +87,8 @@ final class RunningNodeTest {
 
     ReadyLine.Advertised advertised = Objects.requireNonNull(ready.advertised());
     assertThat(Stream.of(ready.cluster(), ready.data(), ready.nativeClients()))
-        .allMatch(address -> address.startsWith("127.0.0.1:"))
-        .map(address -> address.replace("127.0.0.1:", "localhost:"))
+        .allMatch(address -> address.startsWith(host))
+        .map(address -> address.replace(host, "localhost:"))
         .containsExactly(advertised.cluster(), advertised.data(), advertised.nativeClients());
     assertThat(advertised.advertisedListeners())
         .isEqualTo("PLAINTEXT://" + ready.kafka() + ",OUTSIDE://example.com:443");

@@ -55,7 +55,13 @@ record Traffic(TestCluster cluster, String topic, TopicId id, int partitions) {
         () ->
             assertThat(cluster.running())
                 .allMatch(node -> cluster.node(node).log().metadata().topic(spec.id()) != null));
-    return new Traffic(cluster, topic, spec.id(), partitions);
+    Traffic traffic = new Traffic(cluster, topic, spec.id(), partitions);
+    Eventually.holds(() -> assertThat(IntStream.range(0, partitions)).allMatch(traffic::isServed));
+    return traffic;
+  }
+
+  private boolean isServed(int index) {
+    return cluster.node(leader(index)).log().partition(Caller.NODE, partition(index)) != null;
   }
 
   PartitionId partition(int index) {

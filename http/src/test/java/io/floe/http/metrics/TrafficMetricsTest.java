@@ -45,10 +45,8 @@ class TrafficMetricsTest {
   @Test
   void countsExactlyWhatKafkaClientsSentAndRead() throws Exception {
     Traffic traffic = Traffic.create(cluster, "metrics-kafka", 6, Map.of());
+    awaitCountersAtZero(traffic);
     Scrape before = Scrape.of(cluster);
-    assertThat(before.samples(TOPIC_IN_RECORDS_TOTAL, "topic", traffic.topic()))
-        .extracting(Scrape.Sample::value)
-        .containsExactly(0.0, 0.0, 0.0);
 
     double sentBytes = traffic.produce(100, 100) + traffic.produce(2, 40_000);
     Scrape produced = Scrape.of(cluster);
@@ -56,16 +54,18 @@ class TrafficMetricsTest {
     assertThat(produced.sum(TOPIC_IN_BYTES_TOTAL, "topic", traffic.topic())).isEqualTo(sentBytes);
     assertThat(produced.count(APPEND_DURATION_SECONDS) - before.count(APPEND_DURATION_SECONDS))
         .isGreaterThanOrEqualTo(12);
-    assertThat(
-            produced.sum(PEER_SENT_BYTES_TOTAL, "lane", "data")
-                - before.sum(PEER_SENT_BYTES_TOTAL, "lane", "data"))
-        .isGreaterThan(sentBytes);
-    assertThat(produced.sum(STORE_WRITTEN_BYTES_TOTAL) - before.sum(STORE_WRITTEN_BYTES_TOTAL))
-        .isGreaterThan(2 * sentBytes);
     Eventually.holds(
-        () ->
-            assertThat(Scrape.of(cluster).sum(TOPIC_SIZE_BYTES, "topic", traffic.topic()))
-                .isGreaterThanOrEqualTo(3 * sentBytes));
+        () -> {
+          Scrape now = Scrape.of(cluster);
+          assertThat(
+                  now.sum(PEER_SENT_BYTES_TOTAL, "lane", "data")
+                      - before.sum(PEER_SENT_BYTES_TOTAL, "lane", "data"))
+              .isGreaterThan(sentBytes);
+          assertThat(now.sum(STORE_WRITTEN_BYTES_TOTAL) - before.sum(STORE_WRITTEN_BYTES_TOTAL))
+              .isGreaterThan(2 * sentBytes);
+          assertThat(now.sum(TOPIC_SIZE_BYTES, "topic", traffic.topic()))
+              .isGreaterThanOrEqualTo(3 * sentBytes);
+        });
     assertThat(Scrape.of(cluster).sum(TOPIC_OUT_BYTES_TOTAL, "topic", traffic.topic()))
         .as("replication is not counted")
         .isZero();
@@ -74,8 +74,10 @@ class TrafficMetricsTest {
     try (var consumer = traffic.consumer(Map.of("fetch.max.bytes", 100_000))) {
       Traffic.read(consumer, 612);
     }
-    assertThat(Scrape.of(cluster).sum(TOPIC_OUT_BYTES_TOTAL, "topic", traffic.topic()))
-        .isEqualTo(sentBytes);
+    Eventually.holds(
+        () ->
+            assertThat(Scrape.of(cluster).sum(TOPIC_OUT_BYTES_TOTAL, "topic", traffic.topic()))
+                .isEqualTo(sentBytes));
 
     JsonNode nodes = statistics("?topics=absent," + traffic.topic());
     assertThat(nodes.findValues("available")).hasSize(3).allMatch(JsonNode::booleanValue);
@@ -165,9 +167,7 @@ class TrafficMetricsTest {
         .isGreaterThanOrEqualTo(total);
 
     Traffic second = Traffic.create(cluster, first.topic(), 1, Map.of());
-    assertThat(Scrape.of(cluster).samples(TOPIC_IN_RECORDS_TOTAL, "topic", second.topic()))
-        .extracting(Scrape.Sample::value)
-        .containsExactly(0.0, 0.0, 0.0);
+    awaitCountersAtZero(second);
   }
 
   @Test
@@ -177,6 +177,14 @@ class TrafficMetricsTest {
     assertThat(problem.get("field").asText()).isEqualTo("topics");
     assertThat(problem.get("limit").asInt()).isEqualTo(100);
     assertThat(cluster.client(1).get("/v1/statistics?node=77").status()).isEqualTo(404);
+  }
+
+  private void awaitCountersAtZero(Traffic traffic) {
+    Eventually.holds(
+        () ->
+            assertThat(Scrape.of(cluster).samples(TOPIC_IN_RECORDS_TOTAL, "topic", traffic.topic()))
+                .extracting(Scrape.Sample::value)
+                .containsExactly(0.0, 0.0, 0.0));
   }
 
   /// A busy machine can make a node miss the short timeout.

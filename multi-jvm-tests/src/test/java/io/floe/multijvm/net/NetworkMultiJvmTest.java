@@ -69,26 +69,33 @@ final class NetworkMultiJvmTest {
                 Abandoned.class.getName())
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
-    String[] left;
+    Path namespace;
+    long pid;
     try (var out = dead.inputReader(StandardCharsets.UTF_8)) {
-      left = String.valueOf(out.readLine()).split(" ", -1);
+      String[] left = String.valueOf(out.readLine()).split(" ", -1);
+      namespace = Path.of("/run/netns", left[0]);
+      pid = Long.parseLong(left[1]);
+      // Before the kill, because any other run that starts after it cleans up as well.
+      assertThat(namespace).exists();
+      assertThat(isAlive(pid)).isTrue();
     } finally {
       dead.destroyForcibly();
       dead.waitFor();
     }
-    Path namespace = Path.of("/run/netns", left[0]);
-    long pid = Long.parseLong(left[1]);
-    assertThat(namespace).exists();
-    assertThat(isAlive(pid)).isTrue();
+
     RunRegistry.endDeadRuns();
     assertThat(namespace).doesNotExist();
     assertThat(isAlive(pid)).isFalse();
   }
 
-  private static boolean isAlive(long pid) throws IOException {
+  private static boolean isAlive(long pid) {
     Path stat = Path.of("/proc", Long.toString(pid), "stat");
-    // Nobody may have reaped it yet.
-    return Files.exists(stat) && !Files.readString(stat).contains(") Z ");
+    try {
+      // Nobody may have reaped it yet.
+      return !Files.readString(stat).contains(") Z ");
+    } catch (IOException gone) {
+      return false;
+    }
   }
 
   /// A run that is killed in its middle.

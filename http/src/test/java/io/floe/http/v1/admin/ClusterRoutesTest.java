@@ -36,7 +36,7 @@ class ClusterRoutesTest {
 
   @Test
   void aDryRunAppliesTheRulesOfTheQuorumAndOfTheMetadata() {
-    api.send(201, "POST", "/v1/topics", "{'name': 'cluster-routes'}");
+    api.send(201, "POST", "/v1/topics", "{'name': 'cluster-routes', 'assignment': [[1, 2, 3]]}");
     assertThat(detail(api.send(409, "DELETE", "/v1/nodes/1?dryRun=true")))
         .contains("drain the node first");
     assertThat(detail(api.send(409, "PUT", "/v1/nodes/1/voter?dryRun=true")))

@@ -158,10 +158,14 @@ class GroupRoutesTest {
     }
 
     assertThat(fixture.committed(id)).isEqualTo(Map.of(TOPIC + "-0", 5L));
-    Scrape after = Scrape.of(fixture.cluster);
-    for (Metric counter : List.of(Metric.GROUP_REBALANCES_TOTAL, Metric.OFFSET_COMMITS_TOTAL)) {
-      assertThat(after.sum(counter)).isGreaterThan(before.sum(counter));
-    }
+    Eventually.holds(
+        () -> {
+          Scrape after = Scrape.of(fixture.cluster);
+          for (Metric counter :
+              List.of(Metric.GROUP_REBALANCES_TOTAL, Metric.OFFSET_COMMITS_TOTAL)) {
+            assertThat(after.sum(counter)).isGreaterThan(before.sum(counter));
+          }
+        });
   }
 
   @Test

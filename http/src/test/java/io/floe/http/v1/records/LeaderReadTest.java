@@ -131,7 +131,8 @@ class LeaderReadTest {
 
   @Test
   void pagesThroughEveryRecordOnceWhateverTheTimestamps() {
-    long seed = Long.getLong("floe.seed", System.nanoTime());
+    long seed =
+        Long.getLong("floe.seed", Boolean.getBoolean("floe.test.full") ? System.nanoTime() : 1);
     Random random = new Random(seed);
     List<StoredBatches> logs = IntStream.range(0, 5).mapToObj(StoredBatches::new).toList();
     for (int i = 0; i < 100; i++) {

@@ -10,6 +10,7 @@ import io.floe.api.admin.TopicSpec;
 import io.floe.http.testing.Client;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.TestCluster;
+import io.floe.model.NodeId;
 import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,12 +35,22 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 record TestTopic(TestCluster cluster, String name, int partitions) {
   /// Returns when every partition has a leader that each of the three nodes knows.
   static TestTopic create(TestCluster cluster, int partitions, int factor, String... configs) {
+    return create(cluster, partitions, factor, List.of(), configs);
+  }
+
+  private static TestTopic create(
+      TestCluster cluster,
+      int partitions,
+      int factor,
+      List<List<NodeId>> assignment,
+      String... configs) {
     Map<String, String> settings = new HashMap<>();
     for (int i = 0; i < configs.length; i += 2) {
       settings.put(configs[i], configs[i + 1]);
     }
     TestTopic topic = new TestTopic(cluster, "records-" + UUID.randomUUID(), partitions);
-    TopicSpec spec = TopicSpec.of(topic.name, partitions, factor, settings);
+    TopicSpec spec =
+        TopicSpec.of(topic.name, partitions, factor, settings).withAssignment(assignment);
     assertThat(
             cluster
                 .node(1)
@@ -52,8 +63,15 @@ record TestTopic(TestCluster cluster, String name, int partitions) {
     return topic;
   }
 
+  /// The replicas are assigned, so that no rebalancing moves a leader under a test.
   static TestTopic create(int partitions, String... configs) {
-    return create(TestCluster.shared(), partitions, 3, configs);
+    List<List<NodeId>> assignment =
+        IntStream.rangeClosed(1, partitions)
+            .mapToObj(
+                first ->
+                    IntStream.range(first, first + 3).mapToObj(i -> new NodeId(i % 3 + 1)).toList())
+            .toList();
+    return create(TestCluster.shared(), partitions, 3, assignment, configs);
   }
 
   void awaitLeaders(int... nodes) {
