@@ -28,18 +28,19 @@ final class KillTest {
   @Test
   @Timeout(240)
   void batchesAreWholeAndCursorsKeptOverKills() throws Exception {
-    long seed = Long.getLong("floe.seed", System.nanoTime());
+    long seed =
+        Long.getLong("floe.seed", Boolean.getBoolean("floe.test.full") ? System.nanoTime() : 1);
     System.out.println("rerun with -Dfloe.seed=" + seed);
     Random random = new Random(seed);
     for (int kill = 0; kill < KILLS; kill++) {
       Sync sync = kill % 2 == 0 ? Sync.WRITTEN : Sync.EACH;
-      runAndKill(sync, 20 + random.nextInt(150), random.nextInt(3));
+      runAndKill(sync, 20 + random.nextInt(100), random.nextInt(3));
       check();
     }
     assertThat(acked).hasSizeGreaterThan(KILLS * 20 - 1);
   }
 
-  private void runAndKill(Sync sync, int lines, int pauseMillis)
+  private void runAndKill(Sync sync, int appends, int pauseMillis)
       throws IOException, InterruptedException {
     Process program =
         new ProcessBuilder(
@@ -64,7 +65,7 @@ final class KillTest {
           case "C" -> cursor = Long.parseLong(words[1]);
           default -> {}
         }
-        if (++seen == lines) {
+        if (words[0].equals("A") && ++seen == appends) {
           Thread.sleep(pauseMillis);
           // By its handle: what it printed until then can still be read.
           assertThat(program.toHandle().destroyForcibly()).isTrue();

@@ -61,7 +61,9 @@ class ReplicaPowerLossTest {
   @Test
   void keepsWhatAReplicaPromised() throws Exception {
     Long one = Long.getLong("floe.test.seed");
-    long first = one != null ? one : System.nanoTime();
+    long first =
+        Long.getLong(
+            "floe.test.seed", Boolean.getBoolean("floe.test.full") ? System.nanoTime() : 1);
     int count = one != null ? 1 : CLEAN_HISTORIES;
     for (long seed = first; seed < first + count; seed++) {
       TestLogging.forget();
@@ -89,14 +91,15 @@ class ReplicaPowerLossTest {
         "fences-[01][.]tmp$",
       })
   void noticesAStoreThatReportsWhatItDidNotSync(String unsynced) throws Exception {
-    for (long seed = 1; seed <= HISTORIES; seed++) {
+    for (long seed = 1; seed <= 10L * HISTORIES; seed++) {
       try {
         run(seed, io -> new LyingIo(io, unsynced));
       } catch (AssertionError | StoreException e) {
         return;
       }
     }
-    throw new AssertionError(HISTORIES + " histories without a sync of " + unsynced + " passed");
+    throw new AssertionError(
+        10 * HISTORIES + " histories without a sync of " + unsynced + " passed");
   }
 
   private void run(long seed, UnaryOperator<StorageIo> disk) throws Exception {

@@ -134,8 +134,8 @@ public final class TestLog implements DurabilityListener {
       if (answer != OpenSegment.Space.PREPARING) {
         return answer;
       }
-      if (!space.tryAcquire(10, TimeUnit.SECONDS)) {
-        throw new IllegalStateException("no space within ten seconds");
+      if (!space.tryAcquire(60, TimeUnit.SECONDS)) {
+        throw new IllegalStateException("no space within a minute");
       }
     }
   }

@@ -345,32 +345,46 @@ class SealedSegmentTest {
     StoreSettings settings =
         new StoreSettings(
             directory, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 64, 1024, 64 << 10, 4);
+    long poolIdleNanos = 300_000_000L;
     StoreTuning soon =
         new StoreTuning(
             64 << 10,
             30_000_000_000L,
             16,
-            1_500_000_000L,
+            poolIdleNanos,
             64 << 10,
             1L << 30,
             1 << 20,
             100_000_000L);
-    try (SegmentStore store = SegmentStores.open(settings, soon, () -> FileChannelIo.create(16))) {
+    List<Path> renamed = new CopyOnWriteArrayList<>();
+    StorageIo io =
+        new ForwardingIo(FileChannelIo.create(16)) {
+          @Override
+          public void rename(Path from, Path to) throws IOException {
+            super.rename(from, to);
+            renamed.add(to);
+          }
+        };
+    try (SegmentStore store = SegmentStores.open(settings, soon, () -> io)) {
       TestLog hot = TestLog.open(store, TestLog.spec(2, 0, true));
       for (int i = 0; i < 40; i++) {
         hot.append(TestLog.batch(2_000, i, 1));
       }
       hot.awaitDurable();
       store.seal(new SegmentId(2), 40, new byte[0]).toCompletableFuture().join();
+      long start = System.nanoTime();
       store.delete(new SegmentId(2)).toCompletableFuture().join();
       store.delete(new SegmentId(77)).toCompletableFuture().join();
       Path pool = directory.resolve("pool");
-      assertThat(pool.toFile().list()).as("waits to be used again").hasSize(1);
+      assertThat(renamed).map(Path::getParent).containsOnlyOnce(pool);
       long end = System.nanoTime() + 30_000_000_000L;
       while (pool.toFile().list().length > 0) {
         assertThat(System.nanoTime()).isLessThan(end);
         Thread.sleep(50);
       }
+      assertThat(System.nanoTime() - start)
+          .as("waits to be used again")
+          .isGreaterThan(poolIdleNanos);
     }
   }
 }

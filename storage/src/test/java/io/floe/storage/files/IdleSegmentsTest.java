@@ -78,7 +78,7 @@ class IdleSegmentsTest {
       }
       long made = System.nanoTime();
       long deadlineNanos = made + 20_000_000_000L;
-      while (openFiles() > filesBefore + 20 && System.nanoTime() < deadlineNanos) {
+      while (openFiles() >= filesBefore + 20 && System.nanoTime() < deadlineNanos) {
         Thread.sleep(20);
       }
       long filesIdle = openFiles() - filesBefore;

@@ -37,7 +37,8 @@ final class DifferentialIoTest {
   @Test
   void allImplementationsDoTheSame() throws IOException, StoreException {
     // Rerun one with -Dfloe.seed=N.
-    long seed = Long.getLong("floe.seed", System.nanoTime());
+    long seed =
+        Long.getLong("floe.seed", Boolean.getBoolean("floe.test.full") ? System.nanoTime() : 1);
     for (boolean direct : new boolean[] {false, true}) {
       List<String> expected = play("channel", FileChannelIo.create(DEPTH), seed, direct);
       StorageIo auto = StorageIos.open(StoreSettings.Io.AUTO, DEPTH);

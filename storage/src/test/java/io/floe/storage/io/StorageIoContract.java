@@ -249,13 +249,13 @@ public abstract class StorageIoContract {
               }
             });
     Completions none = new Completions();
-    long start = System.nanoTime();
     while (seen.get() < rounds) {
+      long start = System.nanoTime();
       io.reap(none, LONG_WAIT);
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(20));
       seen.set(asked.get());
     }
     waker.get(20, TimeUnit.SECONDS);
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(20));
   }
 
   @Test

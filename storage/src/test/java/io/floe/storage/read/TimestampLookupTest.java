@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class TimestampLookupTest {
   private static final StoreTuning TUNING = new StoreTuning(1 << 20, 30_000_000_000L, 16);
   private static final SegmentId SEGMENT = new SegmentId(1);
-  private static final long SEED = Long.getLong("floe.test.seed", System.nanoTime());
+  private static final long SEED =
+      Long.getLong("floe.test.seed", Boolean.getBoolean("floe.test.full") ? System.nanoTime() : 1);
 
   @TempDir(factory = MemoryDirectory.class)
   Path directory;

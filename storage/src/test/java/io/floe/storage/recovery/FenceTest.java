@@ -26,8 +26,10 @@ import io.floe.storage.io.Errno;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.testsupport.disk.Fault;
 import io.floe.testsupport.disk.FaultyIo;
+import io.floe.testsupport.disk.ForwardingIo;
 import io.floe.testsupport.disk.PowerLoss;
 import io.floe.testsupport.disk.Transfer;
+import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -96,8 +98,19 @@ class FenceTest {
   /// A partition that nobody can write waits for it; the deletion of a topic may take minutes.
   @Test
   void comesBeforeDeletionsThatWereAskedForEarlier() throws Exception {
-    int segments = 300;
-    try (SegmentStore store = open()) {
+    int segments = 10;
+    CountDownLatch isAsked = new CountDownLatch(1);
+    ForwardingIo io =
+        new ForwardingIo(FileChannelIo.create(32)) {
+          @Override
+          public void rename(Path from, Path to) throws IOException {
+            if (to.endsWith("2.deleted")) {
+              await(isAsked);
+            }
+            super.rename(from, to);
+          }
+        };
+    try (SegmentStore store = open(io)) {
       for (int id = 1; id <= segments; id++) {
         TestLog log = TestLog.open(store, TestLog.spec(id));
         log.append(TestLog.batch(10, id, 1));
@@ -107,8 +120,14 @@ class FenceTest {
       for (int id = 2; id <= segments; id++) {
         deletions.add(store.delete(new SegmentId(id)).toCompletableFuture());
       }
-      assertThat(fenced(store, 1, 1)).isNotNull();
-      assertThat(deletions.getLast()).isNotDone();
+      CompletableFuture<List<FenceAnswer>> fencing =
+          store.fence(List.of(request(1, 1))).toCompletableFuture();
+      // Runs on the thread that deletes, before it goes on.
+      CompletableFuture<Boolean> wasFencedFirst =
+          deletions.getLast().thenApply(_ -> fencing.isDone());
+      isAsked.countDown();
+      assertThat(fencing.join()).singleElement().isInstanceOf(FenceAnswer.Fenced.class);
+      assertThat(wasFencedFirst.join()).isTrue();
       deletions.forEach(CompletableFuture::join);
     }
   }
@@ -360,11 +379,13 @@ class FenceTest {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
+      // Reserved first, because the deferred write may fail the store before the append.
+      assertThat(log.reserve(1_000)).isEqualTo(OpenSegment.Space.READY);
       io.add(
           Fault.failIf(
               t -> t.kind() == Transfer.Kind.SYNC && t.path().toString().endsWith(".log"),
               Errno.EIO));
-      log.append(TestLog.batch(10, 2, 1));
+      log.segment().append(TestLog.batch(10, 2, 1), 101);
       assertThat(store.fence(List.of(request(1, 1))).toCompletableFuture()).failsWithin(SOON);
     }
   }

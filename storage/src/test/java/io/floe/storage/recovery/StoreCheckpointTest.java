@@ -212,10 +212,14 @@ class StoreCheckpointTest {
   }
 
   private static void copy(Path from, Path to) throws IOException {
-    try (var files = Files.walk(from)) {
-      for (Path file : files.sorted().toList()) {
-        if (!file.toString().endsWith(StoreLayout.TEMPORARY)) {
-          Files.copy(file, to.resolve(from.relativize(file)));
+    Files.copy(from, to);
+    if (Files.isDirectory(from)) {
+      // Not a walk, which fails when a temporary file is renamed meanwhile.
+      try (var files = Files.list(from)) {
+        for (Path file : files.sorted().toList()) {
+          if (!file.toString().endsWith(StoreLayout.TEMPORARY)) {
+            copy(file, to.resolve(file.getFileName()));
+          }
         }
       }
     }

@@ -333,7 +333,7 @@ class ScrubTest {
       var _ = store.verify(ID, 1L << 30);
       isRead.join();
       closed = CompletableFuture.runAsync(store::close);
-      long deadlineNanos = System.nanoTime() + 5_000_000_000L;
+      long deadlineNanos = System.nanoTime() + SOON.toNanos();
       while (!store.delete(new SegmentId(99)).toCompletableFuture().isCompletedExceptionally()) {
         assertThat(System.nanoTime())
             .as("background work is told to end")

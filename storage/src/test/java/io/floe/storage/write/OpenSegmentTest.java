@@ -8,6 +8,7 @@ import io.floe.storage.MemoryDirectory;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.SegmentStore;
+import io.floe.storage.SlowIo;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.StoreTuning;
@@ -15,7 +16,6 @@ import io.floe.storage.TestLog;
 import io.floe.storage.TestLogging;
 import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
-import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.ForwardingIo;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -24,7 +24,6 @@ import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
@@ -112,7 +111,7 @@ class OpenSegmentTest {
 
   @Test
   void boundsTheBytesThatAreNotDurable() throws Exception {
-    FaultyIo io = FaultyIo.around(FileChannelIo.create(32), directory.resolve("attic"), 1);
+    SlowIo io = new SlowIo("");
     try (SegmentStore store = open(30_000_000_000L, () -> io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       ByteBuffer batch = TestLog.batch(4_000, 1, 1);
@@ -122,14 +121,17 @@ class OpenSegmentTest {
           .as("alone it may be larger")
           .isEqualTo(OpenSegment.Space.READY);
       log.segment().giveBack();
-      io.delayCompletions(Duration.ofMillis(300), Duration.ofMillis(300));
+      io.hold(true);
       int appended = 0;
-      while (log.segment().reserve(batch.remaining()) == OpenSegment.Space.READY) {
-        log.segment().append(batch.duplicate(), log.segment().endOffset());
-        assertThat(++appended * batch.remaining()).isLessThanOrEqualTo(INFLIGHT_BYTES);
+      try {
+        while (log.segment().reserve(batch.remaining()) == OpenSegment.Space.READY) {
+          log.segment().append(batch.duplicate(), log.segment().endOffset());
+          assertThat(++appended * batch.remaining()).isLessThanOrEqualTo(INFLIGHT_BYTES);
+        }
+      } finally {
+        io.hold(false);
       }
       assertThat(appended).isGreaterThan(10);
-      io.delayCompletions(Duration.ZERO, Duration.ZERO);
       assertThat(log.reserve(batch.remaining())).as("told").isEqualTo(OpenSegment.Space.READY);
     }
   }
@@ -203,6 +205,8 @@ class OpenSegmentTest {
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
       SegmentTail tail = (SegmentTail) log.segment();
+      // Else the deferred write of the first batch could be taken for the group below.
+      tail.awaitSettled();
       Thread closer =
           Thread.ofPlatform()
               .name("closer")

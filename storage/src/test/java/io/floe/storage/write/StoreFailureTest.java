@@ -45,6 +45,10 @@ import org.junit.jupiter.api.io.TempDir;
 class StoreFailureTest {
   private static final StoreTuning TUNING = new StoreTuning(64 << 10, 5_000_000L, 32);
 
+  /// Neither a deferred write nor the reopening of an idle segment meets a fault first.
+  private static final StoreTuning NO_TIMERS =
+      new StoreTuning(64 << 10, 3_600_000_000_000L, 32).withWriteLaterNanos(0);
+
   /// The tail journal alone is not enough for it.
   private static final int MORE_THAN_A_BLOCK = 5_000;
 
@@ -80,7 +84,7 @@ class StoreFailureTest {
   void failsTheStoreOnAFailedSyncAndNeverSyncsAgain() throws Exception {
     FaultyIo io = faulty();
     AtomicInteger syncs = new AtomicInteger();
-    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), NO_TIMERS, () -> io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -107,7 +111,7 @@ class StoreFailureTest {
   @Test
   void failsTheStoreOnAWriteThatNeverMakesProgress() throws Exception {
     FaultyIo io = faulty();
-    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), NO_TIMERS, () -> io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();

@@ -59,6 +59,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// `PowerLossTest`.
 class SyncedLaterTest {
   private static final StoreTuning TUNING = new StoreTuning(48 << 10, 2_000_000L, 64);
+
+  /// An idle segment is closed, and the group that reopens it is synced.
+  private static final StoreTuning NEVER_IDLE = new StoreTuning(48 << 10, 3_600_000_000_000L, 64);
+
   private static final int HISTORIES = Integer.getInteger("floe.test.histories", 60);
 
   @TempDir(factory = MemoryDirectory.class)
@@ -81,6 +85,10 @@ class SyncedLaterTest {
 
   private static SegmentStore open(Path store, FaultyIo io) throws StoreException {
     return SegmentStores.open(StoreSettings.of(store), TUNING, () -> io);
+  }
+
+  private SegmentStore openNeverIdle(FaultyIo io) throws StoreException {
+    return SegmentStores.open(StoreSettings.of(directory.resolve("store")), NEVER_IDLE, () -> io);
   }
 
   private FaultyIo faulty() {
@@ -107,7 +115,7 @@ class SyncedLaterTest {
   @Test
   void reportsWithoutASyncAndSyncsWithinASecond() throws Exception {
     FaultyIo io = faulty();
-    try (SegmentStore store = open(io)) {
+    try (SegmentStore store = openNeverIdle(io)) {
       TestLog log = TestLog.open(store, spec(1, true));
       appendOne(log); // With the first frame of the journal: that one is synced.
       AtomicInteger syncs = countSyncs(io);
@@ -147,7 +155,7 @@ class SyncedLaterTest {
   void aFailedSyncStopsTheStoreThoughNobodyWaitedForIt() throws Exception {
     FaultyIo io = faulty();
     io.bootId("the same");
-    try (SegmentStore store = open(io)) {
+    try (SegmentStore store = openNeverIdle(io)) {
       TestLog log = TestLog.open(store, spec(1, true));
       appendOne(log);
       io.add(
@@ -278,9 +286,7 @@ class SyncedLaterTest {
   @Test
   void syncedBatchesOutliveTheJournalsChangeOfFiles() throws Exception {
     FaultyIo io = faulty();
-    StoreTuning neverIdle = new StoreTuning(48 << 10, 30_000_000_000L, 64);
-    SegmentStore store =
-        SegmentStores.open(StoreSettings.of(directory.resolve("store")), neverIdle, () -> io);
+    SegmentStore store = openNeverIdle(io);
     TestLog log = TestLog.open(store, spec(1, true));
     appendOne(log);
     // Else its file grows meanwhile, with a sync. The deletion waits until it has grown.
@@ -317,7 +323,9 @@ class SyncedLaterTest {
   @Test
   void losesNothingByAKilledProcessAndDoubtsWhatALossOfPowerMayHaveTaken() throws Exception {
     Long one = Long.getLong("floe.test.seed");
-    long first = one != null ? one : System.nanoTime();
+    long first =
+        Long.getLong(
+            "floe.test.seed", Boolean.getBoolean("floe.test.full") ? System.nanoTime() : 1);
     int count = one != null ? 1 : HISTORIES;
     for (long seed = first; seed < first + count; seed++) {
       run(seed, true);

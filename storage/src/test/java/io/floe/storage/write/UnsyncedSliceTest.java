@@ -253,6 +253,8 @@ class UnsyncedSliceTest {
       try (TailSlice empty = slice(log, 101, 10)) {
         assertThat(empty.digest()).isEqualTo(digest);
       }
+      // The rest of the reservation keeps the segment in memory.
+      assertThat(log.reserve(1_000)).isEqualTo(OpenSegment.Space.READY);
       log.append(TestLog.batch(100, 2, 1));
       try (TailSlice slice = slice(log, 101, 1 << 20)) {
         assertThat(slice.digestBefore()).isEqualTo(digest);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.storage.MemoryDirectory;
+import io.floe.storage.OpenSegment;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
@@ -127,8 +128,10 @@ class WriteLaterTest {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       TestLog other = TestLog.open(store, TestLog.spec(2));
       appendTen(other);
+      // Reserved first, because the deferred write may fail the store before the append.
+      assertThat(log.reserve(1_000)).isEqualTo(OpenSegment.Space.READY);
       isJournalFailing.set(true);
-      log.append(TestLog.batch(10, 1, 1));
+      log.segment().append(TestLog.batch(10, 1, 1), 100);
       log.awaitFailure();
       long before = storeThreadNanos();
       Thread.sleep(500);
