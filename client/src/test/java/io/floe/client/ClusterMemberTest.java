@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.floe.actors.node.HostPort;
 import io.floe.client.internal.connection.RemoteLog;
 import io.floe.client.internal.connection.RemoteSettings;
 import io.floe.client.testkit.FloeTestKit;
@@ -11,6 +12,8 @@ import io.floe.security.setup.ClusterSecrets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -22,8 +25,16 @@ import org.junit.jupiter.api.io.TempDir;
 final class ClusterMemberTest {
   @Test
   void saysWhatToDoWhenItSeesNoListener() {
+    AtomicInteger looks = new AtomicInteger();
+    Supplier<List<HostPort>> none =
+        () -> {
+          looks.incrementAndGet();
+          return List.of();
+        };
     try (RemoteLog log =
-        new RemoteLog(RemoteSettings.defaults("member"), List::of, Duration.ofMillis(300))) {
+        new RemoteLog(RemoteSettings.defaults("member"), none, Duration.ofMillis(10))) {
+      // The second look shows that the result of the first one is recorded.
+      StreamFixture.eventually(() -> looks.get() > 1);
       assertThat(StreamFixture.failureOf(log.refreshed(), IllegalStateException.class))
           .hasMessageContaining("--native off");
     }

@@ -784,8 +784,8 @@ class GroupSourceTest extends StreamFixture {
     ConcurrentLinkedQueue<ConsumerRecord<String, String>> seen = new ConcurrentLinkedQueue<>();
     Consumer.Control run = readAll(Subscriptions.topicPattern("orders.*"), seen);
     eventually(() -> seen.size() == 1);
-    log.createTopic("orders-2", 1);
     log.groups.partitionsOf.put("orders-2", 1);
+    log.createTopic("orders-2", 1);
     log.partition("orders-2", 0).fill(1, 1);
     eventually(() -> seen.size() == 2);
     get(run.shutdown());

@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /// One group in memory that keeps the contract of [Groups]: a partition goes to another member only
@@ -47,7 +48,7 @@ public final class InMemoryGroups implements Groups {
   private final ArrayDeque<GroupError> beatRefusals = new ArrayDeque<>();
   private final ArrayDeque<GroupError> lookupRefusals = new ArrayDeque<>();
   final List<Map<GroupPartition, CommittedOffset>> commits = new ArrayList<>();
-  public final Map<String, Integer> partitionsOf = new HashMap<>();
+  public final Map<String, Integer> partitionsOf = new ConcurrentHashMap<>();
   final InMemoryTransactions transactions = new InMemoryTransactions(this);
 
   /// Offsets of open transactions, by producer id.

@@ -135,16 +135,13 @@ public final class InMemoryLog implements LogService, Log, AutoCloseable {
   void deleteTopic(String name) {
     TopicId id = topic(name).id();
     apply(new MetadataCommand.DeleteTopic(id));
-    partitions
-        .keySet()
-        .removeIf(
-            partition -> {
-              if (!partition.topic().equals(id)) {
-                return false;
-              }
-              Objects.requireNonNull(partitions.get(partition)).wakeAll();
-              return true;
-            });
+    for (InMemoryPartition partition : List.copyOf(partitions.values())) {
+      if (partition.id().topic().equals(id)) {
+        // Removed first, or a woken reader could find it and wait again.
+        partitions.remove(partition.id());
+        partition.wakeAll();
+      }
+    }
   }
 
   InMemoryPartition partition(String topic, int index) {

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -107,7 +108,7 @@ final class InMemoryPartition implements PartitionLog {
   final AtomicInteger appends = new AtomicInteger();
   final AtomicInteger onTheWay = new AtomicInteger();
   final AtomicInteger onTheWayMax = new AtomicInteger();
-  final List<Integer> baseSequences = new ArrayList<>();
+  final List<Integer> baseSequences = new CopyOnWriteArrayList<>();
 
   InMemoryPartition(InMemoryLog log, PartitionId id) {
     this.log = log;

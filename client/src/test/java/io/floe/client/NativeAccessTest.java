@@ -17,8 +17,10 @@ import io.floe.model.security.QuotaKind;
 import io.floe.model.security.Resource;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -221,10 +223,12 @@ final class NativeAccessTest {
     try (RawClient client = connect(4)) {
       client.send(NativeRequests.produce(id, 1_000));
       client.send(NativeRequests.produce(id, 1_000));
-      assertThat(List.of(client.receive(), client.receive()))
-          .map(Object::getClass)
-          .map(Class::getSimpleName)
-          .containsExactlyInAnyOrder("Appended", "Pong");
+      // Pongs are repeated, so several may precede the answer.
+      Set<String> replies = new HashSet<>();
+      while (replies.size() < 2) {
+        replies.add(client.receive().getClass().getSimpleName());
+      }
+      assertThat(replies).containsExactlyInAnyOrder("Appended", "Pong");
       assertThat(partition.appends).hasValue(1);
       StreamFixture.eventually(() -> node.server.requestMemoryUsed() == 0);
     }

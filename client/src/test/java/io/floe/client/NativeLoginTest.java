@@ -13,6 +13,7 @@ import io.floe.api.wire.Request;
 import io.floe.api.wire.Wire;
 import io.floe.model.PartitionId;
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -201,7 +202,9 @@ final class NativeLoginTest {
             new ClientTls.PemFiles(clusterCa, user.certificateFile(), user.keyFile()),
             ClientTls.trusting(clusterCa))) {
       try (RawClient client = plain().asMember().tls(context(impostor))) {
-        assertThatThrownBy(client::hello).isInstanceOf(SSLException.class);
+        // The alert, or a reset if the node has stopped waiting for the client to read it.
+        assertThatThrownBy(client::hello)
+            .isInstanceOfAny(SSLException.class, SocketException.class);
       }
     }
     try (RawClient client = tls(user).login(Wire.EXTERNAL, "")) {

@@ -221,7 +221,11 @@ final class NativeServerTest {
   void anAppendThatThrowsClosesItsConnectionAndReturnsItsMemory() throws Exception {
     log.createTopic(TOPIC, 1);
     AtomicBoolean isBroken = new AtomicBoolean();
-    NativeServer serving = serveBroken("metadata", isBroken::get, NativeServerTest::linkageError);
+    NativeServer serving =
+        serveBroken(
+            "metadata",
+            () -> Thread.currentThread().getName().endsWith("-in") && isBroken.get(),
+            NativeServerTest::linkageError);
     try (Raw raw = new Raw(serving).greeted()) {
       isBroken.set(true);
       raw.send(1, new Request.Produce(partition(), ByteBuffer.allocate(100)));
@@ -294,9 +298,13 @@ final class NativeServerTest {
     }
     NativeServer serving = serve("floe.native.send-timeout = 2s");
     try (Raw raw = new Raw(serving).greeted()) {
+      // In one write, which precedes the send timeout.
+      ByteBuffer fetches = ByteBuffer.allocate(1 << 16);
       for (int i = 0; i < 500; i++) {
-        raw.send(i + 1, new Request.Fetch(partition(), i % 20, -1, 1 << 20));
+        Request fetch = new Request.Fetch(partition(), i % 20, -1, 1 << 20);
+        fetches.put(RawClient.bytes(i + 1, fetch));
       }
+      raw.write(fetches.flip());
       StreamFixture.eventually(() -> partition.reads.get() > 0);
       StreamFixture.pause(500);
       assertThat(partition.reads.get()).isLessThan(60);
@@ -536,7 +544,7 @@ final class NativeServerTest {
     log.createTopic(TOPIC, 1);
     InMemoryPartition partition = log.partition(TOPIC, 0);
     partition.holdAnswers();
-    NativeServer serving = serve("");
+    NativeServer serving = serve("floe.native.shutdown-timeout = 60s");
     try (Raw raw = new Raw(serving).greeted()) {
       ByteBuffer batch =
           new BatchBuilder(Compression.NONE, 1 << 20)

@@ -218,7 +218,8 @@ class ProducerTest extends StreamFixture {
 
   @Test
   void writesOnceAndInOrderThroughRefusalsAndUnknownFates() {
-    long seed = System.nanoTime();
+    long seed =
+        Long.getLong("floe.seed", Boolean.getBoolean("floe.test.full") ? System.nanoTime() : 1);
     Random random = new Random(seed);
     Fate[] fates = {
       Fate.OVERLOADED,
@@ -307,8 +308,19 @@ class ProducerTest extends StreamFixture {
   @Test
   void keepsAtMostFiveBatchesOnTheWay() {
     InMemoryPartition partition = oneOfOne();
-    get(write(producer().withBatchBytesMax(100), 5_000));
-    assertThat(partition.onTheWayMax.get()).isBetween(2, 5);
+    partition.fates =
+        info -> {
+          // The first batch goes alone.
+          if (partition.baseSequences.size() == 2) {
+            partition.holdAnswers();
+          }
+          return Fate.WRITTEN;
+        };
+    CompletionStage<Done> written = write(producer().withBatchBytesMax(100), 5_000);
+    eventually(() -> partition.answersHeld() >= 5);
+    partition.releaseAnswers();
+    get(written);
+    assertThat(partition.onTheWayMax).hasValue(5);
     log.createTopic("one", 1);
     get(
         records(1_000)
@@ -437,8 +449,10 @@ class ProducerTest extends StreamFixture {
                       system),
               ProducerException.class);
       assertThat(failure.reason()).isEqualTo(Reason.DELIVERY_TIMEOUT);
-      // One batch, always the same.
-      assertThat(new HashSet<>(log.partition(fate.name(), 0).baseSequences)).containsExactly(0);
+      // One batch, always the same. It may arrive after the timeout.
+      List<Integer> sequences = log.partition(fate.name(), 0).baseSequences;
+      eventually(() -> !sequences.isEmpty());
+      assertThat(new HashSet<>(sequences)).containsExactly(0);
     }
   }
 

@@ -3,6 +3,10 @@ package io.floe.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.server.listener.NativeServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
@@ -24,9 +28,14 @@ final class RemoteGroupSourceTest extends GroupSourceTest {
   }
 
   @Test
-  void failsWhenNoNodeAnswersAsItStarts() {
-    try (ClientLog nobody =
-        Remote.client().withAnswerTimeout(Duration.ofMillis(200)).connectTo("127.0.0.1:1")) {
+  void failsWhenNoNodeAnswersAsItStarts() throws IOException {
+    // Bound but not listening: connections are refused, and nobody else can take the port.
+    try (SocketChannel reserved =
+            SocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        ClientLog nobody =
+            Remote.client()
+                .withAnswerTimeout(Duration.ofMillis(200))
+                .connectTo("127.0.0.1:" + reserved.socket().getLocalPort())) {
       ConsumerSettings<String, String> settings =
           ConsumerSettings.create(system, nobody, Deserializer.string(), Deserializer.string())
               .withGroupId("g");

@@ -29,7 +29,7 @@ final class RemoteProducerTest extends ProducerTest {
   ClientLog impatient() {
     client.close();
     return Remote.client()
-        .withAnswerTimeout(Duration.ofSeconds(1))
+        .withAnswerTimeout(Duration.ofMillis(200))
         .connectTo(Objects.requireNonNull(log.nativeAddress).toString());
   }
 

@@ -16,6 +16,12 @@ final class RemoteSourceTest extends SourceTest {
     return Remote.client().connectTo(serving.address().toString());
   }
 
+  /// The node does not acknowledge a cancellation.
+  @Override
+  void assertReleased() {
+    eventually(() -> log.openSlices.get() == 0 && log.openWaits.get() == 0);
+  }
+
   @AfterEach
   void closeBoth() {
     client.close();

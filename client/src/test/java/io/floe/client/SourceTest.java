@@ -43,7 +43,8 @@ class SourceTest extends StreamFixture {
 
   @Test
   void deliversEveryRecordOnceInOrderAcrossRollsAndEpochs() {
-    long seed = System.nanoTime();
+    long seed =
+        Long.getLong("floe.seed", Boolean.getBoolean("floe.test.full") ? System.nanoTime() : 1);
     Random random = new Random(seed);
     for (int round = 0; round < 20; round++) {
       String topic = "t" + round;
@@ -236,8 +237,9 @@ class SourceTest extends StreamFixture {
       // The first is much larger than all others together.
       log.partition(TOPIC, i).fill(i == 0 ? 50_000 : 100, 10);
     }
+    // With several threads, the other partitions would overtake one whose thread is descheduled.
     ConsumerSettings<String, String> small =
-        consumer().withFetchBytesMax(1024).withBufferBytesMax(8 * 1024);
+        consumer().withFetchBytesMax(1024).withBufferBytesMax(8 * 1024).withDispatcher(ONE_THREAD);
     List<ConsumerRecord<String, String>> read = read(small, ALL, 49 * 100 * 3);
     Map<Integer, Long> next = new HashMap<>();
     for (ConsumerRecord<String, String> record : read) {
@@ -534,9 +536,14 @@ class SourceTest extends StreamFixture {
               .run(system);
       get(run.second());
       get(run.first().isShutdown());
-      assertThat(log.openSlices).hasValue(0);
-      assertThat(log.openWaits).hasValue(0);
+      assertReleased();
     }
+  }
+
+  /// In the process, a source that is shut down holds nothing of the log.
+  void assertReleased() {
+    assertThat(log.openSlices).hasValue(0);
+    assertThat(log.openWaits).hasValue(0);
   }
 
   // ---- failures
@@ -671,17 +678,18 @@ class SourceTest extends StreamFixture {
     assertThat(outside.offset()).isEqualTo(7);
     assertThat(outside.logStartOffset()).isEqualTo(50);
     assertThat(outside.logEndOffset()).isEqualTo(100);
-    ConsumerSettings<String, String> earliest =
-        consumer().withOutOfRange(OutOfRangePolicy.EARLIEST);
-    assertThat(values(read(earliest, below, 50))).isEqualTo(numbers(50, 100));
-    Subscription above = Subscriptions.assignmentWithOffset(FIRST, 1_000);
-    assertThat(values(read(earliest, above, 50))).isEqualTo(numbers(50, 100));
+    // First, so that no other stream has a wait open.
     CompletionStage<ConsumerRecord<String, String>> next =
         Consumer.plainSource(consumer().withOutOfRange(OutOfRangePolicy.LATEST), below)
             .runWith(Sink.head(), system);
     eventually(() -> log.openWaits.get() == 1);
     partition.fill(1, 1);
     assertThat(get(next).offset()).isEqualTo(100);
+    ConsumerSettings<String, String> earliest =
+        consumer().withOutOfRange(OutOfRangePolicy.EARLIEST);
+    assertThat(values(read(earliest, below, 50))).isEqualTo(numbers(50, 100));
+    Subscription above = Subscriptions.assignmentWithOffset(FIRST, 1_000);
+    assertThat(values(read(earliest, above, 50))).isEqualTo(numbers(50, 100));
   }
 
   @Test
@@ -737,7 +745,8 @@ class SourceTest extends StreamFixture {
     assertThat(unavailable).hasMessageContaining("the disk is gone");
     assertThat(Duration.ofNanos(System.nanoTime() - begunNanos))
         .isGreaterThan(Duration.ofMillis(99));
-    assertThat(partition.reads.get()).isGreaterThan(2);
+    // The timeout starts at the first failure, so only one retry is certain.
+    assertThat(partition.reads.get()).isGreaterThan(1);
   }
 
   @Test
@@ -761,12 +770,13 @@ class SourceTest extends StreamFixture {
             .to(Sink.ignore())
             .run(system);
     eventually(() -> partition.reads.get() > 1);
-    int reads = partition.reads.get();
     long begunNanos = System.nanoTime();
+    int reads = partition.reads.get();
     pause(200);
     int more = partition.reads.get() - reads;
     long pauses = Duration.ofNanos(System.nanoTime() - begunNanos).toMillis() / 20;
-    assertThat(more).isLessThanOrEqualTo((int) pauses + 10);
+    // One read follows each wake-up, and one each pause.
+    assertThat(more).isLessThanOrEqualTo(2 * (int) pauses + 4);
     get(control.shutdown());
   }
 

@@ -2,6 +2,7 @@ package io.floe.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class StreamFixture {
   static final String TOPIC = "orders";
+  static final String ONE_THREAD = "one-thread";
   private static final long TIMEOUT_SECONDS = 60;
 
   ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "unused");
@@ -35,7 +37,12 @@ public abstract class StreamFixture {
   @BeforeAll
   void startSystem() {
     system.terminate();
-    system = ActorSystem.create(Behaviors.empty(), "client-test", ConfigFactory.load());
+    Config dispatcher =
+        ConfigFactory.parseString(
+            "type = Dispatcher, executor = thread-pool-executor, thread-pool-executor.fixed-pool-size = 1");
+    system =
+        ActorSystem.create(
+            Behaviors.empty(), "client-test", ConfigFactory.load(dispatcher.atKey(ONE_THREAD)));
   }
 
   @AfterAll

@@ -84,7 +84,7 @@ final class RemoteGroupsTest {
           .containsEntry(PARTITION, CommittedOffset.of(1));
       assertThat(lines.list).isEmpty();
 
-      refuseLookups(cutOff, 2_000);
+      refuseLookups(cutOff, 60_000);
       assertThat(committed(new RemoteGroups(cluster, Duration.ofMillis(50))))
           .containsEntry(PARTITION, CommittedOffset.of(2));
       assertThat(lines.list)

@@ -107,6 +107,7 @@ final class GroupSessionTest {
     StreamFixture.eventually(
         () -> heard.contains(new GroupSession.Revoked(Set.of(partition(0)), false)));
     log.groups.releaseLookups();
+    StreamFixture.eventually(() -> !assigned().isEmpty());
     assertThat(assigned()).containsExactly(1);
   }
 
@@ -118,6 +119,7 @@ final class GroupSessionTest {
     log.groups.forgetMembers();
     StreamFixture.eventually(() -> log.groups.lookupsHeld() == 2);
     log.groups.releaseLookups();
+    StreamFixture.eventually(() -> !assigned().isEmpty());
     assertThat(assigned()).containsExactly(0, 1);
   }
 
