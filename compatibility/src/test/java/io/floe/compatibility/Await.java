@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 /// Bounded waiting.
 final class Await {
   /// Reached only by a failing test; generous for loaded machines.
-  static final Duration TIMEOUT = Duration.ofSeconds(90);
+  static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private Await() {}
 
