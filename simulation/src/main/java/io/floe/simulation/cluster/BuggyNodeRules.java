@@ -9,9 +9,16 @@ import org.jspecify.annotations.Nullable;
 /// The rules of the node cores, with one of them broken on purpose.
 final class BuggyNodeRules extends NodeRules {
   private final @Nullable ClusterBug bug;
+  private final CompactionBug compactionBug;
 
-  BuggyNodeRules(@Nullable ClusterBug bug) {
-    this.bug = bug;
+  BuggyNodeRules(SimulatedHost node) {
+    bug = node.bug;
+    compactionBug = node.compactionBug;
+  }
+
+  @Override
+  protected boolean keepsPendingOutputs() {
+    return compactionBug != CompactionBug.PENDING_OUTPUT_CLEANED_AS_ORPHAN;
   }
 
   @Override

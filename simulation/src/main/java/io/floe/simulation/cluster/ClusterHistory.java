@@ -23,6 +23,7 @@ import io.floe.simulation.World;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,11 @@ final class ClusterHistory {
     private @Nullable WriterId writer;
     private boolean isProposed;
 
+    /// Whether a rewrite made it, and whether that was committed.
+    private boolean isOutput;
+
+    private boolean isSwappedIn;
+
     /// Copies that a roll left behind.
     private List<ReplicaId> leftOut = List.of();
 
@@ -99,8 +105,8 @@ final class ClusterHistory {
     private final TreeMap<Long, Long> ackedOffsets = new TreeMap<>();
     private final TreeMap<Long, Long> readContents = new TreeMap<>();
 
-    /// Segments that left the front of the chain.
-    private final List<SegmentRecord> trimmed = new ArrayList<>();
+    /// Segments that were trimmed or replaced.
+    private final List<SegmentRecord> removed = new ArrayList<>();
 
     /// Batches of which a writer could not tell whether they are in the log, and its segment.
     private final Map<Long, SegmentId> unknown = new TreeMap<>();
@@ -233,6 +239,18 @@ final class ClusterHistory {
         batch.content(),
         of.assigned.isEmpty() ? null : of.assigned.lastEntry().getValue());
     of.assigned.put(batch.baseOffset(), batch);
+  }
+
+  /// The owner of a rewrite has made its output. [CompactionHistory] judges that at the commit.
+  void rewrote(SegmentDescription output, List<StoredBatch> batches) {
+    Segment of = of(output);
+    of.isOutput = true;
+    batches.forEach(batch -> of.assigned.put(batch.baseOffset(), batch));
+  }
+
+  boolean isOutput(SegmentId id) {
+    Segment of = segments.get(id);
+    return of != null && of.isOutput;
   }
 
   /// Any store was given a batch.
@@ -481,6 +499,15 @@ final class ClusterHistory {
       return;
     }
     Segment of = of(segment);
+    if (of.isOutput) {
+      check(
+          of.isSwappedIn && batch.equals(of.assigned.get(batch.baseOffset())),
+          "I9 ReadStable",
+          "%s is not of the committed output %s",
+          batch,
+          segment.id());
+      return;
+    }
     SegmentState.Sealed sealed = of.sealed;
     long limit = sealed == null ? of.committed() : sealed.endOffset();
     check(
@@ -520,11 +547,13 @@ final class ClusterHistory {
     return record == null ? 0 : record.logStartOffset();
   }
 
-  /// The chain with everything that was ever before it.
+  /// Every segment that a writer appended to, also those that have left the chain.
   private List<SegmentRecord> everything(PartitionId id, PartitionRecord record) {
-    List<SegmentRecord> all = new ArrayList<>(of(id).trimmed);
+    List<SegmentRecord> all = new ArrayList<>(of(id).removed);
     all.addAll(record.chain());
-    all.removeIf(segment -> segment.baseOffset() < of(id).startOffset);
+    long startOffset = of(id).startOffset;
+    all.removeIf(segment -> segment.isRewritten() || segment.baseOffset() < startOffset);
+    all.sort(Comparator.comparing(SegmentRecord::id));
     return all;
   }
 
@@ -557,7 +586,7 @@ final class ClusterHistory {
           "%s went by %s",
           segment,
           item);
-      of(item.partition()).trimmed.add(segment);
+      of(item.partition()).removed.add(segment);
     }
   }
 
@@ -565,14 +594,18 @@ final class ClusterHistory {
   /// log below it. What the log is the newest metadata says: a node that is fenced, or fetches the
   /// table, may not have applied the seals of what lies below.
   void tableLoaded(SegmentDescription segment, byte[] table) {
-    ProducerState expected = ProducerState.decode(of(segment.partition()).tableAtStart);
-    PartitionRecord record = newest.partition(segment.partition());
-    if (record == null || segment.baseOffset() < expected.endOffset()) {
+    tableLoaded(segment.partition(), segment.baseOffset(), table);
+  }
+
+  /// The same for a segment that would begin at `offset`.
+  void tableLoaded(PartitionId id, long offset, byte[] table) {
+    ProducerState expected = ProducerState.decode(of(id).tableAtStart);
+    PartitionRecord record = newest.partition(id);
+    if (record == null || offset < expected.endOffset()) {
       return;
     }
-    for (SegmentRecord each : everything(segment.partition(), record)) {
-      if (each.state() instanceof SegmentState.Sealed sealed
-          && sealed.endOffset() <= segment.baseOffset()) {
+    for (SegmentRecord each : everything(id, record)) {
+      if (each.state() instanceof SegmentState.Sealed sealed && sealed.endOffset() <= offset) {
         Segment of = segments.get(each.id());
         expected.passOver(each.baseOffset());
         if (of != null) {
@@ -584,13 +617,13 @@ final class ClusterHistory {
         }
       }
     }
-    expected.passOver(segment.baseOffset());
+    expected.passOver(offset);
     expected.beginSegment();
     check(
         Arrays.equals(expected.encode(), table),
         "I18 ProducerStateExact",
         "table at %s is not that of the log",
-        segment.baseOffset());
+        offset);
   }
 
   // ---- metadata
@@ -632,6 +665,12 @@ final class ClusterHistory {
     }
     if (event instanceof MetadataEvent.NodeRegistered registered) {
       registered(registered.node(), before.node(registered.node().id()));
+    }
+    if (event instanceof MetadataEvent.RewriteCommitted rewrite) {
+      of(SegmentDescription.of(rewrite.partition(), rewrite.output())).isSwappedIn = true;
+      Objects.requireNonNull(before.partition(rewrite.partition())).chain().stream()
+          .filter(segment -> rewrite.inputs().contains(segment.id()))
+          .forEach(of(rewrite.partition()).removed::add);
     }
     if (event instanceof MetadataEvent.PartitionsTrimmed trims) {
       trims.applied().forEach(item -> trimmed(item, before));
@@ -827,7 +866,7 @@ final class ClusterHistory {
   // ---- the whole log
 
   /// Every batch of the sealed segments and what is committed of the last one, in offset order.
-  private List<StoredBatch> log(PartitionId id, PartitionRecord record) {
+  List<StoredBatch> log(PartitionId id, PartitionRecord record) {
     List<StoredBatch> log = new ArrayList<>();
     for (SegmentRecord segment : everything(id, record)) {
       Segment of = segments.get(segment.id());

@@ -12,6 +12,7 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.PendingRewrite;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -53,6 +54,7 @@ public final class ClusterSimulation {
   private final Map<PartitionId, ClusterConsumer> consumers = new TreeMap<>();
   private final ClusterNetwork network;
   private final @Nullable ClusterTransactions transactions;
+  private final @Nullable ClusterCompaction compaction;
   private final int partitionCount;
   final MetadataLog log;
   final int replicationFactor;
@@ -70,12 +72,23 @@ public final class ClusterSimulation {
   /// @param bug a mistake to make, or null
   /// @param special what else is done, and what is given up for it
   /// @param transactionBug a mistake in the cores of transactions
+  /// @param compaction null for a run without compaction, else the mistake to make in it
   public record Plan(
       long seed,
       int steps,
       @Nullable ClusterBug bug,
       Special special,
-      TransactionBug transactionBug) {
+      TransactionBug transactionBug,
+      @Nullable CompactionBug compaction) {
+    public Plan(
+        long seed,
+        int steps,
+        @Nullable ClusterBug bug,
+        Special special,
+        TransactionBug transactionBug) {
+      this(seed, steps, bug, special, transactionBug, null);
+    }
+
     public Plan(long seed, int steps, @Nullable ClusterBug bug, Special special) {
       this(seed, steps, bug, special, TransactionBug.NONE);
     }
@@ -86,7 +99,12 @@ public final class ClusterSimulation {
 
     /// The same with a mistake.
     public Plan with(ClusterBug planted) {
-      return new Plan(seed, steps, planted, special, transactionBug);
+      return new Plan(seed, steps, planted, special, transactionBug, compaction);
+    }
+
+    /// The same with a compacted topic. See [ClusterCompaction].
+    public Plan withCompaction(CompactionBug planted) {
+      return new Plan(seed, steps, bug, special, transactionBug, planted);
     }
   }
 
@@ -130,7 +148,8 @@ public final class ClusterSimulation {
       int segments,
       Map<ClusterFault, Long> faults,
       Map<ClusterOutcome, Long> outcomes,
-      Map<TransactionCase, Long> transactionCases) {}
+      Map<TransactionCase, Long> transactionCases,
+      Map<CompactionCase, Long> compactionCases) {}
 
   ClusterSimulation(
       Plan plan, @Nullable Consumer<String> story, @Nullable Consumer<String> traceLines) {
@@ -161,9 +180,14 @@ public final class ClusterSimulation {
             ? new ClusterTransactions(world, history, nodes, log, plan.transactionBug())
             : null;
     partitionCount = hasTransactions ? ClusterTransactions.PARTITIONS : PARTITIONS;
-    // A transaction takes many appends in a row.
-    mildness = hasTransactions ? 4 << world.below(4) : 1 + world.below(4);
-    if (hasTransactions) {
+    compaction =
+        plan.compaction() == null
+            ? null
+            : new ClusterCompaction(world, history, nodes, network, log, plan);
+    // A transaction takes many appends in a row, and a pass many metadata entries.
+    boolean isMild = hasTransactions || compaction != null;
+    mildness = isMild ? 4 << world.below(4) : 1 + world.below(4);
+    if (isMild) {
       nodes.forEach(node -> node.store().mildness = mildness / 2);
     }
   }
@@ -232,7 +256,8 @@ public final class ClusterSimulation {
         log.newest().segmentCount(),
         world.faults(),
         history.outcomes(),
-        transactions == null ? Map.of() : transactions.history.cases());
+        transactions == null ? Map.of() : transactions.history.cases(),
+        compaction == null ? Map.of() : compaction.history.cases());
   }
 
   void found() {
@@ -241,8 +266,10 @@ public final class ClusterSimulation {
       step();
     }
     List<List<NodeId>> assigned = new ArrayList<>();
-    if (plan.special() == Special.ASSIGNMENTS) {
+    if (plan.special() == Special.ASSIGNMENTS || compaction != null) {
       must(MetadataCommand.RaiseFeatureLevel.supportedByAll(log.newest(), FeatureLevel.HIGHEST));
+    }
+    if (plan.special() == Special.ASSIGNMENTS) {
       while (assigned.size() < PARTITIONS) {
         assigned.add(reassigner.draw(replicationFactor));
       }
@@ -253,8 +280,11 @@ public final class ClusterSimulation {
             "simulated",
             partitionCount,
             replicationFactor,
-            new TreeMap<String, String>(),
+            compaction == null ? new TreeMap<>() : compaction.topicConfigs(),
             MetadataCommand.Placing.SPREAD.preferring(assigned)));
+    if (compaction != null) {
+      compaction.start();
+    }
     if (transactions != null) {
       // Plain batches lie between the transactional ones.
       producers.add(new ClusterProducer(world, nodes, new PartitionId(TOPIC, 0), 1, false));
@@ -370,6 +400,9 @@ public final class ClusterSimulation {
     if (transactions != null) {
       disturbTransactions();
     }
+    if (compaction != null) {
+      disturbCompaction(compaction);
+    }
     if (strikes(700)) {
       wipe(anyone());
     }
@@ -413,6 +446,17 @@ public final class ClusterSimulation {
       SimulatedHost node = anyone();
       node.keepUninformed(UNINFORMED_NANOS);
       network.isolate(node.nodeId().value(), UNINFORMED_NANOS);
+    }
+  }
+
+  /// These faults stay frequent in mild runs, where passes follow each other closely.
+  private void disturbCompaction(ClusterCompaction running) {
+    running.disturb();
+    if (world.strikes(800)) {
+      trim();
+    }
+    if (world.strikes(400)) {
+      roll();
     }
   }
 
@@ -484,6 +528,9 @@ public final class ClusterSimulation {
   /// Deletes records as a user does, and lets old ones go as retention does: up to any committed
   /// offset, by the word of whoever believes to be the writer.
   private void trim() {
+    if (compaction != null && !compaction.isDeleting()) {
+      return;
+    }
     PartitionId id = new PartitionId(TOPIC, world.below(PARTITIONS));
     SimulatedHost node = anyone();
     LongBinaryOperator target =
@@ -494,6 +541,10 @@ public final class ClusterSimulation {
   /// Whether a store's copies may be lost: then still fewer than Qa of each segment are.
   private boolean mayLose(SimulatedHost victim) {
     for (PartitionRecord partition : partitions().values()) {
+      PendingRewrite pending = partition.compaction().pending();
+      if (pending != null && !mayLose(victim, pending)) {
+        return false;
+      }
       for (SegmentRecord segment : partition.chain()) {
         List<ReplicaId> listed = listed(segment);
         int lost = 0;
@@ -519,6 +570,22 @@ public final class ClusterSimulation {
     LivenessView known = LivenessView.of(log.newest(), List.of());
     return log.newest().featureLevel().isAtLeast(FeatureLevel.COMPACTION)
         && !replicas.stream().allMatch(known::isRegistered);
+  }
+
+  /// Any two targets that have reported may become the output's only holders.
+  private boolean mayLose(SimulatedHost victim, PendingRewrite rewrite) {
+    if (!rewrite.targets().contains(victim.replica())) {
+      return true;
+    }
+    for (ReplicaId target : rewrite.targets()) {
+      SimulatedHost node = nodes.get(target.node().value() - 1);
+      ReplicaFile file = node.store().file(rewrite.output());
+      if (node != victim
+          && (!node.replica().equals(target) || (file != null && !file.bad.isEmpty()))) {
+        return false;
+      }
+    }
+    return replicationFactor > 1;
   }
 
   private static List<ReplicaId> listed(SegmentRecord segment) {
@@ -643,7 +710,7 @@ public final class ClusterSimulation {
         return "partition " + each.getKey() + ": " + problem;
       }
     }
-    return "";
+    return compaction == null ? "" : compaction.unsettled();
   }
 
   private String unsettled(PartitionId id, PartitionRecord partition) {

@@ -168,7 +168,8 @@ final class ClusterStore {
   }
 
   ReplicaFile create(SegmentDescription segment) {
-    return files.computeIfAbsent(segment.id(), _ -> new ReplicaFile(segment));
+    return files.computeIfAbsent(
+        segment.id(), id -> new ReplicaFile(segment, history.isOutput(id)));
   }
 
   /// Writes the producer table at the base.
@@ -420,7 +421,8 @@ final class ClusterStore {
     if (!file.isTableSynced) {
       file.table = null;
     }
-    if (!file.isNamed) {
+    // A store installs a rewritten segment only together with its footer.
+    if (!file.isNamed || file.isRewritten) {
       files.remove(file.segment.id());
     }
   }

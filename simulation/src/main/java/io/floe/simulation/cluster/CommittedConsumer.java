@@ -1,17 +1,11 @@
 package io.floe.simulation.cluster;
 
-import io.floe.consensus.isolation.AbortSearch;
 import io.floe.consensus.isolation.Outcome;
-import io.floe.consensus.isolation.OutcomeList;
 import io.floe.consensus.isolation.StableOffset;
-import io.floe.consensus.replication.core.ProducerState;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchKind;
 import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.metadata.ReplicaId;
-import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.SegmentState;
 import io.floe.model.transaction.VisibleBatches;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.SimulatedHost.ReadAnswer;
@@ -88,7 +82,7 @@ final class CommittedConsumer {
     if (stable == null) {
       return;
     }
-    long stableOffset = stable.advance(0);
+    long stableOffset = Math.max(stable.advance(0), record.compaction().cleanOffset());
     List<StoredBatch> batches =
         found.batches().stream().filter(batch -> batch.endOffset() <= stableOffset).toList();
     if (batches.size() < found.batches().size()) {
@@ -98,14 +92,17 @@ final class CommittedConsumer {
       return;
     }
     long end = batches.getLast().endOffset();
-    AbortSearch search = search(record, found.segment().id(), offset, end, stable.list());
-    if (search.isFailed()) {
+    SegmentId segment = found.segment().id();
+    VisibleBatches visible =
+        new AbortLookup(cluster, nodes, record, stable.list(), () -> world.strikes(3))
+            .visible(segment, offset, end, resolved.computeIfAbsent(segment, _ -> new HashMap<>()));
+    if (visible == null) {
       cluster.history.count(TransactionCase.READ_FAILED_FOR_A_MISSING_LIST);
       return;
     }
     cluster.history.count(
         isLeader ? TransactionCase.READ_AT_THE_LEADER : TransactionCase.READ_AT_A_FOLLOWER);
-    VisibleBatches visible = VisibleBatches.of(search.aborts());
+
     for (StoredBatch batch : batches) {
       if (batch.info().kind() == BatchKind.TRANSACTIONAL) {
         boolean isAborted = visible.isAborted(batch.info().producerId(), batch.baseOffset());
@@ -126,43 +123,5 @@ final class CommittedConsumer {
     file.batches.forEach(batch -> stable.replay(batch.info(), batch.baseOffset()));
     var _ = stable.advance(replica.core.readableEnd());
     return stable;
-  }
-
-  private AbortSearch search(
-      PartitionRecord record, SegmentId read, long from, long to, OutcomeList openList) {
-    Map<Long, Outcome> known = resolved.computeIfAbsent(read, _ -> new HashMap<>());
-    List<SegmentRecord> chain = record.chain();
-    long end =
-        chain.get(record.indexOf(read)).state() instanceof SegmentState.Sealed sealed
-            ? sealed.endOffset()
-            : to;
-    AbortSearch search = new AbortSearch(from, to, end, known, cluster.rules.isolation());
-    for (int i = record.indexOf(read); !search.isDone(); i++) {
-      OutcomeList list =
-          i < chain.size() - 1 ? sealedList(chain.get(i)) : i < chain.size() ? openList : null;
-      if (list == null) {
-        search.listMissing();
-      } else {
-        search.accept(list);
-      }
-      if (i > record.indexOf(read)) {
-        cluster.history.count(TransactionCase.READ_NEEDED_A_LATER_LIST);
-      }
-    }
-    return search;
-  }
-
-  /// The list in the footer of any sound replica. Null if none answers.
-  private @Nullable OutcomeList sealedList(SegmentRecord segment) {
-    SegmentState.Sealed sealed = (SegmentState.Sealed) segment.state();
-    for (ReplicaId replica : sealed.replicas()) {
-      SimulatedHost holder = nodes.get(replica.node().value() - 1);
-      ReplicaFile file = holder.store().file(segment.id());
-      byte[] table = file == null || !holder.isUp() ? null : file.tableAtEnd();
-      if (table != null && !world.strikes(3)) {
-        return ProducerState.decodeOutcomes(table, segment.baseOffset(), sealed.endOffset());
-      }
-    }
-    return null;
   }
 }

@@ -15,6 +15,7 @@ import io.floe.model.metadata.SegmentState;
 import io.floe.simulation.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,8 @@ final class MetadataLog {
   private final List<MetadataState> states = new ArrayList<>(List.of(MetadataState.EMPTY));
 
   private final List<MetadataEvent> events = new ArrayList<>();
+  private BiFunction<MetadataState, MetadataEvent, MetadataEvent> planted = (_, event) -> event;
+  private Consumer<List<MetadataEvent>> onEntry = _ -> {};
   private boolean isAway;
 
   /// The index of the state that the last recovery made, or 0.
@@ -53,6 +56,16 @@ final class MetadataLog {
     this.history = history;
     this.nodes = nodes;
     this.bug = bug;
+  }
+
+  /// The listener hears the events of each committed entry.
+  void onEntry(Consumer<List<MetadataEvent>> listener) {
+    onEntry = listener;
+  }
+
+  /// From now on a bug changes each event, given the state before it.
+  void plant(BiFunction<MetadataState, MetadataEvent, MetadataEvent> change) {
+    planted = change;
   }
 
   MetadataState newest() {
@@ -163,8 +176,9 @@ final class MetadataLog {
   Decision run(MetadataCommand command) {
     Decision decision = MetadataMachine.decide(newest(), asBug(command));
     if (decision instanceof Decision.Accepted accepted) {
-      for (MetadataEvent event : accepted.events()) {
+      for (MetadataEvent decided : accepted.events()) {
         MetadataState before = newest();
+        MetadataEvent event = planted.apply(before, decided);
         MetadataState after = MetadataMachine.apply(before, event);
         checkAttempts(command, event, before);
         MetadataInvariants.checkState(after);
@@ -173,6 +187,7 @@ final class MetadataLog {
         world.tell(() -> "metadata: " + event);
         history.metadataChanged(event, before, after, nodes);
       }
+      onEntry.accept(accepted.events());
       nodes.forEach(SimulatedHost::metadataCommitted);
     } else {
       world.tell(() -> "metadata: " + decision + " " + command);

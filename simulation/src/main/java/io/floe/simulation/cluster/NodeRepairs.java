@@ -207,10 +207,25 @@ final class NodeRepairs {
     } else {
       store.files.remove(segment.id());
     }
-    RepairShell repair = new RepairShell(node, description, start, sealed, replaced);
+    RepairShell repair = new RepairShell(node, description, start, sealed, replaced, null);
     repair.wasDamaged = isBad;
     repairs.put(segment.id(), repair);
     repair.step(new RepairEvent.Begin(sources));
+  }
+
+  /// Copies the output of a pending rewrite, as if the metadata listed this store for it.
+  void pull(PartitionId pid, SegmentRecord output, RepairShell.Pull pull) {
+    SegmentDescription description = SegmentDescription.of(pid, output);
+    RepairShell repair =
+        new RepairShell(
+            node,
+            description,
+            ReplicaStart.absent(description),
+            (SegmentState.Sealed) output.state(),
+            null,
+            pull);
+    repairs.put(output.id(), repair);
+    repair.step(new RepairEvent.Begin(List.of(pull.source())));
   }
 
   /// Deletes a copy that nobody lists, once the newest metadata says so too.

@@ -101,6 +101,18 @@ final class PlantedBugs {
     return empty.encode();
   }
 
+  /// The table at the end of a replica, as a planted bug has it.
+  ProducerState tableAt(ReplicaFile file, long endOffset) {
+    if (!file.isRewritten
+        || node.compactionBug != CompactionBug.PRODUCER_STATE_REPLAYED_FROM_OUTPUT) {
+      return file.tableAt(endOffset);
+    }
+    ProducerState replayed = new ProducerState();
+    replayed.passOver(file.segment.baseOffset());
+    file.batches.forEach(batch -> replayed.replay(batch.info(), batch.baseOffset()));
+    return replayed;
+  }
+
   /// Deletes every replica that the node's metadata does not list, however old that is.
   void cleanOrphans() {
     for (ReplicaFile file : List.copyOf(node.store().files.values())) {

@@ -16,6 +16,8 @@ import io.floe.model.metadata.SegmentState;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterNetwork.Payload;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The simulator's shell of one [RepairCore].
@@ -34,13 +36,24 @@ final class RepairShell implements RepairEffects {
   private SegmentState.Sealed sealed;
   private List<StoredBatch> incoming = List.of();
 
+  /// Null for a repair.
+  private final @Nullable Pull pull;
+
+  /// A target's copy of the output of a pending rewrite.
+  ///
+  /// @param onCopied hears the size of each batch
+  /// @param onEnded hears whether the store holds the output
+  record Pull(NodeId source, IntConsumer onCopied, Consumer<Boolean> onEnded) {}
+
   RepairShell(
       SimulatedHost node,
       SegmentDescription segment,
       ReplicaStart start,
       SegmentState.Sealed sealed,
-      @Nullable ReplicaId replaced) {
+      @Nullable ReplicaId replaced,
+      @Nullable Pull pull) {
     this.node = node;
+    this.pull = pull;
     this.segment = segment;
     this.sealed = sealed;
     world = node.world;
@@ -67,7 +80,11 @@ final class RepairShell implements RepairEffects {
     long expected = fetched.fromOffset();
     boolean isValid = true;
     for (StoredBatch batch : batches) {
-      isValid &= batch.baseOffset() == expected && batch.epoch() == segment.epoch();
+      isValid &=
+          batch.baseOffset() == expected
+              && (isRewritten()
+                  ? batch.epoch() >= segment.epoch()
+                  : batch.epoch() == segment.epoch());
       expected = batch.endOffset();
       digest = batch.digestAfter(digest);
     }
@@ -75,7 +92,14 @@ final class RepairShell implements RepairEffects {
         new RepairEvent.FetchArrived(fetched, isValid && expected == fetched.nextOffset(), digest));
   }
 
+  private boolean isRewritten() {
+    return node.history.isOutput(segment.id());
+  }
+
   void stateApplied() {
+    if (pull != null) {
+      return; // The rewrite target follows the metadata.
+    }
     switch (SegmentKnowledge.of(node.metadata(), segment.partition(), segment.id())) {
       case SegmentKnowledge.Unheard unheard -> {}
       case SegmentKnowledge.Unsealed unsealed -> {}
@@ -94,7 +118,7 @@ final class RepairShell implements RepairEffects {
   @Override
   public void prepare(NodeId source) {
     ReplicaFile file = file();
-    byte[] local = node.localTable(segment);
+    byte[] local = isRewritten() ? null : node.localTable(segment);
     if (local != null) {
       table(local);
     } else {
@@ -113,7 +137,9 @@ final class RepairShell implements RepairEffects {
 
   void table(byte[] table) {
     ReplicaFile file = file();
-    if (file.table == null) {
+    if (file.table == null && isRewritten()) {
+      node.store().putTable(file, table);
+    } else if (file.table == null) {
       byte[] used = node.bugs.asBug(table, segment.baseOffset());
       node.history.tableLoaded(segment, used);
       node.store().putTable(file, used);
@@ -140,6 +166,9 @@ final class RepairShell implements RepairEffects {
     ReplicaFile file = file();
     for (StoredBatch batch : incoming) {
       node.store().append(file, batch);
+      if (pull != null) {
+        pull.onCopied.accept(batch.info().sizeBytes());
+      }
     }
   }
 
@@ -200,7 +229,8 @@ final class RepairShell implements RepairEffects {
   }
 
   private void retry() {
-    List<NodeId> sources = node.repairs().sources(sealed.replicas());
+    List<NodeId> sources =
+        pull == null ? node.repairs().sources(sealed.replicas()) : List.of(pull.source);
     if (sources.isEmpty()) {
       world.after(RETRY_NANOS, node.inThisLife(this::retry));
     } else {
@@ -210,12 +240,15 @@ final class RepairShell implements RepairEffects {
 
   @Override
   public void done(boolean isListed) {
-    if (isListed) {
+    if (isListed && pull == null) {
       world.count(ClusterFault.COPY_REPAIRED);
       if (wasDamaged && file().isSealed() && file().bad.isEmpty()) {
         node.history.outcome(ClusterOutcome.DAMAGED_COPY_MADE_ANEW);
       }
     }
     node.later(() -> node.repairs().forget(this));
+    if (pull != null) {
+      node.later(() -> pull.onEnded.accept(isListed));
+    }
   }
 }

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// and how much of that is synced.
 final class ReplicaFile {
   final SegmentDescription segment;
+
+  /// Whether it is the output of a rewrite.
+  final boolean isRewritten;
+
   final List<StoredBatch> batches = new ArrayList<>();
 
   /// Base offsets of batches whose bytes are torn or flipped.
@@ -36,7 +40,7 @@ final class ReplicaFile {
 
   long journalGroupBase;
 
-  /// The producer table at the base.
+  /// The producer table at the base; of a rewritten segment, that at the end.
   byte @Nullable [] table;
 
   boolean isTableSynced;
@@ -58,7 +62,8 @@ final class ReplicaFile {
   /// Footer, when there is one.
   long sealedEnd = -1;
 
-  ReplicaFile(SegmentDescription segment) {
+  ReplicaFile(SegmentDescription segment, boolean isRewritten) {
+    this.isRewritten = isRewritten;
     this.segment = segment;
     journalEnd = segment.baseOffset();
     journalGroupBase = segment.baseOffset();
@@ -124,12 +129,16 @@ final class ReplicaFile {
     bad.removeIf(offset -> offset >= end);
   }
 
-  /// Producer table at an offset of this file, replayed from the one at its base.
+  /// Producer table at an offset of this file, replayed from the one at its base. A rewritten
+  /// segment has only that at its end.
   ProducerState tableAt(long offset) {
     if (table == null) {
       throw new AssertionError("no table in " + this);
     }
     ProducerState at = ProducerState.decode(table);
+    if (isRewritten) {
+      return at;
+    }
     for (StoredBatch batch : batches) {
       if (batch.endOffset() <= offset) {
         at.replay(batch.info(), batch.baseOffset());

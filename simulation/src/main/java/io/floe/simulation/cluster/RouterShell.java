@@ -37,7 +37,7 @@ final class RouterShell implements ReplicaRouter.Host {
     store = node.store();
     core =
         new ReplicaRouter(
-            node.replica(), node.writerId(), node.metadata(), new BuggyNodeRules(node.bug), this);
+            node.replica(), node.writerId(), node.metadata(), new BuggyNodeRules(node), this);
   }
 
   void applied(MetadataState before, MetadataState after, MetadataEvent event) {
@@ -98,7 +98,9 @@ final class RouterShell implements ReplicaRouter.Host {
 
   @Override
   public boolean isRepairing(SegmentId segment) {
-    return node.repairs().get(segment) != null;
+    CompactorShell compactor = node.compactor();
+    return node.repairs().get(segment) != null
+        || (compactor != null && compactor.hasPulled(segment));
   }
 
   @Override

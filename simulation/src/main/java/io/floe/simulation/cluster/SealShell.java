@@ -42,7 +42,7 @@ final class SealShell implements SealEffects {
   SealShell(SimulatedHost node) {
     this.node = node;
     world = node.world;
-    NodeRules rules = new BuggyNodeRules(node.bug);
+    NodeRules rules = new BuggyNodeRules(node);
     core =
         new SealCoordinator(
             node.nodeId(),

@@ -76,9 +76,13 @@ final class SimulatedHost implements ClusterStore.Listener {
   final PlantedBugs bugs;
   final @Nullable ClusterBug bug;
   WriterBug writerBug = WriterBug.NONE;
+  CompactionBug compactionBug = CompactionBug.NONE;
 
   /// Null in a run without transactions.
   @Nullable ClusterTransactions transactions;
+
+  /// Null in a run without compaction.
+  @Nullable ClusterCompaction compaction;
 
   private final int id;
   private final List<SimulatedHost> nodes;
@@ -108,6 +112,7 @@ final class SimulatedHost implements ClusterStore.Listener {
   private @Nullable SealShell seals;
 
   private @Nullable RouterShell router;
+  private @Nullable CompactorShell compactor;
 
   /// Replicas whose footers startup recovery is writing.
   private final TreeSet<SegmentId> finishing = new TreeSet<>();
@@ -213,6 +218,10 @@ final class SimulatedHost implements ClusterStore.Listener {
 
   SealShell seals() {
     return Objects.requireNonNull(seals);
+  }
+
+  @Nullable CompactorShell compactor() {
+    return compactor;
   }
 
   boolean isServing() {
@@ -345,6 +354,9 @@ final class SimulatedHost implements ClusterStore.Listener {
       world.count(ClusterFault.OLDER_METADATA_AT_START);
     }
     startup = new StartupShell(this, log);
+    if (compaction != null) {
+      compaction.history.starts(store);
+    }
     run(startup::start);
     world.after(1, inThisLife(this::tick));
   }
@@ -358,6 +370,7 @@ final class SimulatedHost implements ClusterStore.Listener {
     seals = new SealShell(this);
     plan.toFinish().forEach(finish -> finish(finish.segment(), finish.endOffset()));
     router = new RouterShell(this, replicas, recovered);
+    compactor = compaction == null ? null : new CompactorShell(compaction, this, router.core);
     for (TopicRecord topic : metadata().topics()) {
       for (PartitionRecord partition : topic.partitions()) {
         applySegment(new PartitionId(topic.id(), partition.index()), partition.last());
@@ -436,6 +449,7 @@ final class SimulatedHost implements ClusterStore.Listener {
     finishing.clear();
     seals = null;
     router = null;
+    compactor = null;
     repairs.forget();
     livenessView = new SimulatedDetectors(this, nodes, network);
     begun.clear();
@@ -859,6 +873,9 @@ final class SimulatedHost implements ClusterStore.Listener {
       if (router != null) {
         router.applied(before, metadata(), log.eventAt(applied));
       }
+      if (compactor != null) {
+        compactor.applied();
+      }
       startup.applied(metadata());
     }
   }
@@ -987,7 +1004,8 @@ final class SimulatedHost implements ClusterStore.Listener {
                 && file.digestOf(file.countTo(sealed.endOffset())) == sealed.digest();
         return isWhole
             ? passedOver(
-                Objects.requireNonNull(file).tableAt(sealed.endOffset()), segment.baseOffset())
+                bugs.tableAt(Objects.requireNonNull(file), sealed.endOffset()),
+                segment.baseOffset())
             : null;
       }
     }
@@ -1252,6 +1270,9 @@ final class SimulatedHost implements ClusterStore.Listener {
         repairs.plan();
       }
       seals.step(new SealEvent.Tick(world.below(Integer.MAX_VALUE), livenessView.heard()));
+    }
+    if (compactor != null) {
+      compactor.tick();
     }
     if (isPlanDue && bug == ClusterBug.ORPHANS_CLEANED_BY_OLDER_METADATA) {
       bugs.cleanOrphans();

@@ -43,7 +43,7 @@ final class StartupShell implements NodeStartup.Effects {
     this.node = node;
     this.log = log;
     world = node.world;
-    core = new NodeStartup(new BuggyNodeRules(node.bug), this);
+    core = new NodeStartup(new BuggyNodeRules(node), this);
   }
 
   /// Recovers the store, then waits for the metadata.

@@ -7,6 +7,8 @@ import io.floe.simulation.Simulation;
 import io.floe.simulation.cluster.ClusterBug;
 import io.floe.simulation.cluster.ClusterFault;
 import io.floe.simulation.cluster.ClusterSimulation;
+import io.floe.simulation.cluster.CompactionBug;
+import io.floe.simulation.cluster.CompactionCase;
 import io.floe.simulation.raft.RaftBug;
 import io.floe.simulation.raft.RaftFault;
 import io.floe.simulation.raft.RaftSimulation;
@@ -43,13 +45,15 @@ import org.jspecify.annotations.Nullable;
 /// `--raft --seed N`: what the members did, of `--cluster --seed N`: what was done with the first
 /// partition, for `./floe dev spec trace FILE`), `--trims`, `--forced-seals`, `--written`,
 /// `--single-replica`, `--uninformed-writers`, `--moving-producers`, `--drains`, `--assignments`,
-/// `--transactions` (of `--cluster`, see [ClusterSimulation.Special]), `--quiet`.
+/// `--transactions` (of `--cluster`, see [ClusterSimulation.Special]), `--compaction` (of
+/// `--cluster`, alone or with one of those; its bugs are [CompactionBug]), `--quiet`.
 public final class SimulationCommand {
   private static final String USAGE =
       "usage: [--raft | --cluster] --seed N | --seeds A..B [--steps N] [--crash-at N] [--bug NAME]"
           + " [--trace FILE] [--quiet]"
           + " [--trims | --forced-seals | --written | --uninformed-writers | --drains"
-          + " | --single-replica | --assignments | --moving-producers | --transactions]";
+          + " | --single-replica | --assignments | --moving-producers | --transactions]"
+          + " [--compaction]";
 
   /// So many seeds must have gone through everything.
   private static final int SEEDS_OF_A_SET = 100;
@@ -61,6 +65,7 @@ public final class SimulationCommand {
   private long crashAtStep = -1;
   private boolean isRaft;
   private boolean isCluster;
+  private boolean isCompacted;
   private ClusterSimulation.Special special = ClusterSimulation.Special.NONE;
   private @Nullable String bug;
   private @Nullable Path traceFile;
@@ -112,6 +117,10 @@ public final class SimulationCommand {
       }
       if (option.equals("--cluster")) {
         isCluster = true;
+        continue;
+      }
+      if (option.equals("--compaction")) {
+        isCompacted = true;
         continue;
       }
       if (option.equals("--trims")) {
@@ -184,6 +193,9 @@ public final class SimulationCommand {
     if (special != ClusterSimulation.Special.NONE && !isCluster) {
       throw new IllegalArgumentException(special + " is for --cluster");
     }
+    if (isCompacted && (!isCluster || traceFile != null)) {
+      throw new IllegalArgumentException("--compaction is for --cluster, without --trace");
+    }
     boolean isSpecified =
         special != ClusterSimulation.Special.FORCED_SEALS
             && special != ClusterSimulation.Special.DRAINS
@@ -206,6 +218,12 @@ public final class SimulationCommand {
   }
 
   private List<String> namesOfBugs() {
+    if (isCompacted) {
+      return Arrays.stream(CompactionBug.values())
+          .filter(each -> each != CompactionBug.NONE)
+          .map(Enum::name)
+          .toList();
+    }
     if (special == ClusterSimulation.Special.TRANSACTIONS) {
       return Arrays.stream(TransactionBug.values())
           .filter(each -> each != TransactionBug.NONE)
@@ -236,6 +254,19 @@ public final class SimulationCommand {
       RaftSimulation.Plan plan = new RaftSimulation.Plan(seed, steps, planted);
       RaftSimulation.Report report = withTrace(trace -> RaftSimulation.run(plan, story, trace));
       return Ran.of(report.steps(), report.operations(), RaftFault.values(), report.faults());
+    }
+    if (isCompacted) {
+      CompactionBug planted = bug == null ? CompactionBug.NONE : CompactionBug.valueOf(bug);
+      ClusterSimulation.Report report =
+          ClusterSimulation.run(
+              new ClusterSimulation.Plan(seed, steps, null, special).withCompaction(planted),
+              story);
+      Map<CompactionCase, Long> seen = report.compactionCases();
+      CompactionCase[] shown =
+          Arrays.stream(CompactionCase.values())
+              .filter(each -> each.isExpectedOf(special) || seen.containsKey(each))
+              .toArray(CompactionCase[]::new);
+      return Ran.of(report.steps(), report.acked(), shown, seen);
     }
     if (special == ClusterSimulation.Special.TRANSACTIONS) {
       TransactionBug planted = bug == null ? TransactionBug.NONE : TransactionBug.valueOf(bug);
@@ -354,7 +385,14 @@ public final class SimulationCommand {
           progress(seed, done);
         } catch (BrokenInvariant broken) {
           out.println("seed " + seed + ": BROKEN " + broken.getMessage());
-          out.println("again with its story: " + kind() + "--seed " + seed + " --steps " + steps);
+          out.println(
+              "again with its story: "
+                  + kind()
+                  + (isCompacted ? "--compaction " : "")
+                  + "--seed "
+                  + seed
+                  + " --steps "
+                  + steps);
           return 1;
         }
       }

@@ -53,7 +53,7 @@ class ClusterHistoryTest {
     run(new MetadataCommand.CreateTopic(PARTITION.topic(), "t", 1, 3, new TreeMap<>()));
     PartitionRecord partition = Objects.requireNonNull(metadata.partition(PARTITION));
     segment = SegmentDescription.of(PARTITION, partition.last());
-    file = new ReplicaFile(segment);
+    file = new ReplicaFile(segment, false);
   }
 
   private void run(MetadataCommand command) {
