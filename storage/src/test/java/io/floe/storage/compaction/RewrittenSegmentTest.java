@@ -186,6 +186,21 @@ class RewrittenSegmentTest {
     }
   }
 
+  @Test
+  void theScrubAllowsNoRisingEpochInAnOrdinarySegment() throws Exception {
+    TestSegment ordinary = TestSegment.of(1, batch(100, 4, "a=1"), batch(101, 4, "b=1"));
+    try (SegmentStore store = open()) {
+      SegmentCopy copy = store.beginCopy(new SegmentSpec(ID, SPEC.partition(), 100, 4, false));
+      copy.append(ordinary.whole()).toCompletableFuture().join();
+      copy.finish(102, ordinary.digest(), TestLog.TABLE).toCompletableFuture().join();
+      setSecondEpoch(5);
+      assertThat(scrub(store))
+          .isInstanceOfSatisfying(
+              ScrubResult.Damaged.class,
+              damaged -> assertThat(damaged.problem()).contains("EPOCH"));
+    }
+  }
+
   private void setSecondEpoch(int epoch) throws IOException {
     try (FileChannel file = FileChannel.open(layout().log(ID), StandardOpenOption.WRITE)) {
       file.write(
