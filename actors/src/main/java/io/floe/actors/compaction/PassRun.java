@@ -260,7 +260,7 @@ final class PassRun implements PassEffects {
     LOG.atLevel(result.kind() == PassResult.Kind.FAILED ? Level.WARN : Level.INFO)
         .addKeyValue("topic", topic == null ? partition.topic() : topic.name())
         .addKeyValue("partition", partition.index())
-        .addKeyValue("reason", reason == null ? "REQUEST" : reason)
+        .addKeyValue("reason", reason == null ? "FORCED" : reason)
         .addKeyValue("bytesBefore", result.bytesBefore())
         .addKeyValue("bytesAfter", result.bytesAfter())
         .addKeyValue("durationMillis", (System.nanoTime() - beganNanos) / 1_000_000)

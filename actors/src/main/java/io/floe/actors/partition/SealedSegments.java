@@ -29,6 +29,11 @@ import org.jspecify.annotations.Nullable;
 /// called by any thread that may read the disk.
 public final class SealedSegments {
   private static final int READ_BYTES = 1 << 20;
+
+  /// Few records are smaller, so a read of this much per deleted offset rarely passes the log
+  /// start.
+  private static final int RECORD_BYTES = 8;
+
   private static final long TIMEOUT_SECONDS = 10;
 
   private final PartitionShared shared;
@@ -125,22 +130,29 @@ public final class SealedSegments {
     if (offset >= logStart) {
       return readCommitted(log, segment, offset);
     }
-    long end = SegmentChain.endOf(segment, -1);
-    // One batch at a time, because the one that holds the log start needs its aborts.
-    return source
-        .read(segment, offset, end, logStart >= end ? READ_BYTES : 1)
-        .thenCompose(
-            slice -> {
-              if (slice.nextOffset() <= logStart) {
-                return CompletableFuture.<LogRead>completedFuture(
-                    new LogRead.Batches(slice, slice.nextOffset()));
-              }
-              slice.close();
-              return readCommitted(log, segment, logStart);
-            })
+    int maxBytes = (int) (Math.min(logStart - offset, READ_BYTES / RECORD_BYTES) * RECORD_BYTES);
+    return readDeleted(log, segment, offset, logStart, maxBytes)
         .exceptionally(
             failure ->
                 new LogRead.Failed(String.valueOf(SegmentSource.causeOf(failure).getMessage())));
+  }
+
+  /// Stops before the batch that holds the log start, which needs its aborts.
+  private CompletableFuture<LogRead> readDeleted(
+      ServedPartition log, SegmentRecord segment, long offset, long logStart, int maxBytes) {
+    return source
+        .read(segment, offset, SegmentChain.endOf(segment, -1), maxBytes)
+        .thenCompose(
+            slice -> {
+              if (slice.nextOffset() <= logStart) {
+                return CompletableFuture.completedFuture(
+                    new LogRead.Batches(slice, slice.nextOffset()));
+              }
+              slice.close();
+              return maxBytes > 1
+                  ? readDeleted(log, segment, offset, logStart, 1)
+                  : readCommitted(log, segment, logStart);
+            });
   }
 
   private static CompletableFuture<LogRead> readCommitted(
@@ -167,9 +179,6 @@ public final class SealedSegments {
     if (partition == null || index < 0) {
       return CompletableFuture.failedStage(
           new LogReadException("segment " + segment + " has left the partition"));
-    }
-    while (index > 0 && SegmentChain.isEmpty(partition.chain().get(index))) {
-      index--;
     }
     return shared.tables().atEndOfBefore(partition, index + 1).thenApply(ProducerState::encode);
   }

@@ -6,9 +6,12 @@ import static io.floe.actors.node.CompactedTopics.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.Caller;
+import io.floe.api.admin.Admin;
 import io.floe.api.admin.PartitionCompaction;
 import io.floe.api.log.PartitionReplica;
+import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Compaction on three nodes, which the tests share.
 @Tag("full")
 class CompactionClusterTest {
-  private static final String CONFIG = CompactedTopics.QUICK + "floe.transactions.partitions = 1";
+  private static final String CONFIG =
+      CompactedTopics.QUICK + "floe.transactions.partitions = 1, floe.store.tail-cache-bytes = 0";
   private static final long PRODUCER = 1_000_000;
 
   @TempDir static Path dir;
@@ -185,7 +189,39 @@ class CompactionClusterTest {
   }
 
   @Test
-  void aLeaderReadsAnInputFromAPeerWhenItsOwnReplicaIsDamaged() throws Exception {
+  void aLeaderReadsInputsThatOnlyItsPeersHold() throws Exception {
+    partition = cluster.create("remote", 2, with(ON_REQUEST, "floe.segment.records", "2"));
+    write("a=1", "a=2", "a=3", "b=1");
+    SegmentRecord first = cluster.firstSealed(partition, 2);
+    List<NodeId> holders = first.holders().stream().map(ReplicaId::node).toList();
+    NodeId other = new NodeId(6 - holders.getFirst().value() - holders.getLast().value());
+    await(() -> movesTo(other));
+    assertThat(cluster.copy(other.value(), first.id())).isNull();
+
+    compact();
+
+    assertThat(records()).containsExactly("2:a=3", "3:b=1");
+  }
+
+  /// Takes the next step that makes a node the leader, and returns whether it is.
+  private boolean movesTo(NodeId to) {
+    SegmentRecord open = cluster.last(partition);
+    NodeId leader = open.writer().node();
+    List<NodeId> followers =
+        open.replicas().stream().map(ReplicaId::node).filter(node -> !node.equals(leader)).toList();
+    Admin admin = cluster.node(leader.value()).log().admin();
+    if (followers.contains(to)) {
+      var _ = admin.moveLeader(Caller.ANONYMOUS, partition, open.id(), to, false);
+    } else if (!leader.equals(to)) {
+      var _ =
+          admin.moveReplica(
+              Caller.ANONYMOUS, partition, open.id(), followers.getFirst(), to, false);
+    }
+    return leader.equals(to);
+  }
+
+  @Test
+  void aDamagedReplicaOnTheLeaderOnlyDelaysThePass() throws Exception {
     create("damaged", with(ON_REQUEST, "floe.segment.records", "2"));
     write("a=" + "x".repeat(100), "a=2", "b=1");
     SegmentRecord first = cluster.firstSealed(partition, 2);

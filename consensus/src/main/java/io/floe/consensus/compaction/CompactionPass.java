@@ -263,7 +263,7 @@ public final class CompactionPass {
   }
 
   private static boolean isTrimmed(PassInput input, PartitionRecord partition) {
-    return input.endOffset() <= partition.logStartOffset() && partition.indexOf(input.id()) < 0;
+    return input.endOffset() <= partition.chain().getFirst().baseOffset();
   }
 
   private void beginRewrite(CompactionContext context) {

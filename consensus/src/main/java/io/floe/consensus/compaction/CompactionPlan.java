@@ -42,11 +42,7 @@ public final class CompactionPlan {
     }
 
     RecordAges ages() {
-      return segments.stream()
-          .filter(each -> !each.input().isEmpty())
-          .map(ScannedSegment::ages)
-          .reduce(RecordAges::with)
-          .orElseGet(() -> first().ages());
+      return segments.stream().map(ScannedSegment::ages).reduce(RecordAges::with).orElseThrow();
     }
   }
 
@@ -55,10 +51,7 @@ public final class CompactionPlan {
     int keptFrom = 0;
     for (int from = 0; from < segments.size(); ) {
       int to = groupEnd(segments, from, policy);
-      // A segment without an offset has no file, so nothing could be written or copied.
-      boolean hasOffsets =
-          segments.get(from).input().baseOffset() < segments.get(to - 1).input().endOffset();
-      if (hasOffsets && (to - from > 1 || segments.get(from).needsRewrite())) {
+      if (to - from > 1 || segments.get(from).needsRewrite()) {
         if (keptFrom < from) {
           steps.add(new Step(segments.subList(keptFrom, from), false));
         }
@@ -82,31 +75,18 @@ public final class CompactionPlan {
   }
 
   private static int groupEnd(List<ScannedSegment> segments, int from, CompactionPolicy policy) {
-    long sizeBytes = 0;
-    RecordAges ages = null;
-    for (int to = from; to < segments.size(); to++) {
+    long sizeBytes = segments.get(from).survivingBytes();
+    RecordAges ages = segments.get(from).ages();
+    for (int to = from + 1; to < segments.size(); to++) {
       ScannedSegment next = segments.get(to);
-      if (to > from && segments.get(to - 1).input().endOffset() != next.input().baseOffset()) {
-        return to;
-      }
-      if (next.input().isEmpty()) {
-        continue;
-      }
-      RecordAges merged = ages == null ? next.ages() : ages.with(next.ages());
-      // A segment that overshot the limit still takes neighbours without survivors.
-      boolean isTooLarge =
-          sizeBytes > 0
-              && next.survivingBytes() > 0
-              && sizeBytes + next.survivingBytes() > policy.segmentBytes();
-      boolean isTooWide =
-          ages != null
-              && policy.isDeleting()
-              && merged.newestMillis() - merged.oldestMillis() > policy.segmentMillis();
-      if (isTooLarge || isTooWide) {
-        return to;
-      }
       sizeBytes += next.survivingBytes();
-      ages = merged;
+      ages = ages.with(next.ages());
+      if (segments.get(to - 1).input().endOffset() != next.input().baseOffset()
+          || sizeBytes > policy.segmentBytes()
+          || (policy.isDeleting()
+              && ages.newestMillis() - ages.oldestMillis() > policy.segmentMillis())) {
+        return to;
+      }
     }
     return segments.size();
   }

@@ -138,8 +138,10 @@ public final class CompactionSchedule {
     boolean isFree = cancelIfAbandoned(id, entry, context);
     if (!scope.hasWork()) {
       entry.failures = 0;
-      // The caller of a failed request still has to read why.
-      entry.failure = entry.requests.isAnyFailed() ? entry.failure : null;
+    }
+    // The caller of a failed request still has to read why.
+    if (entry.failures == 0 && !entry.requests.isAnyFailed()) {
+      entry.failure = null;
     }
     String obstacle = entry.requests.checked(scope, now);
     if (obstacle != null) {
@@ -149,10 +151,15 @@ public final class CompactionSchedule {
     boolean isRequested = mayRun && entry.requests.isAnyReady();
     include(requested, id, isRequested);
     include(waiting, id, !isRequested && entry.requests.isAnyPending());
-    include(due, id, mayRun && (scope.reason() != null || entry.failures > 0));
+    include(due, id, mayRun && (scope.reason() != null || isRetried(entry)));
     if (!due.contains(id) && isBlank(entry)) {
       entries.remove(id);
     }
+  }
+
+  /// Only another pass can show that a problem is over.
+  private static boolean isRetried(Entry entry) {
+    return entry.failures > 0 && entry.failure != null;
   }
 
   private static boolean isBlank(Entry entry) {
@@ -227,7 +234,7 @@ public final class CompactionSchedule {
     beganNanos = nowNanos;
     Entry entry = Objects.requireNonNull(entries.get(id));
     boolean isRequested = entry.requests.passBegins();
-    return new Turn(id, isRequested || entry.failures > 0);
+    return new Turn(id, isRequested || isRetried(entry));
   }
 
   /// Ends the turn. The partition should be checked next.

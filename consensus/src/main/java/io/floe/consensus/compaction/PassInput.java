@@ -53,8 +53,4 @@ public record PassInput(
   public SegmentState.Sealed sealed() {
     return (SegmentState.Sealed) segment.state();
   }
-
-  public boolean isEmpty() {
-    return endOffset() == baseOffset();
-  }
 }

@@ -153,12 +153,11 @@ public record PassScope(
         damage = "segment " + segment.id() + " has records that are damaged on every replica";
         return false;
       }
-      boolean isEmpty = sealed.endOffset() == segment.baseOffset();
-      boolean isDirty = !isEmpty && sealed.endOffset() > state.cleanOffset();
-      if (sealed.endOffset() > state.cleanOffset() && !isStable(sealed.endOffset())) {
+      boolean isDirty = sealed.endOffset() > state.cleanOffset();
+      if (isDirty && !isStable(sealed.endOffset())) {
         return false;
       }
-      SegmentStatus status = isEmpty ? new SegmentStatus(0, -1, nowMillis) : facts.status(segment);
+      SegmentStatus status = facts.status(segment);
       if (status == null) {
         unavailable = "no complete replica of segment " + segment.id() + " is available";
         return false;

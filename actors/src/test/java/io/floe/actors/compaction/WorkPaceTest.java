@@ -1,0 +1,30 @@
+package io.floe.actors.compaction;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.floe.actors.replication.RepairRate;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class WorkPaceTest {
+  private final AtomicLong spareBytes = new AtomicLong();
+  private final WorkPace pace =
+      new WorkPace(new RepairRate(Long.MAX_VALUE, System.nanoTime()), spareBytes::get);
+
+  @Test
+  void workStopsWhenOthersHaveFilledTheDiskToItsReserve() {
+    pace.stored(8 << 20);
+    spareBytes.set(-1);
+
+    assertThatThrownBy(() -> pace.stored(8 << 20)).hasMessageContaining("disk-reserve");
+  }
+
+  @Test
+  void aCancellationEndsAWait() {
+    pace.cancel();
+
+    assertThatThrownBy(() -> pace.await(new CompletableFuture<String>()))
+        .isInstanceOf(WorkPace.Stopped.class);
+  }
+}
