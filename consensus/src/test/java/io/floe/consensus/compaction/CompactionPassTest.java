@@ -314,6 +314,17 @@ class CompactionPassTest {
   }
 
   @Test
+  void aLostSegmentEndsThePassBecauseItsRecordsSupersedeNothingAnyMore() {
+    DrivenPass pass = scanning();
+    SegmentId lost = new SegmentId(3);
+    cluster.accept(new MetadataCommand.GiveUpSegments(PARTITION, lost, lost, holders(), "lost"));
+
+    pass.scanned(null, 1, 1, 1);
+
+    assertEnded(pass, INTERRUPTED, "were lost");
+  }
+
+  @Test
   void aDoubtedClockStopsAPassAndLetsNoneStart() {
     DrivenPass pass = copying();
     cluster.isClockDoubted = true;
