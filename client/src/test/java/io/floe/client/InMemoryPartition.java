@@ -137,6 +137,31 @@ final class InMemoryPartition implements PartitionLog {
     fill(records, recordsPerBatch, Compression.NONE, offset -> 1_000_000 + offset);
   }
 
+  /// Writes what compaction leaves of so many offsets: the records at these deltas, with their
+  /// offsets as values, and an empty batch for the offsets after them.
+  synchronized void fillCompacted(int offsets, Integer... kept) {
+    long base = logEndOffset();
+    builder.begin(base);
+    for (int i = 0; i < offsets; i++) {
+      builder.append(1, null, utf8(Long.toString(base + i)));
+    }
+    RecordCursor record = new BatchReader(1 << 20).open(builder.build(), 0);
+    BatchBuilder survivors = new BatchBuilder(Compression.NONE, Integer.MAX_VALUE).begin(base);
+    while (record.next()) {
+      if (List.of(kept).contains((int) (record.offset() - base))) {
+        survivors.copy(record);
+      }
+    }
+    if (!survivors.isEmpty()) {
+      store(survivors.build());
+    }
+    long end = logEndOffset();
+    if (end < base + offsets) {
+      store(survivors.begin(end).buildEmpty((int) (base + offsets - end)));
+    }
+    wake();
+  }
+
   /// Writes one batch of a producer's transaction, with the offsets as values.
   synchronized void fillTransactional(long producerId, int records) {
     long base = logEndOffset();

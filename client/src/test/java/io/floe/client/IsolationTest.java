@@ -13,7 +13,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What sources emit and commit when a partition has transactions.
+/// What sources emit and commit when a partition has transactions or is compacted.
 class IsolationTest extends StreamFixture {
   InMemoryPartition partition;
 
@@ -141,6 +141,55 @@ class IsolationTest extends StreamFixture {
     partition.fillTransactional(3, 4);
     partition.endTransaction(3, false);
     eventually(() -> log.groups.committed(TOPIC, 0) == 16);
+    get(control.drainAndShutdown(Runnable::run));
+  }
+
+  /// Of the offsets 11 to 40, only 13, 15 and 34 have a record.
+  private void addCompactedSegments() {
+    partition.endTransaction(1, false);
+    partition.fillCompacted(10, 2, 4);
+    partition.newEpoch();
+    partition.fillCompacted(10);
+    partition.newEpoch();
+    partition.fillCompacted(10, 3);
+  }
+
+  @Test
+  void startsInsideACompactedGapAndContinuesAfterAnEmptiedTail() {
+    addCompactedSegments();
+    var read = start(consumer(), StartAt.offset(14), 3);
+    partition.fill(1, 1);
+    assertThat(values(get(read))).containsExactly("15", "34", "41");
+  }
+
+  @Test
+  void batchSourcesEmitNoEmptyBatch() {
+    addCompactedSegments();
+    assertThat(
+            get(
+                Consumer.batchSource(
+                        consumer(), Subscriptions.topics(TOPIC).startingAt(StartAt.offset(11)))
+                    .take(2)
+                    .runWith(Sink.seq(), system)))
+        .map(batch -> batch.recordCount() + " before " + batch.nextOffset())
+        .containsExactly("2 before 16", "1 before 35");
+  }
+
+  @Test
+  void commitsPastAnEmptiedTail() {
+    addCompactedSegments();
+    List<ConsumerMessage.CommittableOffset> emitted = new CopyOnWriteArrayList<>();
+    var control =
+        Consumer.committableSource(consumer().withGroupId("g"), Subscriptions.topics(TOPIC))
+            .toMat(
+                Sink.foreach(message -> emitted.add(message.committableOffset())),
+                Consumer::createDrainingControl)
+            .run(system);
+    eventually(() -> emitted.size() == 8);
+    get(emitted.get(5).commit());
+    assertThat(log.groups.committed(TOPIC, 0)).isEqualTo(14);
+    get(emitted.get(7).commit());
+    eventually(() -> log.groups.committed(TOPIC, 0) == 41);
     get(control.drainAndShutdown(Runnable::run));
   }
 

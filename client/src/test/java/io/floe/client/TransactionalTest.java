@@ -130,6 +130,15 @@ class TransactionalTest extends StreamFixture {
   }
 
   @Test
+  void copiesACompactedPartitionAndCommitsPastItsEmptiedTail() {
+    in.fillCompacted(10, 2, 4);
+    var control = copier("a", OFTEN);
+    eventually(() -> committed() == 10);
+    assertThat(out.committedValues()).containsExactly("2", "4");
+    drain(control);
+  }
+
+  @Test
   void carriesTheOffsetAsContext() {
     in.fill(3, 1);
     var control =

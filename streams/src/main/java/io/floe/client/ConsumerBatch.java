@@ -6,7 +6,8 @@ import java.nio.ByteBuffer;
 /// A batch as it lies in the log: compressed as its producer sent it, with its checksum verified.
 ///
 /// The first batch of a partition holds the offset that was asked for and may begin before it.
-/// Markers of transactions are left out, so the offsets of two batches need not be adjacent.
+/// Markers of transactions are left out, so the offsets of two batches need not be adjacent. In a
+/// compacted topic a batch may have fewer records than offsets, but it has at least one.
 ///
 /// @param bytes the whole batch in record batch format v2, read-only; a copy that the receiver may
 ///   keep
@@ -16,7 +17,7 @@ public record ConsumerBatch(String topic, int partition, ByteBuffer bytes) {
     return new TopicPartition(topic, partition);
   }
 
-  /// Offset of its first record.
+  /// Offset of its first record, or a lower one if compaction removed the records before that.
   public long baseOffset() {
     return BatchHeader.baseOffset(bytes, 0);
   }

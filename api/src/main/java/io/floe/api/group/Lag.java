@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /// if it is unknown for any of the partitions.
 ///
 /// A group's position is its committed offset, or the log start offset if that is higher or nothing
-/// is committed. There is no lag in a partition if only markers and aborted records follow the
-/// position.
+/// is committed. There is no lag in a partition if only markers, aborted records and compacted
+/// offsets follow the position.
 ///
 /// @param records the offsets from the position to the high watermark, added up
 /// @param millis the age of the next record to read, where that is greatest; 0 without lag

@@ -6,6 +6,7 @@ import io.floe.api.log.PartitionLog;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.PartitionRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -131,11 +132,13 @@ public final class LogRangeServer implements AutoCloseable {
       if (offset == range.endOffset()) {
         return;
       }
-      Long cached = timestamps.cached(partition, offset, range.endOffset());
+      PartitionRecord record = log.metadata().partition(partition.id());
+      long generation = record == null ? 0 : record.compaction().generation();
+      Long cached = timestamps.cached(partition, generation, offset, range.endOffset());
       if (cached != null) {
         range.found().put(key, cached);
       } else {
-        read(range, key, () -> timestamps.read(partition, offset, range.endOffset()));
+        read(range, key, () -> timestamps.read(partition, generation, offset, range.endOffset()));
       }
     }
 

@@ -3,8 +3,8 @@ package io.floe.gateway.lag;
 /// What a leader looks up in a partition for each key of a request.
 public enum Lookup {
   /// The timestamp of the first record at or after an offset that is not a marker and not aborted;
-  /// [#NO_RECORD] if there are only such, or `Long.MAX_VALUE` if only a gap follows. An offset at
-  /// or beyond the end has no result.
+  /// [#NO_RECORD] if there is none, or `Long.MAX_VALUE` if only a gap follows. An offset at or
+  /// beyond the end has no result.
   TIMESTAMP_AT_OFFSET(1),
 
   /// The first offset at or after a timestamp, or the end. Because the answer will be committed,

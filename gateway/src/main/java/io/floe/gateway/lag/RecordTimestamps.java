@@ -13,14 +13,15 @@ import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the timestamp of the next record from an offset on, and caches it, so that a group that
-/// does not move costs no read. It passes markers and aborted records, a bounded number in one
-/// call; the next call continues there.
+/// does not move costs no read. It passes markers, aborted records and empty batches, a bounded
+/// number in one call; the next call continues there.
 ///
 /// Thread-safety: any thread.
 final class RecordTimestamps {
@@ -30,7 +31,8 @@ final class RecordTimestamps {
   /// For a segment that only other nodes have.
   private static final long REMOTE_READ_SECONDS = 2;
 
-  /// The steps of one call. Each passes one marker, or up to [#SCAN_BYTES] of aborted records.
+  /// The steps of one call. Each passes one marker or empty batch, or up to [#SCAN_BYTES] of
+  /// aborted records.
   private static final int STEPS_MAX = 32;
 
   private static final int SCAN_BYTES = 1 << 20;
@@ -41,8 +43,9 @@ final class RecordTimestamps {
   /// @param timestamp of the record at the position, once that is known to be committed
   private record Progress(long position, long timestamp) {}
 
-  /// With `floe.durability=written`, a later epoch may reuse an offset.
-  private record Key(PartitionId partition, int epoch, long offset) {}
+  /// With `floe.durability=written`, a later epoch may reuse an offset. A later generation of
+  /// compaction may have removed the record.
+  private record Key(PartitionId partition, int epoch, long generation, long offset) {}
 
   private final Map<Key, Progress> cache =
       Collections.synchronizedMap(
@@ -53,8 +56,8 @@ final class RecordTimestamps {
             }
           });
 
-  @Nullable Long cached(PartitionLog partition, long offset, long endOffset) {
-    Progress progress = cache.get(new Key(partition.id(), partition.epoch(), offset));
+  @Nullable Long cached(PartitionLog partition, long generation, long offset, long endOffset) {
+    Progress progress = cache.get(new Key(partition.id(), partition.epoch(), generation, offset));
     if (progress == null) {
       return null;
     }
@@ -66,8 +69,8 @@ final class RecordTimestamps {
 
   /// The result of [Lookup#TIMESTAMP_AT_OFFSET]; null if the record cannot be read, has no
   /// timestamp or has not been reached yet. Blocks.
-  @Nullable Long read(PartitionLog partition, long offset, long endOffset) {
-    Key key = new Key(partition.id(), partition.epoch(), offset);
+  @Nullable Long read(PartitionLog partition, long generation, long offset, long endOffset) {
+    Key key = new Key(partition.id(), partition.epoch(), generation, offset);
     long position = cache.getOrDefault(key, new Progress(offset, UNKNOWN)).position();
     for (int step = 0; position < endOffset && step < STEPS_MAX; step++) {
       LogRead read = read(partition, position, ONE_BATCH, Isolation.READ_UNCOMMITTED);
@@ -77,7 +80,7 @@ final class RecordTimestamps {
       try (LogSlice slice = first.slice()) {
         ByteBuffer header = header(slice);
         long next = position;
-        if (BatchHeader.isControl(header, 0)) {
+        if (!VisibleBatches.of(List.of()).contains(header, 0)) {
           next = first.nextOffset();
         } else if (BatchHeader.isTransactional(header, 0)) {
           next = passAborted(partition, position, step == 0 ? ONE_BATCH : SCAN_BYTES);

@@ -821,6 +821,12 @@ paths:
           description: An offset, `earliest` or `latest`.
           schema: {type: string, default: earliest}
         - $ref: "#/components/parameters/recordsLast"
+        - name: before
+          in: query
+          description: >-
+            With `last`, return the records before this offset instead of the newest, to page
+            backward. Cannot be combined with `waitMillis`.
+          schema: {type: integer, format: int64, minimum: 0}
         - $ref: "#/components/parameters/recordsTimestamp"
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/recordsMaxBytes"

@@ -1,6 +1,7 @@
 package io.floe.model.batch;
 
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// Checks a batch that came from outside, before anything relies on it.
 ///
@@ -58,6 +59,16 @@ public final class BatchValidation {
   ///
   /// @param batchBytesMax the most bytes that a batch may have
   public static Result check(ByteBuffer buffer, int position, int batchBytesMax, Origin origin) {
+    Refused refused = checkIntegrity(buffer, position, batchBytesMax);
+    return refused != null
+        ? refused
+        : checkFields(buffer, position, BatchHeader.sizeBytes(buffer, position), origin);
+  }
+
+  /// Checks only the length, magic and CRC, and returns null if they are right. This suits a stored
+  /// batch, which after compaction may have fewer records than offsets, or none.
+  public static @Nullable Refused checkIntegrity(
+      ByteBuffer buffer, int position, int batchBytesMax) {
     int available = buffer.limit() - position;
     if (available < BatchHeader.SIZE_BYTES) {
       return refused(
@@ -90,7 +101,7 @@ public final class BatchValidation {
           Reason.CORRUPT,
           "crc is " + Integer.toHexString(stored) + ", must be " + Integer.toHexString(computed));
     }
-    return checkFields(buffer, position, (int) size, origin);
+    return null;
   }
 
   private static Result checkFields(ByteBuffer buffer, int position, int size, Origin origin) {

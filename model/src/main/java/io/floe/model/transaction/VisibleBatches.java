@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/// Tells which batches of one read hold records for an application: no marker does, and no batch of
-/// an aborted transaction.
+/// Tells which batches of one read hold records for an application: no marker does, no batch of an
+/// aborted transaction, and none that compaction has left empty.
 ///
 /// Thread-safety: immutable.
 public final class VisibleBatches {
@@ -31,12 +31,18 @@ public final class VisibleBatches {
 
   /// Reads only the header at `position`.
   public boolean contains(ByteBuffer batches, int position) {
-    if (BatchHeader.isControl(batches, position)) {
+    if (BatchHeader.isControl(batches, position) || isEmpty(batches, position)) {
       return false;
     }
     return !BatchHeader.isTransactional(batches, position)
         || !isAborted(
             BatchHeader.producerId(batches, position), BatchHeader.baseOffset(batches, position));
+  }
+
+  /// By both fields, so that damage to one hides no record.
+  private static boolean isEmpty(ByteBuffer batches, int position) {
+    return BatchHeader.recordCount(batches, position) == 0
+        && BatchHeader.sizeBytes(batches, position) == BatchHeader.SIZE_BYTES;
   }
 
   /// Whether a transactional batch of this producer at this offset was aborted.

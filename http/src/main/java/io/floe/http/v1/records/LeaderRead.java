@@ -39,6 +39,9 @@ final class LeaderRead {
   /// The offsets that a backward read tries first. It quadruples them while it needs more.
   private static final int WINDOW_MIN = 8;
 
+  /// Windows that grew over compacted offsets must not take in a dense log before them.
+  private static final int WINDOW_MAX = 1 << 15;
+
   private final ReadOptions options;
   private final @Nullable TextSearch search;
   private final Selection selection;
@@ -96,7 +99,9 @@ final class LeaderRead {
   }
 
   /// A partition with the offsets between which it is read.
-  record Range(PartitionLog log, long from, long end) {}
+  ///
+  /// @param end the offset up to which the partition can be read
+  record Range(PartitionLog log, long from, long to, long end) {}
 
   private LeaderRead(ReadOptions options, Duration time) {
     this.options = options;
@@ -130,13 +135,17 @@ final class LeaderRead {
     long logStart = log.logStartOffset();
     long end = end(log, options);
     if (options.isBackward()) {
-      long from = end - options.limit();
+      long to =
+          start.kind() == Start.Kind.OFFSET
+              ? Math.min(end, Math.max(logStart, start.value()))
+              : end;
+      long from = to - options.limit();
       for (ForcedGap gap : gaps.reversed()) {
-        if (gap.toOffset() > from && gap.fromOffset() < end) {
-          from -= Math.min(end, gap.toOffset()) - gap.fromOffset();
+        if (gap.toOffset() > from && gap.fromOffset() < to) {
+          from -= Math.min(to, gap.toOffset()) - gap.fromOffset();
         }
       }
-      return new Range(log, Math.max(logStart, from), end);
+      return new Range(log, Math.max(logStart, from), to, end);
     }
     long highWatermark = log.highWatermark();
     long from =
@@ -149,7 +158,8 @@ final class LeaderRead {
                   .map(PartitionLog.RecordPosition::offset)
                   .orElse(highWatermark);
         };
-    return new Range(log, from, end(log, options));
+    long endAfterSearch = end(log, options);
+    return new Range(log, from, endAfterSearch, endAfterSearch);
   }
 
   private static long end(PartitionLog log, ReadOptions options) {
@@ -187,7 +197,7 @@ final class LeaderRead {
     long next;
     if (options.isBackward()) {
       readBackward(scanner, range);
-      next = range.end();
+      next = range.to();
     } else {
       next = isFirst || isWithinLimits() ? readForward(scanner, range) : range.from();
     }
@@ -218,7 +228,7 @@ final class LeaderRead {
     try {
       scanner.scan(
           range.from(),
-          range.end(),
+          range.to(),
           (record, compression) -> {
             if (search != null && !search.matches(record)) {
               return true;
@@ -239,10 +249,14 @@ final class LeaderRead {
   /// A log can only be scanned forward, so this scans growing windows from the end.
   private void readBackward(PartitionScanner scanner, Range range) {
     rank = Long.MAX_VALUE;
-    long end = range.end();
+    long end = range.to();
     long lowest = range.from();
-    for (long size = WINDOW_MIN; end > lowest; size *= 4) {
+    for (long size = WINDOW_MIN; end > lowest; size = Math.min(size * 4, WINDOW_MAX)) {
       long from = Math.max(lowest, end - size);
+      if (scanner.hasMissingRecords()) {
+        // One compacted batch can cover a billion offsets.
+        from = Math.max(lowest, scanner.batchStart(from));
+      }
       Window window = new Window(range.log().id().index());
       if (isWithinLimits()) {
         scanner.scan(from, end, window);
@@ -257,7 +271,7 @@ final class LeaderRead {
         }
       }
       end = from;
-      if (scanner.hasHiddenBatches()) {
+      if (scanner.hasMissingRecords()) {
         // The range assumed a record at each offset.
         lowest = range.log().logStartOffset();
       }

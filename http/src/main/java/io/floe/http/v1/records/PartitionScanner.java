@@ -23,7 +23,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Steps through the records of a partition that this node leads, and notes the offsets that it
-/// cannot read. It passes markers silently, and aborted records too if it reads committed.
+/// cannot read. It passes markers and compacted offsets silently, and aborted records too if it
+/// reads committed.
 ///
 /// Thread-safety: one thread, which blocks on the disk.
 final class PartitionScanner {
@@ -47,7 +48,7 @@ final class PartitionScanner {
   private long offset;
   private long awaitedOffset = -1;
   private boolean isStopped;
-  private boolean hasHiddenBatches;
+  private boolean hasMissingRecords;
 
   /// Receives records, which are valid only during the call.
   @FunctionalInterface
@@ -108,9 +109,25 @@ final class PartitionScanner {
     return offset;
   }
 
-  /// Whether a scan has passed a marker or an aborted batch.
-  boolean hasHiddenBatches() {
-    return hasHiddenBatches;
+  /// Whether a scan has met a marker, an aborted batch, or a batch with fewer records than offsets.
+  boolean hasMissingRecords() {
+    return hasMissingRecords;
+  }
+
+  /// The base offset of the batch that covers `covered`, or `covered` itself if no intact batch
+  /// does.
+  long batchStart(long covered) {
+    if (!(Await.read(log.read(covered, ONE_BATCH)) instanceof LogRead.Batches batches)) {
+      return covered;
+    }
+    try (LogSlice slice = batches.slice()) {
+      ByteBuffer bytes = slice.asBuffer();
+      return damageOf(bytes, bytes.position()) == null
+          ? Math.min(covered, BatchHeader.baseOffset(bytes, bytes.position()))
+          : covered;
+    } catch (IOException e) {
+      throw Problem.unavailable("cannot read offset " + covered + ": " + e.getMessage());
+    }
   }
 
   long scannedRecords() {
@@ -185,11 +202,8 @@ final class PartitionScanner {
 
   /// The log does not verify what it reads from a file; that is left to consumers.
   static @Nullable String damageOf(ByteBuffer bytes, int at) {
-    if (BatchValidation.check(bytes, at, Integer.MAX_VALUE, BatchValidation.Origin.INTERNAL)
-        instanceof BatchValidation.Refused refused) {
-      return refused.message();
-    }
-    return null;
+    BatchValidation.Refused refused = BatchValidation.checkIntegrity(bytes, at, Integer.MAX_VALUE);
+    return refused == null ? null : refused.message();
   }
 
   private void scanBatch(ByteBuffer bytes, int at, boolean isVisible, long end, Visitor visitor) {
@@ -198,8 +212,9 @@ final class PartitionScanner {
     if (batchEnd <= offset) {
       return;
     }
+    hasMissingRecords |=
+        !isVisible || BatchHeader.recordCount(bytes, at) <= BatchHeader.lastOffsetDelta(bytes, at);
     if (!isVisible) {
-      hasHiddenBatches = true;
       scannedBytes += BatchHeader.sizeBytes(bytes, at);
       offset = batchEnd;
       return;

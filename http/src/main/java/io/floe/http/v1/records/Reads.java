@@ -41,7 +41,7 @@ final class Reads {
     TopicRecord topic = call.topic();
     int partition = Partitions.named(call, topic).index();
     ReadOptions options = ReadOptions.of(call);
-    Start start = start(call, true);
+    Start start = call.query("before") == null ? start(call, true) : before(call, options);
     MergedRead read = new MergedRead(call, topic, Map.of(partition, start), Leaders.UNTIL_FAILOVER);
     read.run(options, waitMillis(call));
     LeaderRead.Result result = read.partitions().require(partition);
@@ -94,6 +94,16 @@ final class Reads {
 
   private static long waitMillis(Call call) {
     return call.queryNumber("waitMillis", 0, WAIT_MILLIS_MAX, 0);
+  }
+
+  private static Start before(Call call, ReadOptions options) {
+    if (!options.isBackward()) {
+      throw Problem.invalid("before", "applies only with last");
+    }
+    if (call.query("waitMillis") != null) {
+      throw Problem.invalid("waitMillis", "cannot be combined with before");
+    }
+    return Start.offset(call.queryNumber("before", 0, Long.MAX_VALUE, 0));
   }
 
   private static Start start(Call call, boolean isOffsetAllowed) {

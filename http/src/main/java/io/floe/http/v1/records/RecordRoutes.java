@@ -34,7 +34,7 @@ public final class RecordRoutes {
             PARTITION + "/records",
             Rule.topic(READ),
             Reads::partition,
-            ReadOptions.parameters()),
+            ReadOptions.parameters("before")),
         Route.of(
             "GET",
             PARTITION + "/records/{offset}/value",

@@ -65,6 +65,45 @@ class LeaderReadTest {
   }
 
   @Test
+  void passesCompactedOffsetsSilentlyInBothDirections() {
+    StoredBatches log = new StoredBatches(0);
+    log.appendAfter(100, 1);
+    log.appendEmpty(100);
+    log.appendAfter(99, 2);
+    log.appendAfter(99, 3);
+
+    for (boolean isBackward : List.of(false, true)) {
+      LeaderRead.Result result = read(log, Start.EARLIEST, options(isBackward, 10, 1024));
+      assertThat(result.records()).extracting(RecordCopy::offset).containsExactly(100L, 300L, 400L);
+      assertThat(skipped(result)).isEmpty();
+    }
+    assertThat(read(log, Start.offset(150), options(false, 1, 1024)).records())
+        .extracting(RecordCopy::offset)
+        .containsExactly(300L);
+    LeaderRead.Result before = read(log, Start.offset(400), options(true, 2, 1024));
+    assertThat(before.records()).extracting(RecordCopy::offset).containsExactly(100L, 300L);
+    assertThat(before.highWatermark()).isEqualTo(401);
+  }
+
+  @Test
+  void findsTheLastRecordsAcrossHugeGapsWithoutScanningTheLogBeforeThem() {
+    StoredBatches log = new StoredBatches(0);
+    for (int i = 0; i < 100; i++) {
+      log.append(0, new long[1_000]);
+    }
+    for (int i = 0; i < 20; i++) {
+      log.appendAfter(1 << 29, 1);
+    }
+    log.appendEmpty(1 << 30);
+
+    LeaderRead.Result result = read(log, Start.LATEST, options(true, 21, 1 << 20));
+
+    assertThat(result.records()).hasSize(21);
+    assertThat(result.records().getFirst().offset()).isEqualTo(99_999);
+    assertThat(result.scannedRecords()).isLessThan(50_000);
+  }
+
+  @Test
   void returnsTheRecordsBeforeAFailureAndThenTheFailure() {
     StoredBatches log = new StoredBatches(0);
     log.append(1, 1, 2);

@@ -64,6 +64,10 @@ class ReadRecordsTest {
     assertThat(page.get("atEnd").asBoolean()).isFalse();
     assertThat(each(numbers.get(node, path + "from=8"), "value")).containsExactly("v25", "v28");
     assertThat(each(numbers.get(node, path + "last=2"), "offset")).containsExactly("8", "9");
+    assertThat(each(numbers.get(node, path + "last=2&before=5"), "offset"))
+        .containsExactly("3", "4");
+    assertThat(each(numbers.get(node, path + "last=1&before=99"), "offset")).containsExactly("9");
+    assertThat(each(numbers.get(node, path + "last=1&before=0"), "offset")).isEmpty();
     assertThat(each(numbers.get(node, path + "last=1000"), "offset")).hasSize(10);
     assertThat(each(numbers.get(node, path + "timestamp=1026"), "value")).containsExactly("v28");
     for (String end : List.of("from=latest", "from=10", "timestamp=2000")) {
@@ -237,6 +241,9 @@ class ReadRecordsTest {
             Map.entry("/partitions/0/records?from=99999999999999999999", "from"),
             Map.entry("/records?from=latest&last=1", "last"),
             Map.entry("/records?last=1&limit=1", "limit"),
+            Map.entry("/partitions/0/records?before=1", "before"),
+            Map.entry("/partitions/0/records?last=1&before=-1", "before"),
+            Map.entry("/partitions/0/records?last=1&before=1&waitMillis=1", "waitMillis"),
             Map.entry("/records?last=1&search=a", "search"),
             Map.entry("/records?search=", "search"),
             Map.entry("/records?scanBytes=5", "scanBytes"),

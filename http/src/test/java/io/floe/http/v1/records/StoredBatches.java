@@ -8,7 +8,9 @@ import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
+import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.Compression;
+import io.floe.model.batch.RecordCursor;
 import io.floe.model.metadata.ForcedGap;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -50,6 +52,24 @@ final class StoredBatches {
     end += builder.recordCount();
     batchesByEnd.put(end, batch);
     return batch;
+  }
+
+  /// Appends what compaction leaves: so many offsets without a record, and then one record.
+  void appendAfter(int removed, long timestamp) {
+    BatchBuilder original = new BatchBuilder(Compression.NONE, Integer.MAX_VALUE);
+    RecordCursor record =
+        new BatchReader(1)
+            .open(original.begin(end + removed).append(timestamp, null, null).build(), 0);
+    record.next();
+    BatchBuilder survivor = new BatchBuilder(Compression.NONE, Integer.MAX_VALUE).begin(end);
+    end += removed + 1;
+    batchesByEnd.put(end, survivor.copy(record).build());
+  }
+
+  void appendEmpty(int offsets) {
+    BatchBuilder empty = new BatchBuilder(Compression.NONE, Integer.MAX_VALUE).begin(end);
+    end += offsets;
+    batchesByEnd.put(end, empty.buildEmpty(offsets));
   }
 
   void gap(long offsets) {

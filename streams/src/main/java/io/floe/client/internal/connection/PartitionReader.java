@@ -49,7 +49,7 @@ public final class PartitionReader {
     }
   }
 
-  /// Verified batches, without markers and aborted batches.
+  /// Verified batches, without markers, aborted batches and empty batches.
   ///
   /// @param batches empty if the read found only those
   /// @param skippedFrom from here to `next` the log holds nothing for this reader
@@ -179,7 +179,7 @@ public final class PartitionReader {
     }
   }
 
-  /// Cuts what a read brought into batches, checks each, and drops markers and aborted batches.
+  /// Cuts what a read brought into batches, checks each, and drops those without a visible record.
   ///
   /// @param bytes from 0 to the limit
   /// @param nextOffset after the last of the batches

@@ -52,8 +52,8 @@ public final class SourceStage<T>
     /// The group has assigned these partitions. No batch of an earlier assignment of them follows.
     default void assigned(List<OwnedPartition> partitions) {}
 
-    /// The log holds only markers and aborted records from `from` to `next`. Earlier batches may
-    /// still be waiting to be opened.
+    /// The log holds only markers, aborted records and empty batches from `from` to `next`. Earlier
+    /// batches may still be waiting to be opened.
     default void skipped(TopicPartition partition, long from, StartAt.Offset next) {}
   }
 

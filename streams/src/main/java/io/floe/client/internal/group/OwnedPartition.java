@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread.
 public final class OwnedPartition {
-  /// Offsets that hold only markers and aborted records.
+  /// Offsets that hold only markers, aborted records and empty batches.
   private record Skipped(long from, StartAt.Offset next) {}
 
   public final TopicPartition name;

@@ -13,7 +13,7 @@ import { pause } from '../../lib/poll.js';
  * @property {string} search
  * @property {'read_committed' | 'read_uncommitted'} isolation
  */
-/** @typedef {{from?: string, cursor?: string, last?: number, timestamp?: number}} Position */
+/** @typedef {{from?: string, cursor?: string, last?: number, before?: number, timestamp?: number}} Position */
 
 const PAGE_SIZE = 50;
 /** The most records on the screen; beyond it, those that were loaded first are dropped. */
@@ -23,8 +23,6 @@ export const TAIL_ROWS_MAX = 100;
 const PREVIEW_BYTES = 1024;
 /** A search pauses after this many requests, each of which the node bounds in bytes and time. */
 const SEARCH_REQUESTS_MAX = 4;
-/** Pages of offsets that one step back passes while they hold only markers and aborted records. */
-const EMPTY_PAGES_MAX = 20;
 const TAIL_WAIT_MILLIS = 10_000;
 const TAIL_PAUSE_MILLIS = 500;
 const RETRY_MILLIS = 3000;
@@ -129,26 +127,17 @@ export class Reader {
   async #older() {
     const oldest = this.records.at(-1);
     if (oldest && this.isOnePartition) {
-      let found = 0;
-      for (let page = 0; page < EMPTY_PAGES_MAX && found === 0 && this.hasMore; page++) {
-        const end = Math.min(oldest.offset, Number(this.#position.from ?? Infinity));
-        const from = Math.max(this.#logStartOffset, end - PAGE_SIZE);
-        const { items } = await this.#read({ from: String(from) }, end - from);
-        const older = items.filter(({ offset }) => offset < end);
-        this.#position = { from: String(from) };
-        this.#append(older.reverse());
-        this.hasMore = from > this.#logStartOffset;
-        found = older.length;
-      }
+      const { items } = await this.#read({ last: PAGE_SIZE, before: oldest.offset });
+      this.#append(items.toReversed());
+      this.hasMore = items.length === PAGE_SIZE && items[0].offset > this.#logStartOffset;
       return;
     }
     // Several partitions have no common position to go back from, so more of the newest are read.
     const last = Math.min(this.records.length + PAGE_SIZE, ROWS_MAX);
     const { items } = await this.#read({ last });
     this.records = items.toReversed();
-    this.hasMore = this.isOnePartition
-      ? items.length > 0 && items[0].offset > this.#logStartOffset
-      : items.length === last && last < ROWS_MAX;
+    this.hasMore = items.length === last
+      && (this.isOnePartition ? items[0].offset > this.#logStartOffset : last < ROWS_MAX);
   }
 
   async #follow() {
@@ -174,14 +163,14 @@ export class Reader {
    * @param {number} [waitMillis]
    * @returns {Promise<{items: Array<Schema<'Record'>>, next: Position, atEnd: boolean}>}
    */
-  async #read({ from, cursor, last, timestamp }, limit, waitMillis) {
+  async #read({ from, cursor, last, before, timestamp }, limit, waitMillis) {
     const { selection: { topic, partition, search, isolation }, signal } = this;
     const query = { isolation, last, timestamp, waitMillis, limit: last ? undefined : limit, search: search || undefined, truncateBytes: PREVIEW_BYTES };
     let page;
     let next;
     if (this.isOnePartition) {
       page = await api('get', '/v1/topics/{topic}/partitions/{partition}/records',
-        { path: { topic, partition: Number(partition) }, query: { ...query, from }, signal });
+        { path: { topic, partition: Number(partition) }, query: { ...query, from, before }, signal });
       next = { from: String(page.nextOffset) };
       this.#logStartOffset = page.logStartOffset;
       this.remainingRecords = Math.max(0, (page.lastStableOffset ?? page.highWatermark) - page.nextOffset);
