@@ -58,6 +58,7 @@ public final class OutputPuller extends AbstractMatchingBehavior<OutputPuller.Co
       MetadataState state,
       Set<SegmentId> copying) {
     super(context);
+    context.setLoggerName(OutputPuller.class);
     this.parts = parts;
     this.copying = copying;
     calls = new CompactionCalls(parts.plane().calls());
