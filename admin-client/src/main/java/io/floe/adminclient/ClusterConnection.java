@@ -88,6 +88,10 @@ public final class ClusterConnection implements AutoCloseable {
     return new SegmentAdmin(new TunnelClient(admin));
   }
 
+  public RemoteCompaction compaction() {
+    return new RemoteCompaction(new TunnelClient(admin), topics());
+  }
+
   public GroupAdmin groups() {
     return new GroupAdmin(common, admin);
   }

@@ -23,9 +23,20 @@ public final class SegmentAdmin {
   }
 
   public TopicSegments list(String topic) {
+    try {
+      return list(AdminConfigs.CHAIN_OF, topic);
+    } catch (RemoteException e) {
+      if (!TunnelClient.mayBeUnknownReport(e)) {
+        throw e;
+      }
+      return list(AdminConfigs.SEGMENTS_OF, topic);
+    }
+  }
+
+  private TopicSegments list(String report, String topic) {
     return tunnel.report(
         "list the segments of topic " + topic,
-        AdminConfigs.SEGMENTS_OF + topic,
+        report + topic,
         text -> ReportCodec.decodeSegments(topic, text));
   }
 

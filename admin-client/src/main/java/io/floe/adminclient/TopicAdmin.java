@@ -194,8 +194,7 @@ public final class TopicAdmin {
       return new TunnelClient(admin)
           .report(action, AdminConfigs.ASSIGNMENT_OF + topic, ReportCodec::decodeAssignments);
     } catch (RemoteException e) {
-      // Older nodes do not know the report, and Kafka's brokers refuse its name.
-      if (e.kind() == Kind.UNKNOWN_TOPIC || e.kind() == Kind.INVALID) {
+      if (TunnelClient.mayBeUnknownReport(e)) {
         return Map.of();
       }
       throw e;
@@ -243,6 +242,24 @@ public final class TopicAdmin {
       }
     }
     return known;
+  }
+
+  /// The high watermarks of those of the partitions that have records and whose leaders answer.
+  public Map<Integer, Long> endsOfRecords(String topic, Collection<Integer> indexes) {
+    String action = "list the offsets of topic " + topic;
+    Set<TopicPartition> partitions = new HashSet<>();
+    indexes.forEach(index -> partitions.add(new TopicPartition(topic, index)));
+    Map<TopicPartition, ListOffsetsResultInfo> earliest =
+        knownOffsets(admin, action, partitions, OffsetSpec.earliest());
+    Map<Integer, Long> ends = new HashMap<>();
+    knownOffsets(admin, action, earliest.keySet(), OffsetSpec.latest())
+        .forEach(
+            (partition, end) -> {
+              if (end.offset() > RemoteFailures.present(action, earliest.get(partition)).offset()) {
+                ends.put(partition.partition(), end.offset());
+              }
+            });
+    return ends;
   }
 
   /// Fails when there is no such topic; asks none of its partitions.

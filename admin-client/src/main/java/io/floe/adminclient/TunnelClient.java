@@ -67,6 +67,22 @@ final class TunnelClient {
     alter(action, broker(node), OpType.APPEND, operation.config(), operation.encode());
   }
 
+  /// Appends to a config of a report, on any node.
+  void append(String action, String report, String config, String value) {
+    alter(
+        action,
+        new ConfigResource(ConfigResource.Type.TOPIC, report),
+        OpType.APPEND,
+        config,
+        value);
+  }
+
+  /// Whether a failure may mean that the node does not know a report. Older nodes look for a topic
+  /// of its name, and Kafka's brokers refuse the name.
+  static boolean mayBeUnknownReport(RemoteException failure) {
+    return failure.kind() == Kind.UNKNOWN_TOPIC || failure.kind() == Kind.INVALID;
+  }
+
   void setDraining(String action, int node, boolean isDraining) {
     alter(
         action,

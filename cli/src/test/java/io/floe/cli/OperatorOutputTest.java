@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.adminclient.GroupDescription;
 import io.floe.adminclient.TopicDescription;
+import io.floe.api.admin.CompactionReport;
 import io.floe.api.admin.Loss;
 import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.PlannedMove;
@@ -19,7 +20,7 @@ import io.floe.cli.group.GroupCommand;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.segment.SegmentCommand;
 import io.floe.cli.segment.SegmentVerifyCommand;
-import io.floe.cli.topic.TopicCommand;
+import io.floe.cli.topic.TopicDescribeCommand;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import java.io.ByteArrayOutputStream;
@@ -115,9 +116,9 @@ final class OperatorOutputTest {
             List.of(),
             null,
             null);
-    assertThat(written(out -> TopicCommand.Describe.writeText(out, topic)))
+    assertThat(written(out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE)))
         .containsPattern("records +preferred\n.* 5 +4,3 \\(reassigning\\)\n.* 5 +auto\n");
-    assertThat(written(out -> TopicCommand.Describe.writeJson(out, topic)))
+    assertThat(written(out -> TopicDescribeCommand.writeJson(out, topic, CompactionReport.NONE)))
         .contains("\"preferredReplicas\":[4,3],\"reassigning\":true")
         .contains("\"preferredReplicas\":[],\"reassigning\":false");
   }
@@ -137,10 +138,10 @@ final class OperatorOutputTest {
             List.of(),
             null,
             null);
-    assertThat(written(out -> TopicCommand.Describe.writeText(out, topic)))
+    assertThat(written(out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE)))
         .contains("  retention.ms=604800000 (default)\n")
         .containsPattern("0 +- +- +3,4 +- +- +-\n");
-    assertThat(written(out -> TopicCommand.Describe.writeJson(out, topic)))
+    assertThat(written(out -> TopicDescribeCommand.writeJson(out, topic, CompactionReport.NONE)))
         .contains("\"configs\":{},\"retentionDefaults\":{\"retention.ms\":\"604800000\"}")
         .contains("\"leader\":null,\"epoch\":null,\"replicas\":[3,4],\"isr\":[4]")
         .contains("\"earliest\":null,\"latest\":null", "\"quorumBelowMinInsync\":null");
@@ -159,9 +160,9 @@ final class OperatorOutputTest {
             List.of(),
             new TopicDescription.QuorumShortfall(1, 2),
             null);
-    assertThat(written(out -> TopicCommand.Describe.writeText(out, topic)))
+    assertThat(written(out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE)))
         .contains("WARNING the ack quorum is 1, below min.insync.replicas=2");
-    assertThat(written(out -> TopicCommand.Describe.writeJson(out, topic)))
+    assertThat(written(out -> TopicDescribeCommand.writeJson(out, topic, CompactionReport.NONE)))
         .contains("\"quorumBelowMinInsync\":{\"ackQuorum\":1,\"minInsyncReplicas\":2}");
   }
 
@@ -179,11 +180,23 @@ final class OperatorOutputTest {
                 List.of(),
                 null,
                 null);
-    assertThat(written(out -> TopicCommand.Describe.writeText(out, withFactor.apply(1))))
+    assertThat(
+            written(
+                out ->
+                    TopicDescribeCommand.writeText(
+                        out, withFactor.apply(1), CompactionReport.NONE)))
         .contains("preallocate=true (no effect in Floe)\n", "retention.ms=5\n");
-    assertThat(written(out -> TopicCommand.Describe.writeJson(out, withFactor.apply(1))))
+    assertThat(
+            written(
+                out ->
+                    TopicDescribeCommand.writeJson(
+                        out, withFactor.apply(1), CompactionReport.NONE)))
         .contains("\"configNotes\":{\"preallocate\":\"no effect in Floe\"}");
-    assertThat(written(out -> TopicCommand.Describe.writeText(out, withFactor.apply(-1))))
+    assertThat(
+            written(
+                out ->
+                    TopicDescribeCommand.writeText(
+                        out, withFactor.apply(-1), CompactionReport.NONE)))
         .contains("preallocate=true\n");
   }
 
@@ -220,7 +233,7 @@ final class OperatorOutputTest {
             List.of(),
             null,
             "too early");
-    return written(out -> TopicCommand.Describe.writeText(out, topic));
+    return written(out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE));
   }
 
   @Test

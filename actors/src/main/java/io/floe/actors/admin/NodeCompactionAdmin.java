@@ -29,7 +29,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -46,9 +45,6 @@ final class NodeCompactionAdmin implements CompactionAdmin {
 
   private static final Executor LATER =
       CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
-
-  /// Request ids survive a conversion to a JSON number.
-  private static final long REQUEST_BOUND = 1L << 53;
 
   private final Supplier<MetadataState> metadata;
   private final @Nullable CompactionCalls calls;
@@ -94,8 +90,8 @@ final class NodeCompactionAdmin implements CompactionAdmin {
   }
 
   @Override
-  public CompletionStage<Started> start(
-      Caller caller, TopicId id, Set<Integer> partitions, boolean validateOnly) {
+  public CompletionStage<AdminResult> start(
+      Caller caller, TopicId id, Set<Integer> partitions, long request, boolean validateOnly) {
     MetadataState state = metadata.get();
     TopicRecord topic = state.topic(id);
     if (topic == null) {
@@ -115,9 +111,8 @@ final class NodeCompactionAdmin implements CompactionAdmin {
       }
     }
     if (validateOnly) {
-      return CompletableFuture.completedStage(new Started(AdminResult.DONE, 0));
+      return CompletableFuture.completedStage(AdminResult.DONE);
     }
-    long request = ThreadLocalRandom.current().nextLong(1, REQUEST_BOUND);
     return request(id, wanted, request, System.nanoTime() + RETRY_TIME.toNanos());
   }
 
@@ -133,7 +128,7 @@ final class NodeCompactionAdmin implements CompactionAdmin {
   }
 
   /// Takes the partitions out of `left` as their leaders accept.
-  private CompletionStage<Started> request(
+  private CompletionStage<AdminResult> request(
       TopicId id, SortedSet<Integer> left, long request, long deadlineNanos) {
     TopicRecord topic = metadata.get().topic(id);
     if (topic == null) {
@@ -148,7 +143,7 @@ final class NodeCompactionAdmin implements CompactionAdmin {
             answers -> {
               answers.forEach(each -> each.partitions().forEach(one -> left.remove(one.index())));
               if (left.isEmpty()) {
-                return CompletableFuture.completedStage(new Started(AdminResult.DONE, request));
+                return CompletableFuture.completedStage(AdminResult.DONE);
               }
               if (System.nanoTime() - deadlineNanos >= 0) {
                 return refused(
@@ -198,7 +193,7 @@ final class NodeCompactionAdmin implements CompactionAdmin {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private static CompletionStage<Started> refused(AdminResult.Reason reason, String message) {
-    return CompletableFuture.completedStage(Started.refused(reason, message));
+  private static CompletionStage<AdminResult> refused(AdminResult.Reason reason, String message) {
+    return CompletableFuture.completedStage(new AdminResult.Refused(reason, message));
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
-import io.floe.api.admin.CompactionAdmin;
 import io.floe.api.admin.PartitionCompaction;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
@@ -94,14 +93,15 @@ final class CompactedTopics {
   static long request(FloeNode node, PartitionId partition) {
     return eventually(
         () -> {
-          CompactionAdmin.Started started =
+          long request = PartitionCompaction.Request.newId();
+          AdminResult started =
               node.log()
                   .admin()
                   .compaction()
-                  .start(Caller.ANONYMOUS, partition.topic(), Set.of(), false)
+                  .start(Caller.ANONYMOUS, partition.topic(), Set.of(), request, false)
                   .toCompletableFuture()
                   .join();
-          return started.result() instanceof AdminResult.Done ? started.request() : null;
+          return started instanceof AdminResult.Done ? request : null;
         });
   }
 

@@ -78,10 +78,9 @@ class CompactionNodeTest {
     return node.log()
         .admin()
         .compaction()
-        .start(Caller.ANONYMOUS, topic, partitions, validateOnly)
+        .start(Caller.ANONYMOUS, topic, partitions, 1, validateOnly)
         .toCompletableFuture()
-        .join()
-        .result();
+        .join();
   }
 
   private void assertRefused(TopicId topic, Set<Integer> partitions, String message) {

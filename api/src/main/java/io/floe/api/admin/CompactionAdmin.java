@@ -18,15 +18,8 @@ public interface CompactionAdmin {
   /// [PartitionCompaction#stateOf] then tells when each pass has ended.
   ///
   /// @param partitions empty for all
-  CompletionStage<Started> start(
-      Caller caller, TopicId topic, Set<Integer> partitions, boolean validateOnly);
-
-  /// The answer to [#start].
-  ///
-  /// @param request identifies the request in [#status]; 0 if it was refused or only validated
-  record Started(AdminResult result, long request) {
-    public static Started refused(AdminResult.Reason reason, String message) {
-      return new Started(new AdminResult.Refused(reason, message), 0);
-    }
-  }
+  /// @param request identifies the request in [#status]; see [PartitionCompaction.Request#newId]. A
+  ///   leader that knows it already starts nothing, so a call may be repeated
+  CompletionStage<AdminResult> start(
+      Caller caller, TopicId topic, Set<Integer> partitions, long request, boolean validateOnly);
 }

@@ -3,6 +3,7 @@ package io.floe.api.admin;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.CompactionState.Pass;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /// The compaction of one partition, as its leader sees it.
@@ -38,10 +39,19 @@ public record PartitionCompaction(
     /// A pass is due, but cannot go on.
     BLOCKED,
     /// The leader did not answer, so the sizes are unknown.
-    UNKNOWN
+    UNKNOWN;
+
+    public boolean isRunning() {
+      return this == SCANNING || this == REWRITING;
+    }
   }
 
-  public record Request(long id, RequestState state) {}
+  public record Request(long id, RequestState state) {
+    /// A random positive id that survives a conversion to a JSON number.
+    public static long newId() {
+      return ThreadLocalRandom.current().nextLong(1, 1L << 53);
+    }
+  }
 
   /// What became of a request for a pass. The order is part of the format between nodes.
   public enum RequestState {
@@ -56,7 +66,7 @@ public record PartitionCompaction(
     UNKNOWN
   }
 
-  /// The state of a request that [CompactionAdmin#start] returned.
+  /// The state of a request that was given to [CompactionAdmin#start].
   public RequestState stateOf(long request) {
     return requests.stream()
         .filter(each -> each.id() == request)

@@ -68,7 +68,8 @@ public record SegmentView(MetadataState metadata, Predicate<NodeId> isLive) {
         segment.holders().stream()
             .map(replica -> new Replica(replica.node(), status(replica)))
             .toList(),
-        segment.ackQuorum());
+        segment.ackQuorum(),
+        segment.isRewritten());
   }
 
   private Replica.Status status(ReplicaId replica) {

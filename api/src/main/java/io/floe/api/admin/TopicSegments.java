@@ -36,6 +36,7 @@ public record TopicSegments(
   /// One segment.
   ///
   /// @param endOffset -1 until the segment is sealed
+  /// @param isRewritten whether compaction wrote it, so that some offsets may have no record
   public record Segment(
       int partition,
       SegmentId id,
@@ -45,7 +46,8 @@ public record TopicSegments(
       State state,
       NodeId writer,
       List<Replica> replicas,
-      int ackQuorum) {
+      int ackQuorum,
+      boolean isRewritten) {
     public Segment {
       replicas = List.copyOf(replicas);
     }

@@ -16,6 +16,20 @@ public final class Sizes {
 
   private Sizes() {}
 
+  /// The size for a person, such as `512 B` or `1.5 GiB`.
+  public static String describe(long bytes) {
+    int power = 0;
+    double scaled = (double) bytes;
+    while (scaled >= 1023.95 && power < PREFIXES.length()) {
+      scaled /= 1024;
+      power++;
+    }
+    return power == 0
+        ? bytes + " B"
+        : String.format(
+            Locale.ROOT, "%.1f %ciB", scaled, Character.toUpperCase(PREFIXES.charAt(power - 1)));
+  }
+
   /// The size in bytes, rounded up. Empty if the text is not a size with a unit, or overflows.
   public static OptionalLong parseBytes(String text) {
     Matcher size = SIZE.matcher(text.strip().toLowerCase(Locale.ROOT));

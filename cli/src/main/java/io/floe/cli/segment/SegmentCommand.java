@@ -47,7 +47,7 @@ public final class SegmentCommand implements Runnable {
         "A replica is marked (down) when its node is unreachable, and (lost) when",
         "its disk was wiped or its node was removed. The newest 1,000 segments of",
         "each partition are listed; with --json, an object with olderSegments",
-        "counts the rest.",
+        "counts the rest. A segment is marked rewritten if compaction wrote it.",
         "",
         "Examples:",
         "  floe segment list --topic orders",
@@ -101,7 +101,8 @@ public final class SegmentCommand implements Runnable {
             segment.writer().toString(),
             String.join(",", ReportCodec.encodeReplicas(segment.replicas())),
             Integer.toString(segment.ackQuorum()),
-            ReportCodec.encodeState(segment.state()));
+            ReportCodec.encodeState(segment.state())
+                + (segment.isRewritten() ? ", rewritten" : ""));
       }
       table.lines().forEach(out::line);
       if (topic.omitted() > 0) {
@@ -144,6 +145,7 @@ public final class SegmentCommand implements Runnable {
               Json.strings(json, "copies", ReportCodec.encodeReplicas(segment.replicas()));
               json.writeNumberField("ackQuorum", segment.ackQuorum());
               json.writeStringField("state", ReportCodec.encodeState(segment.state()));
+              json.writeBooleanField("rewritten", segment.isRewritten());
             });
       }
       if (topic.omitted() > 0) {

@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 /// @param security of each listener, by its name
 /// @param nodeHost advertised by listeners that bind a wildcard address; empty for the machine's
 ///   name
+/// @param compaction has `floe.compaction`, which the node checks and the gateway only shows
 public record GatewaySettings(
     List<ListenerSettings> listeners,
     Map<String, ListenerSecurity> security,
@@ -40,7 +41,8 @@ public record GatewaySettings(
     int topicNameLengthMax,
     boolean isAutoCreateTopics,
     int defaultPartitions,
-    int defaultReplicationFactor) {
+    int defaultReplicationFactor,
+    Config compaction) {
   private static final String SECTION = "floe.gateway";
   private static final int NETWORK_THREADS_DEFAULT_MAX = 8;
 
@@ -116,7 +118,8 @@ public record GatewaySettings(
               number("topic-name-length-max", 1, MetadataLimits.TOPIC_NAME_LENGTH_MAX),
               flag("auto-create-topics"),
               number("default-partitions", 1, MetadataLimits.TOPIC_PARTITIONS_MAX),
-              number("default-replication-factor", 1, MetadataLimits.REPLICATION_FACTOR_MAX));
+              number("default-replication-factor", 1, MetadataLimits.REPLICATION_FACTOR_MAX),
+              root.withOnlyPath("floe.compaction"));
       if (!mistakes.isEmpty()) {
         throw new InvalidSettingsException(SECTION, mistakes);
       }

@@ -291,6 +291,8 @@ final class AuthorizationCases {
     describe(ConfigResource.Type.TOPIC, AdminConfigs.BACKUP, Need.SUPERUSER);
     describe(ConfigResource.Type.TOPIC, AdminConfigs.SEGMENTS_OF + "t", need(DESCRIBE, T));
     describe(ConfigResource.Type.TOPIC, AdminConfigs.ASSIGNMENT_OF + "t", need(DESCRIBE, T));
+    describe(ConfigResource.Type.TOPIC, AdminConfigs.CHAIN_OF + "t", need(DESCRIBE, T));
+    describe(ConfigResource.Type.TOPIC, AdminConfigs.COMPACTION_OF + "t", need(DESCRIBE, T));
   }
 
   private void describe(ConfigResource.Type type, String name, Need need) {
@@ -316,6 +318,13 @@ final class AuthorizationCases {
         "",
         need(ALTER_CONFIGS, CLUSTER));
     alter(ConfigResource.Type.BROKER, "", OpType.SUBTRACT, AdminConfigs.DRAINING_NODES, "7", alter);
+    alter(
+        ConfigResource.Type.TOPIC,
+        AdminConfigs.COMPACTION_OF + "absent",
+        OpType.APPEND,
+        AdminConfigs.START,
+        "1:*",
+        need(DELETE, Resource.topic("absent")));
     operate(AdminConfigs.VERIFY, "token:t", alter);
     operate(AdminConfigs.MOVES, "t:0:1:8", alter);
     operate(AdminConfigs.UNASSIGN, "t:*", alter);

@@ -36,12 +36,12 @@ final class GuardedCompactionAdmin implements CompactionAdmin {
   }
 
   @Override
-  public CompletionStage<Started> start(
-      Caller caller, TopicId topic, Set<Integer> partitions, boolean validateOnly) {
+  public CompletionStage<AdminResult> start(
+      Caller caller, TopicId topic, Set<Integer> partitions, long request, boolean validateOnly) {
     TopicRecord known = guard.metadata().topic(topic);
     if (known == null) {
       return CompletableFuture.completedStage(
-          Started.refused(AdminResult.Reason.UNKNOWN_TOPIC, "there is no such topic"));
+          new AdminResult.Refused(AdminResult.Reason.UNKNOWN_TOPIC, "there is no such topic"));
     }
     Resource resource = Resource.topic(known.name());
     String detail = "partitions=" + (partitions.isEmpty() ? "all" : new TreeSet<>(partitions));
@@ -51,7 +51,7 @@ final class GuardedCompactionAdmin implements CompactionAdmin {
             () ->
                 guard.audited(
                     new Guard.Change(caller, "compact-topic", resource, validateOnly, detail),
-                    () -> admin.start(caller, topic, partitions, validateOnly),
-                    Started::result));
+                    () -> admin.start(caller, topic, partitions, request, validateOnly),
+                    result -> result));
   }
 }

@@ -223,7 +223,7 @@ class GuardRulesTest {
               .needs(DESCRIBE, TOPIC),
           new Rule(
                   "CompactionAdmin.start",
-                  a -> a.admin().compaction().start(a.me, ID, Set.of(), false))
+                  a -> a.admin().compaction().start(a.me, ID, Set.of(), 1, false))
               .needs(DELETE, TOPIC)
               .audits("compact-topic"),
           report("Admin.cluster", a -> a.admin().cluster(a.me)),

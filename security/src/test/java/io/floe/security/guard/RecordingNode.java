@@ -100,7 +100,7 @@ final class RecordingNode implements LogService, AutoCloseable {
     results.put("Log.replica", new PartitionReplica(partition, 7));
     results.put("Admin.security", recording(SecurityAdmin.class));
     results.put("Admin.compaction", recording(CompactionAdmin.class));
-    results.put("CompactionAdmin.start", new CompactionAdmin.Started(AdminResult.DONE, 1));
+    results.put("CompactionAdmin.start", AdminResult.DONE);
     results.put("Admin.deleteRecords", Map.of(PARTITION, new TrimResult.Trimmed(5)));
     results.put(
         "Admin.verifyReplicas", new VerificationReport("run", true, 0, 0, 0, 0, List.of(), 0));

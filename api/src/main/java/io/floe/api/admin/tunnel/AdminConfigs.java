@@ -21,6 +21,15 @@ public final class AdminConfigs {
   /// Followed by the name of a topic.
   public static final String SEGMENTS_OF = "floe:segments:";
 
+  /// Like [#SEGMENTS_OF], but marks rewritten segments, which older clients could not read.
+  public static final String CHAIN_OF = "floe:chain:";
+
+  /// Followed by the name of a topic. Describing it gives the state of the topic's compaction.
+  public static final String COMPACTION_OF = "floe:compaction:";
+
+  /// The config of [#COMPACTION_OF] to which a request for a pass is appended.
+  public static final String START = "start";
+
   /// Followed by a node id, this names a broker whose only configs are that node's upgrade report.
   /// Kafka's client reads the name as a number and asks that node. A report that is described as a
   /// topic goes to any node, which during an upgrade may be one that lacks it.

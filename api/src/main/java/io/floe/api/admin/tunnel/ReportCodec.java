@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 ///                      | segment TAB index TAB id TAB epoch TAB base TAB end TAB state TAB
 ///                        writer TAB replica,… TAB ack quorum LF
 ///                      | gap TAB index TAB segment TAB from TAB to TAB reason LF }
+/// floe:chain:TOPIC     the same, with TAB original|rewritten at the end of each segment line
 /// broker +NODE         level TAB level TAB target level LF
 ///                      { change TAB text LF | node TAB id TAB lowest TAB highest TAB obstacle LF }
 /// floe:assignment:TOPIC  { index TAB preferred node,… TAB reassigning|assigned LF }
@@ -179,7 +180,16 @@ public final class ReportCodec {
     return moves;
   }
 
+  /// The report that clients of every version can read, which does not mark rewritten segments.
   public static String encodeSegments(TopicSegments topic) {
+    return encodeSegments(topic, false);
+  }
+
+  public static String encodeChain(TopicSegments topic) {
+    return encodeSegments(topic, true);
+  }
+
+  private static String encodeSegments(TopicSegments topic, boolean hasOrigins) {
     SortedMap<Integer, StringBuilder> partitions = new TreeMap<>();
     Function<Integer, StringBuilder> textOf =
         index -> partitions.computeIfAbsent(index, absent -> new StringBuilder());
@@ -187,19 +197,23 @@ public final class ReportCodec {
         .omittedByPartition()
         .forEach((index, count) -> textOf.apply(index).append(line("omitted", index, count)));
     for (Segment each : topic.segments()) {
-      String line =
-          line(
-              "segment",
-              each.partition(),
-              each.id(),
-              each.epoch(),
-              each.baseOffset(),
-              each.endOffset(),
-              encodeState(each.state()),
-              each.writer(),
-              list(encodeReplicas(each.replicas())),
-              each.ackQuorum());
-      textOf.apply(each.partition()).append(line);
+      List<Object> fields =
+          new ArrayList<>(
+              List.of(
+                  "segment",
+                  each.partition(),
+                  each.id(),
+                  each.epoch(),
+                  each.baseOffset(),
+                  each.endOffset(),
+                  encodeState(each.state()),
+                  each.writer(),
+                  list(encodeReplicas(each.replicas())),
+                  each.ackQuorum()));
+      if (hasOrigins) {
+        fields.add(each.isRewritten() ? "rewritten" : "original");
+      }
+      textOf.apply(each.partition()).append(line(fields.toArray()));
     }
     for (Gap gap : topic.gaps()) {
       String line =
@@ -215,12 +229,13 @@ public final class ReportCodec {
     return String.join("", partitions.values());
   }
 
+  /// Reads both reports.
   public static TopicSegments decodeSegments(String topic, String text) {
     List<Segment> segments = new ArrayList<>();
     List<Gap> gaps = new ArrayList<>();
     Map<Integer, Integer> omitted = new TreeMap<>();
     for (String[] field : lines(text)) {
-      if (is(field, "segment", 10)) {
+      if (is(field, "segment", 10) || is(field, "segment", 11)) {
         segments.add(
             new Segment(
                 Integer.parseInt(field[1]),
@@ -231,7 +246,8 @@ public final class ReportCodec {
                 state(field[6]),
                 node(field[7]),
                 items(field[8], ReportCodec::replica),
-                Integer.parseInt(field[9])));
+                Integer.parseInt(field[9]),
+                field.length == 11 && field[10].equals("rewritten")));
       } else if (is(field, "gap", 6)) {
         gaps.add(
             new Gap(
@@ -419,17 +435,17 @@ public final class ReportCodec {
     return text.isEmpty() ? List.of() : List.of(text.split("; ", -1));
   }
 
-  private static String line(Object... fields) {
+  static String line(Object... fields) {
     return Arrays.stream(fields)
         .map(field -> SEPARATORS.matcher(field.toString()).replaceAll(" "))
         .collect(Collectors.joining("\t", "", "\n"));
   }
 
-  private static List<String[]> lines(String text) {
+  static List<String[]> lines(String text) {
     return text.lines().map(line -> line.split("\t", -1)).toList();
   }
 
-  private static boolean is(String[] field, String type, int count) {
+  static boolean is(String[] field, String type, int count) {
     return field[0].equals(type) && field.length == count;
   }
 
@@ -457,7 +473,7 @@ public final class ReportCodec {
     return new PartitionName(text.substring(0, dash), Integer.parseInt(text.substring(dash + 1)));
   }
 
-  private static IllegalArgumentException unknown(String... fields) {
+  static IllegalArgumentException unknown(String... fields) {
     return new IllegalArgumentException("unexpected '" + String.join(" ", fields) + "'");
   }
 

@@ -85,10 +85,10 @@ final class TunnelFormatsTest {
         new TopicSegments(
             "t",
             List.of(
-                new Segment(0, NINE, 4, 0, 5, new State.Sealed(true), ONE, live, 1),
-                new Segment(0, NINE, 4, 5, -1, new State.Open(), ONE, live, 1),
-                new Segment(1, NINE, 4, 0, 5, new State.Sealed(false), ONE, live, 1),
-                new Segment(1, NINE, 4, 5, -1, new State.Sealing(TWO, 6), ONE, missing, 2)),
+                new Segment(0, NINE, 4, 0, 5, new State.Sealed(true), ONE, live, 1, false),
+                new Segment(0, NINE, 4, 5, -1, new State.Open(), ONE, live, 1, false),
+                new Segment(1, NINE, 4, 0, 5, new State.Sealed(false), ONE, live, 1, false),
+                new Segment(1, NINE, 4, 5, -1, new State.Sealing(TWO, 6), ONE, missing, 2, false)),
             List.of(new Gap(0, NINE, 2, 5, "burnt")),
             Map.of(1, 7));
     String text =

@@ -4,6 +4,7 @@ import static io.floe.gateway.kafka.access.Check.onCluster;
 import static io.floe.gateway.kafka.access.Check.superUser;
 import static io.floe.model.security.AclOperation.ALTER;
 import static io.floe.model.security.AclOperation.ALTER_CONFIGS;
+import static io.floe.model.security.AclOperation.DELETE;
 import static io.floe.model.security.AclOperation.DESCRIBE;
 import static io.floe.model.security.AclOperation.DESCRIBE_CONFIGS;
 
@@ -23,6 +24,13 @@ final class ConfigRules {
   /// No such report exists, which only a superuser needs to learn.
   static final Check UNKNOWN_REPORT = superUser("describe-report");
 
+  private static final List<String> TOPIC_REPORTS =
+      List.of(
+          AdminConfigs.SEGMENTS_OF,
+          AdminConfigs.CHAIN_OF,
+          AdminConfigs.ASSIGNMENT_OF,
+          AdminConfigs.COMPACTION_OF);
+
   private ConfigRules() {}
 
   static Check describe(ConfigResource.Type type, String name) {
@@ -37,6 +45,9 @@ final class ConfigRules {
 
   /// @param configs the names of the configs that change
   static Check alter(ConfigResource.Type type, String name, Collection<String> configs) {
+    if (type == ConfigResource.Type.TOPIC && name.startsWith(AdminConfigs.COMPACTION_OF)) {
+      return Check.of(DELETE, Resource.topic(name.substring(AdminConfigs.COMPACTION_OF.length())));
+    }
     Check ordinary = Check.of(ALTER_CONFIGS, resource(type, name));
     if (type != ConfigResource.Type.BROKER || configs.isEmpty()) {
       return ordinary;
@@ -59,7 +70,7 @@ final class ConfigRules {
   }
 
   private static Check report(String name) {
-    for (String prefix : List.of(AdminConfigs.SEGMENTS_OF, AdminConfigs.ASSIGNMENT_OF)) {
+    for (String prefix : TOPIC_REPORTS) {
       if (name.startsWith(prefix)) {
         return Check.of(DESCRIBE, Resource.topic(name.substring(prefix.length())));
       }

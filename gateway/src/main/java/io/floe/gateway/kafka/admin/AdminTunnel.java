@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// | resource | config | carries |
 /// |---|---|---|
 /// | topics `floe:…` | `value`, `value.1`, … | a report, see [ReportCodec] |
+/// | topics `floe:compaction:…` | `start` | a request for a pass, see [CompactionFormats] |
 /// | one broker | `floe.verify` and others | a [NodeOperation], appended alone |
 /// | one broker | `floe.verify.report` | its verification runs |
 /// | the broker `+NODE` | `value`, `value.1`, … | the upgrade report |
@@ -55,10 +56,16 @@ final class AdminTunnel {
 
   private final MetadataView log;
   private final Admin admin;
+  private final CompactionTunnel compaction;
 
   AdminTunnel(MetadataView log, Admin admin) {
     this.log = log;
     this.admin = admin;
+    compaction = new CompactionTunnel(log, admin);
+  }
+
+  CompactionTunnel compaction() {
+    return compaction;
   }
 
   // Reports
@@ -69,6 +76,14 @@ final class AdminTunnel {
       return admin
           .segments(caller, name.substring(AdminConfigs.SEGMENTS_OF.length()))
           .thenApply(segments -> segments.map(ReportCodec::encodeSegments));
+    }
+    if (name.startsWith(AdminConfigs.CHAIN_OF)) {
+      return admin
+          .segments(caller, name.substring(AdminConfigs.CHAIN_OF.length()))
+          .thenApply(segments -> segments.map(ReportCodec::encodeChain));
+    }
+    if (name.startsWith(AdminConfigs.COMPACTION_OF)) {
+      return compaction.report(caller, name.substring(AdminConfigs.COMPACTION_OF.length()));
     }
     if (name.startsWith(AdminConfigs.ASSIGNMENT_OF)) {
       TopicRecord topic = log.metadata().topic(name.substring(AdminConfigs.ASSIGNMENT_OF.length()));

@@ -1,5 +1,6 @@
 package io.floe.gateway.kafka.admin;
 
+import com.typesafe.config.Config;
 import io.floe.api.log.MetadataView;
 import io.floe.api.transaction.TransactionConfig;
 import io.floe.gateway.network.Listener;
@@ -24,6 +25,7 @@ public final class BrokerConfigs {
   private final MetadataView log;
   private final List<Entry> entries;
   private final TransactionConfig transactions;
+  private final Config compaction;
 
   /// One setting.
   record Entry(String name, String value, ConfigType type, String describe) {}
@@ -31,6 +33,7 @@ public final class BrokerConfigs {
   public BrokerConfigs(MetadataView log, GatewaySettings settings, TransactionConfig transactions) {
     this.log = log;
     this.transactions = transactions;
+    compaction = settings.compaction();
     entries =
         List.of(
             new Entry(
@@ -147,6 +150,26 @@ public final class BrokerConfigs {
     return entries;
   }
 
+  private List<Entry> ofCleaner() {
+    return List.of(
+        new Entry(
+            "log.cleaner.backoff.ms",
+            Long.toString(compaction.getDuration("floe.compaction.check-interval").toMillis()),
+            ConfigType.LONG,
+            "How often partitions are checked for compaction (floe.compaction.check-interval)."),
+        new Entry(
+            "log.cleaner.enable",
+            Boolean.toString(log.metadata().featureLevel().isAtLeast(FeatureLevel.COMPACTION)),
+            ConfigType.BOOLEAN,
+            "Whether topics are compacted, which depends on the cluster's feature level."),
+        new Entry(
+            "log.cleaner.io.max.bytes.per.second",
+            Long.toString(compaction.getBytes("floe.compaction.rate")),
+            ConfigType.DOUBLE,
+            "Bytes per second that compaction reads and writes (floe.compaction.rate)."),
+        number("log.cleaner.threads", 1, "A node runs one compaction pass at a time."));
+  }
+
   private List<Entry> ofTransactions() {
     return List.of(
         number(
@@ -205,6 +228,7 @@ public final class BrokerConfigs {
   List<Entry> all() {
     List<Entry> all = new ArrayList<>(entries);
     all.addAll(ofTopics());
+    all.addAll(ofCleaner());
     all.addAll(ofNode(log));
     if (log.metadata().featureLevel().isAtLeast(FeatureLevel.TRANSACTIONS)) {
       all.addAll(ofTransactions());

@@ -349,6 +349,10 @@ public final class ConfigRequests {
       return refused(
           Errors.INVALID_REQUEST, "only topics, brokers and consumer groups have configs here");
     }
+    if (resource.resourceName().startsWith(AdminConfigs.COMPACTION_OF)) {
+      String name = resource.resourceName().substring(AdminConfigs.COMPACTION_OF.length());
+      return tunnel.compaction().start(caller, name, List.copyOf(resource.configs()), validateOnly);
+    }
     TopicRecord topic = log.metadata().topic(resource.resourceName());
     if (topic == null) {
       return refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such topic");
