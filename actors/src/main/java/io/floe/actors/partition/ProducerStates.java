@@ -13,6 +13,7 @@ import io.floe.model.metadata.StoredProducers;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -335,16 +336,18 @@ final class ProducerStates {
         problem = "it is at offset " + table.endOffset();
       }
     } catch (CompletionException e) {
-      if (!(e.getCause() instanceof StoreException cause)) {
+      throwIfUnsupported(e);
+      problem = String.valueOf(e.getCause());
+      boolean isLost =
+          e.getCause() instanceof StoreException cause
+              ? cause.category() == StoreException.Category.DAMAGED
+              : e.getCause() instanceof NoSuchFileException && store.holds(segment.id());
+      if (!isLost) {
         throw new StoreException(
             StoreException.Category.IO,
-            "producer state of segment " + segment.id() + ": " + e.getCause(),
+            "producer state of segment " + segment.id() + ": " + problem,
             e);
       }
-      if (cause.category() != StoreException.Category.DAMAGED) {
-        throw cause;
-      }
-      problem = cause.getMessage();
     } catch (IllegalArgumentException e) {
       problem = e.getMessage();
     }
