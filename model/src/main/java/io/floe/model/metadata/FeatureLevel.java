@@ -33,7 +33,8 @@ public enum FeatureLevel {
       5,
       "The metadata log and its snapshots use format version 9.",
       "Topics whose cleanup.policy has compact are compacted, which removes records.",
-      "A topic's max.compaction.lag.ms may not be below its min.compaction.lag.ms.");
+      "A topic's max.compaction.lag.ms may not be below its min.compaction.lag.ms.",
+      "A lost replica of a segment is replaced before a healthy one is moved.");
 
   /// The highest level that this release supports.
   public static final FeatureLevel HIGHEST = COMPACTION;
