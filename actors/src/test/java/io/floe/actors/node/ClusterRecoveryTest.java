@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import io.floe.actors.node.ClusterRecovery.Request;
 import io.floe.actors.node.ClusterRecovery.Stage;
 import io.floe.api.Caller;
@@ -183,6 +185,39 @@ class ClusterRecoveryTest {
         .contains("after the backup");
     assertThatThrownBy(() -> recover(again)).hasMessageContaining("needs no recovery");
     assertThatThrownBy(() -> recover(request())).hasMessageContaining("foreign or outdated");
+  }
+
+  @Test
+  void keepsRewritesThatAreNewerThanTheBackupAndCompactsOn(@TempDir Path dir) throws Exception {
+    Path data = dir.resolve("data");
+    NodeSettings settings = TestNode.settings(data, "floe.compaction.delete-delay = 1 h");
+    PartitionId table;
+    try (FloeNode node = FloeNode.start(settings)) {
+      table = new PartitionId(TestNode.createTopic(node, "table", 1, CompactedTopics.ON_REQUEST).id(), 0);
+      Optional<MetadataBackup> backup =
+          node.log().admin().backupMetadata(Caller.ANONYMOUS).toCompletableFuture().join();
+      Files.write(dir.resolve("backup"), backup.orElseThrow().encode());
+      int sequence = 0;
+      for (String record : List.of("a=1", "b=1", "a=2", "c=1", "b")) {
+        CompactedTopics.append(() -> TestNode.partition(node, "table", 0), PRODUCER, sequence++, record);
+        if (sequence >= 3) {
+          CompactedTopics.compact(node, table);
+        }
+      }
+    }
+    DurableFiles.deleteContents(data.resolve("metadata"));
+
+    RecoveryReport report =
+        recover(new Request(List.of(data), null, List.of(), dir.resolve("backup"), null, "fire", true, false));
+
+    assertThat(report.quarantined()).isNotEmpty().allMatch(each -> each.cause() == Cause.REPLACED);
+    try (FloeNode node = FloeNode.start(settings)) {
+      Supplier<@Nullable PartitionLog> log = () -> TestNode.partition(node, "table", 0);
+      long offset = CompactedTopics.append(log, PRODUCER, 5, "a=3");
+      assertThat(CompactedTopics.records(log)).containsExactly("2:a=2", "3:c=1", "4:b", offset + ":a=3");
+      CompactedTopics.compact(node, table);
+      CompactedTopics.await(() -> CompactedTopics.records(log).equals(List.of("3:c=1", "4:b", offset + ":a=3")));
+    }
   }
 
   @Test

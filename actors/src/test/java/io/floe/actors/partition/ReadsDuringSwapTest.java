@@ -6,6 +6,8 @@ import static io.floe.model.transaction.Isolation.READ_COMMITTED;
 import static io.floe.model.transaction.Isolation.READ_UNCOMMITTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.RecordAges;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog.RecordPosition;
@@ -132,6 +134,19 @@ class ReadsDuringSwapTest {
     log.delete(List.of(log.idOf(1)));
     assertThat(served.read(1, 1 << 20))
         .isCompletedWithValueMatching(read -> read instanceof LogRead.Failed);
+  }
+
+  /// A recovery can keep an input together with a later output, which lacks the input's marker.
+  @Test
+  void aTransactionThatIsOpenBeforeARewrittenSegmentCountsAsAborted() throws Exception {
+    ServedPartition served = log.segment("a:1 b").segment("+1").segment("c").serve();
+    PartitionRecord record = log.record();
+    SegmentRecord input = record.chain().get(1);
+    var output =
+        new SegmentRecord(input.id(), input.epoch(), input.baseOffset(), input.writer(), input.replicas(), 1, input.state(), new RecordAges(0, 0));
+    served.state().chainChanged(record.withChain(record.chain().with(1, output)));
+    served.exactLastStableOffset().join();
+    assertThat(read(served, 0, READ_COMMITTED)).containsExactly("b1");
   }
 
   @Test
