@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import io.floe.actors.node.ClusterRecovery.Request;
 import io.floe.actors.node.ClusterRecovery.Stage;
 import io.floe.api.Caller;
@@ -35,7 +33,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -193,13 +193,16 @@ class ClusterRecoveryTest {
     NodeSettings settings = TestNode.settings(data, "floe.compaction.delete-delay = 1 h");
     PartitionId table;
     try (FloeNode node = FloeNode.start(settings)) {
-      table = new PartitionId(TestNode.createTopic(node, "table", 1, CompactedTopics.ON_REQUEST).id(), 0);
+      table =
+          new PartitionId(
+              TestNode.createTopic(node, "table", 1, CompactedTopics.ON_REQUEST).id(), 0);
       Optional<MetadataBackup> backup =
           node.log().admin().backupMetadata(Caller.ANONYMOUS).toCompletableFuture().join();
       Files.write(dir.resolve("backup"), backup.orElseThrow().encode());
       int sequence = 0;
       for (String record : List.of("a=1", "b=1", "a=2", "c=1", "b")) {
-        CompactedTopics.append(() -> TestNode.partition(node, "table", 0), PRODUCER, sequence++, record);
+        CompactedTopics.append(
+            () -> TestNode.partition(node, "table", 0), PRODUCER, sequence++, record);
         if (sequence >= 3) {
           CompactedTopics.compact(node, table);
         }
@@ -208,15 +211,19 @@ class ClusterRecoveryTest {
     DurableFiles.deleteContents(data.resolve("metadata"));
 
     RecoveryReport report =
-        recover(new Request(List.of(data), null, List.of(), dir.resolve("backup"), null, "fire", true, false));
+        recover(
+            new Request(
+                List.of(data), null, List.of(), dir.resolve("backup"), null, "fire", true, false));
 
     assertThat(report.quarantined()).isNotEmpty().allMatch(each -> each.cause() == Cause.REPLACED);
     try (FloeNode node = FloeNode.start(settings)) {
       Supplier<@Nullable PartitionLog> log = () -> TestNode.partition(node, "table", 0);
       long offset = CompactedTopics.append(log, PRODUCER, 5, "a=3");
-      assertThat(CompactedTopics.records(log)).containsExactly("2:a=2", "3:c=1", "4:b", offset + ":a=3");
+      assertThat(CompactedTopics.records(log))
+          .containsExactly("2:a=2", "3:c=1", "4:b", offset + ":a=3");
       CompactedTopics.compact(node, table);
-      CompactedTopics.await(() -> CompactedTopics.records(log).equals(List.of("3:c=1", "4:b", offset + ":a=3")));
+      CompactedTopics.await(
+          () -> CompactedTopics.records(log).equals(List.of("3:c=1", "4:b", offset + ":a=3")));
     }
   }
 

@@ -6,8 +6,6 @@ import static io.floe.model.transaction.Isolation.READ_COMMITTED;
 import static io.floe.model.transaction.Isolation.READ_UNCOMMITTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.RecordAges;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog.RecordPosition;
@@ -17,6 +15,8 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.SharedReaders;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.RecordAges;
+import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.transaction.Isolation;
 import io.floe.model.transaction.VisibleBatches;
 import io.floe.storage.SegmentStore;
@@ -143,7 +143,15 @@ class ReadsDuringSwapTest {
     PartitionRecord record = log.record();
     SegmentRecord input = record.chain().get(1);
     var output =
-        new SegmentRecord(input.id(), input.epoch(), input.baseOffset(), input.writer(), input.replicas(), 1, input.state(), new RecordAges(0, 0));
+        new SegmentRecord(
+            input.id(),
+            input.epoch(),
+            input.baseOffset(),
+            input.writer(),
+            input.replicas(),
+            1,
+            input.state(),
+            new RecordAges(0, 0));
     served.state().chainChanged(record.withChain(record.chain().with(1, output)));
     served.exactLastStableOffset().join();
     assertThat(read(served, 0, READ_COMMITTED)).containsExactly("b1");
