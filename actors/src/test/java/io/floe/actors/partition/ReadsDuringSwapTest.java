@@ -23,8 +23,11 @@ import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.engine.SegmentStores;
+import io.floe.storage.format.StoreLayout;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -220,10 +223,10 @@ class ReadsDuringSwapTest {
 
   @Test
   void aRetryIgnoresALastStableOffsetThatIsNowInsideABatch() throws Exception {
-    ServedPartition served = log.segment("a a:1").serve();
+    ServedPartition served = log.segment("a b:1").segment("a:1").serve();
     served.exactLastStableOffset().join();
-    log.before.put("read", () -> log.swap(1, served));
-    assertThat(read(served, 0, READ_COMMITTED)).containsExactly("a1");
+    log.before.put("read", () -> log.swap(2, served));
+    assertThat(read(served, 0, READ_COMMITTED)).containsExactly("b1", "a2");
   }
 
   @Test
@@ -318,9 +321,10 @@ class ReadsDuringSwapTest {
   }
 
   @Test
-  void withoutAnyFooterTheProducersBeforeARewrittenSegmentsEndAreForgotten() {
+  void withoutAnyFooterTheProducersBeforeARewrittenSegmentsEndAreForgotten() throws IOException {
     var _ = log.segment("a:1 +1").segment("b:2 +2").compact(1);
-    log.damagedFooters.addAll(List.of(log.idOf(0), log.idOf(1)));
+    Files.delete(new StoreLayout(store.directory()).footer(log.idOf(0)));
+    log.damagedFooters.add(log.idOf(1));
     ProducerState loaded = log.tables().atBaseOfLast(log.record()).toCompletableFuture().join();
     assertThat(loaded.endOffset()).isEqualTo(4);
     assertThat(loaded.epochOf(1)).isEqualTo((short) -1);
