@@ -133,12 +133,14 @@ class CompactionNodeTest {
     // The scan reads its one batch at once, and the write then waits for days.
     start("floe.compaction.rate = 1");
     create(ON_REQUEST);
+    long nowMillis = System.currentTimeMillis();
     ByteBuffer large =
         new BatchBuilder(Compression.NONE, 1 << 20)
             .begin(0)
             .producer(7, (short) 0, 0)
-            .append(1, StandardCharsets.UTF_8.encode("a"), ByteBuffer.allocate(500_000))
-            .append(2, StandardCharsets.UTF_8.encode("a"), StandardCharsets.UTF_8.encode("2"))
+            .append(nowMillis, StandardCharsets.UTF_8.encode("a"), ByteBuffer.allocate(500_000))
+            .append(
+                nowMillis, StandardCharsets.UTF_8.encode("a"), StandardCharsets.UTF_8.encode("2"))
             .build();
     TestNode.acked(TestNode.append(log(), large));
     long request = CompactedTopics.request(node, partition);
