@@ -39,6 +39,13 @@ final class ClusterCompaction {
   final CompactionHistory history;
   final CompactionRules rules;
   final long deleteDelayNanos;
+
+/// Whether a partition changes its leader at every roll, which interrupts most of its passes.
+final boolean rotatesWriters;
+
+/// Divides the rate of the faults that are drawn here.
+private final int mildness;
+
   private final World<ClusterFault> world;
   private final ClusterNetwork network;
   private final CompactionConvergence convergence;
@@ -61,7 +68,9 @@ final class ClusterCompaction {
     log.onEntry(history::entryCommitted);
     convergence = new CompactionConvergence(this, clusterHistory);
     rules = new BuggyCompactionRules(bug, this);
-    deleteDelayNanos = oneOf(0, 20, 100) * World.MILLISECOND;
+    rotatesWriters = world.below(4) == 0;
+mildness = 1 << world.below(4);
+deleteDelayNanos = oneOf(0, 20, 100) * World.MILLISECOND;
     isDeleting = plan.special() == ClusterSimulation.Special.TRIMS || world.below(3) == 0;
     for (SimulatedHost node : nodes) {
       node.compaction = this;
@@ -182,13 +191,15 @@ final class ClusterCompaction {
 
   // ---- faults
 
-  long spareBytes() {
+  private boolean strikes(int oneIn) { return world.strikes(mildness * oneIn); }
+
+long spareBytes() {
     return world.strikes(150) ? 0 : Integer.MAX_VALUE;
   }
 
   /// A rewrite is short, so faults at random times would seldom meet each of its states.
   void mayDisturb(SimulatedHost node, int oneIn) {
-    if (!world.strikes(oneIn)) {
+    if (!strikes(oneIn)) {
       return;
     }
     Runnable fault =
@@ -209,13 +220,13 @@ final class ClusterCompaction {
 
   /// Called after each step while faults happen.
   void disturb() {
-    if (world.strikes(1_000)) {
+    if (strikes(1_000)) {
       request(anyPartition());
     }
-    if (world.strikes(4_000)) {
+    if (strikes(8_000)) {
       on(leader(anyPartition()), CompactorShell::doubtClock);
     }
-    if (world.strikes(3_000)) {
+    if (strikes(6_000)) {
       TopicRecord topic = topic();
       MetadataCommand.ConfigChange change =
           new MetadataCommand.ConfigChange("min.cleanable.dirty.ratio", drawDirtyRatio());
@@ -223,11 +234,9 @@ final class ClusterCompaction {
           new MetadataCommand.AlterTopicConfigs(
               topic.id(), topic.version(), List.of(change), null));
     }
-    if (world.strikes(8_000)) {
-      nodes.get(world.below(nodes.size())).keepDown(ABSENCE_NANOS);
+    if (world.strikes(15_000)) { nodes.get(world.below(nodes.size())).keepDown(ABSENCE_NANOS);
     }
-    if (world.strikes(8_000)) {
-      // The leader hears neither its peers nor the metadata, so its pass goes on.
+    if (strikes(10_000)) { // The leader hears neither its peers nor the metadata, so its pass goes on.
       SimulatedHost node = leader(anyPartition());
       node.keepUninformed(ABSENCE_NANOS / 2);
       network.isolate(node.nodeId().value(), ABSENCE_NANOS / 2);

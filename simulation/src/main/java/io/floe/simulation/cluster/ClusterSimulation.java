@@ -186,7 +186,8 @@ public final class ClusterSimulation {
             : new ClusterCompaction(world, history, nodes, network, log, plan);
     // A transaction takes many appends in a row, and a pass many metadata entries.
     boolean isMild = hasTransactions || compaction != null;
-    mildness = isMild ? 4 << world.below(4) : 1 + world.below(4);
+    int harshest = compaction == null ? 4 : 8;
+mildness = isMild ? harshest << world.below(4) : 1 + world.below(4);
     if (isMild) {
       nodes.forEach(node -> node.store().mildness = mildness / 2);
     }
@@ -455,10 +456,7 @@ public final class ClusterSimulation {
     if (world.strikes(800)) {
       trim();
     }
-    if (world.strikes(400)) {
-      roll();
-    }
-  }
+    if (world.strikes(1_500)) { roll(); } }
 
   private void moveUnheard() {
     PartitionId id = new PartitionId(TOPIC, world.below(PARTITIONS));

@@ -237,7 +237,8 @@ final class WriterShell implements WriterEffects {
         senders.put(i, new Sender(i));
       }
     }
-    settings = partition.index() % 3 == 0 ? BY_SIZE : ROTATED;
+    boolean mayRotate = node.compaction == null || node.compaction.rotatesWriters;
+settings = partition.index() % 3 != 0 && mayRotate ? ROTATED : BY_SIZE;
     rules = new BuggyWriterRules(node.writerBug);
     diskStall = new DiskStallDetector(DISK_STALL_NANOS, TICK_NANOS_MAX, rules, world.nowNanos());
     authority = new WriterAuthority(node.writerId(), rules);
