@@ -1,5 +1,6 @@
 package io.floe.simulation.cluster;
 
+import java.util.ArrayList;
 import io.floe.consensus.compaction.CompactionRules;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.NodeId;
@@ -49,7 +50,8 @@ private final int mildness;
   private final World<ClusterFault> world;
   private final ClusterNetwork network;
   private final CompactionConvergence convergence;
-  private final boolean isDeleting;
+  private final List<KeyedReader> readers = new ArrayList<>();
+private final boolean isDeleting;
   private long requests;
 
   ClusterCompaction(
@@ -107,9 +109,10 @@ deleteDelayNanos = oneOf(0, 20, 100) * World.MILLISECOND;
   /// Starts the readers, once the partitions exist.
   void start() {
     for (PartitionId id : PARTITIONS) {
-      new KeyedReader(this, world, id).start();
-    }
-  }
+      readers.add(new KeyedReader(this, world, id)); } }
+
+/// The metadata log continues from a recovered state.
+void recovered() { history.recovered(); readers.forEach(KeyedReader::restart); }
 
   List<PartitionId> partitions() {
     return PARTITIONS;

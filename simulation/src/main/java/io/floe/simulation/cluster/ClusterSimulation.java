@@ -54,7 +54,7 @@ public final class ClusterSimulation {
   private final Map<PartitionId, ClusterConsumer> consumers = new TreeMap<>();
   private final ClusterNetwork network;
   private final @Nullable ClusterTransactions transactions;
-  private final @Nullable ClusterCompaction compaction;
+  final @Nullable ClusterCompaction compaction;
   private final int partitionCount;
   final MetadataLog log;
   final int replicationFactor;
@@ -236,6 +236,7 @@ mildness = isMild ? harshest << world.below(4) : 1 + world.below(4);
     isRecovered = true;
     log.restartFrom(state);
     history.recovered(state, tables);
+if (compaction != null) { compaction.recovered(); }
     producers.removeIf(producer -> state.partition(producer.partition()) == null);
   }
 
@@ -298,7 +299,9 @@ mildness = isMild ? harshest << world.below(4) : 1 + world.below(4);
   }
 
   void addClients(PartitionId partition) {
-    for (int i = 0; i < PRODUCERS_OF_A_PARTITION; i++) {
+    // With fewer appends, the same steps span more passes.
+int count = compaction == null ? PRODUCERS_OF_A_PARTITION : 1;
+for (int i = 0; i < count; i++) {
       producers.add(
           new ClusterProducer(
               world,

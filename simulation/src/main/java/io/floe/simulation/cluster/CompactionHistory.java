@@ -1,5 +1,6 @@
 package io.floe.simulation.cluster;
 
+import java.util.ArrayList;
 import static io.floe.simulation.cluster.ClusterHistory.check;
 
 import io.floe.consensus.metadata.core.MetadataEvent;
@@ -44,7 +45,9 @@ final class CompactionHistory {
   /// Of each partition, by key: the offset of the latest tombstone that has expired.
   private final Map<PartitionId, Map<Integer, Long>> deletions = new TreeMap<>();
 
-  /// @param proposedMillis when it was first proposed, from which its tombstones age
+  private final Map<PartitionId, List<StoredBatch>> recovered = new TreeMap<>();
+
+/// @param proposedMillis when it was first proposed, from which its tombstones age
   /// @param isLast whether it finished its pass
   private record Step(long cleanOffset, long proposedMillis, boolean isLast) {}
 
@@ -90,9 +93,21 @@ final class CompactionHistory {
     }
   }
 
-  OriginalLog original(PartitionId id) {
-    return new OriginalLog(history.log(id, cluster.newest(id)));
-  }
+  /// What a recovery has kept counts as the original log from now on, and is dirty.
+void recovered() {
+  steps.clear();
+  cluster.partitions().forEach(id -> recovered.put(id, sealedBatches(id, cluster.newest(id))));
+}
+
+OriginalLog original(PartitionId id) {
+  List<StoredBatch> batches = new ArrayList<>(recovered.getOrDefault(id, List.of()));
+  batches.addAll(history.log(id, cluster.newest(id)));
+  return new OriginalLog(batches);
+}
+
+List<StoredBatch> sealedBatches(PartitionId id, PartitionRecord partition) {
+  return sealed(partition).stream().flatMap(segment -> batches(id, segment).stream()).toList();
+}
 
   /// What every replica of a sealed segment must hold.
   Collection<StoredBatch> batches(PartitionId id, SegmentRecord sealed) {
@@ -131,9 +146,7 @@ final class CompactionHistory {
     OriginalLog original = original(id);
     CompactedLogCheck log = new CompactedLogCheck(original, after.logStartOffset());
     long cleanOffset = after.compaction().cleanOffset();
-    for (SegmentRecord segment : sealed(after)) {
-      batches(id, segment).forEach(batch -> log.add(batch, batch.endOffset() <= cleanOffset));
-    }
+    sealedBatches(id, after).forEach(batch -> log.add(batch, batch.endOffset() <= cleanOffset));
     long expiredBelow =
         steps(id).values().stream()
             .filter(this::hasAged)

@@ -28,21 +28,18 @@ final class KeyedReader {
   KeyedReader(ClusterCompaction cluster, World<ClusterFault> world, PartitionId id) {
     this.cluster = cluster;
     this.world = world;
-    this.id = id;
-  }
+    this.id = id; restart(); world.soon(SLOW_NANOS_MAX, this::tick); }
 
-  void start() {
+void restart() {
     read.clear();
     position = cluster.newest(id).logStartOffset();
     oldestGeneration = Long.MAX_VALUE;
     pauseNanosMax = world.below(4) == 0 ? SLOW_NANOS_MAX : FAST_NANOS_MAX;
-    world.soon(SLOW_NANOS_MAX, this::tick);
   }
 
   private void tick() {
     if (!read.isEmpty() && position >= cluster.newest(id).last().baseOffset()) {
-      cluster.history.readerFinished(id, read, position, oldestGeneration);
-      start();
+      cluster.history.readerFinished(id, read, position, oldestGeneration); restart(); world.soon(SLOW_NANOS_MAX, this::tick);
       return;
     }
     world.soon(pauseNanosMax, this::tick);

@@ -1,5 +1,6 @@
 package io.floe.simulation.cluster;
 
+import io.floe.model.metadata.RecordAges;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -77,20 +78,31 @@ public final class RecoverySimulation {
     DAMAGE_REPORTED,
     ACKED_RECORD_LOST,
     /// An unconfirmed record is kept at an offset at which another one was acknowledged.
-    ACKED_RECORD_SHADOWED
-  }
+    ACKED_RECORD_SHADOWED,
+
+// Of runs with compaction.
+OUTPUT_KEPT,
+/// The surviving metadata does not list an output that is kept.
+UNLISTED_OUTPUT_ADOPTED,
+OVERLAPPING_SEGMENT_QUARANTINED,
+STALE_RANGE_REPORTED,
+DELETED_KEY_BACK;
+
+public boolean needsCompaction() { return compareTo(OUTPUT_KEPT) >= 0; }
+}
 
   private final ClusterSimulation cluster;
   private final World<ClusterFault> world;
   private final MetadataLog log;
   private final @Nullable RecoveryBug bug;
+private final int phaseSteps;
   private final Set<Case> cases = EnumSet.noneOf(Case.class);
 
-  private RecoverySimulation(
-      long seed, @Nullable RecoveryBug bug, @Nullable Consumer<String> story) {
+  private RecoverySimulation( long seed, boolean isCompacted, @Nullable RecoveryBug bug, @Nullable Consumer<String> story) {
     Special variant = VARIANTS.get(Math.floorMod(seed, VARIANTS.size()));
-    cluster =
-        new ClusterSimulation(new ClusterSimulation.Plan(seed, 0, null, variant), story, null);
+    ClusterSimulation.Plan plan = new ClusterSimulation.Plan(seed, 0, null, variant);
+cluster = new ClusterSimulation(isCompacted ? plan.withCompaction(CompactionBug.NONE) : plan, story, null);
+phaseSteps = isCompacted ? 3 * PHASE_STEPS : PHASE_STEPS;
     world = cluster.world;
     log = cluster.log;
     this.bug = bug;
@@ -101,12 +113,14 @@ public final class RecoverySimulation {
   /// @param story hears each line of what happens, or null
   public static Set<Case> run(
       long seed, @Nullable RecoveryBug bug, @Nullable Consumer<String> story) {
-    return new RecoverySimulation(seed, bug, story).run();
-  }
+    return new RecoverySimulation(seed, false, bug, story).run(); }
+
+/// The same with a compacted topic.
+public static Set<Case> runWithCompaction(long seed, @Nullable Consumer<String> story) { return new RecoverySimulation(seed, true, null, story).run(); }
 
   private Set<Case> run() {
     cluster.found();
-    cluster.runWithFaults(PHASE_STEPS);
+    cluster.runWithFaults(phaseSteps);
     MetadataCopy backup = new MetadataCopy(log.newestIndex(), 1, Membership.NONE, log.newest());
     grow();
     // The voters are all nodes, so four nodes lose their majority with two disks.
@@ -137,7 +151,7 @@ public final class RecoverySimulation {
     survivors.forEach(RecoverySimulation::release);
     cluster.runWithFaults(PHASE_STEPS / 2);
     cluster.nodes.forEach(RecoverySimulation::release);
-    cluster.runWithFaults(PHASE_STEPS);
+    cluster.runWithFaults(phaseSteps);
     var _ = cluster.finish();
     check.atTheEnd();
     return cases;
@@ -164,7 +178,7 @@ public final class RecoverySimulation {
     cluster.addClients(new PartitionId(late, 0));
     cluster.must(new MetadataCommand.CreatePartitions(ClusterSimulation.TOPIC, 2, 3));
     cluster.addClients(new PartitionId(ClusterSimulation.TOPIC, 2));
-    cluster.runWithFaults(PHASE_STEPS);
+    cluster.runWithFaults(phaseSteps);
     pass(PROGRESS_NANOS);
   }
 
@@ -198,7 +212,7 @@ public final class RecoverySimulation {
         survivor.keepDown(FOREVER_NANOS);
       }
       pass(PROGRESS_NANOS);
-      cluster.runWithFaults(PHASE_STEPS);
+      cluster.runWithFaults(phaseSteps);
     }
     cluster.must(new MetadataCommand.AllocateProducerIds(cluster.nodes.getFirst().nodeId(), 1_000));
   }
@@ -234,11 +248,15 @@ public final class RecoverySimulation {
         segment.baseOffset(),
         new End(end, file.digestOf(count)),
         file.isSealed(),
-        damaged,
-        earlierEnds);
+        damaged, earlierEnds, file.isRewritten ? ages(file) : null);
   }
 
-  /// What the node had applied, sometimes followed by entries that were never committed.
+  private static RecordAges ages(ReplicaFile file) {
+  long newest = Math.max(0, ClusterCompaction.newestMillis(file.batches));
+  return new RecordAges(newest, newest);
+}
+
+/// What the node had applied, sometimes followed by entries that were never committed.
   private MetadataCopy survivingLog(SimulatedHost node) {
     int index = node.appliedIndex();
     MetadataState state = log.at(index);

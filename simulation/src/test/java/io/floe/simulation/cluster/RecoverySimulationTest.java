@@ -1,5 +1,7 @@
 package io.floe.simulation.cluster;
 
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,28 +26,42 @@ class RecoverySimulationTest {
   void keepsOrReportsEveryAcknowledgedRecord() {
     Long seed = Long.getLong("floe.recovery.seed");
     if (seed == null) {
-      run(4, Set.of(Case.ACKED_RECORD_LOST, Case.UNLISTED_SEGMENT_ADOPTED));
+      run(4, false, Set.of(Case.ACKED_RECORD_LOST, Case.UNLISTED_SEGMENT_ADOPTED));
     } else {
-      RecoverySimulation.run(seed, null, System.out::println);
+      runOne(seed, Boolean.getBoolean("floe.recovery.compaction"), System.out::println);
     }
   }
 
   @Test
   @Tag("full")
   void goesThroughEveryCase() {
-    run(Integer.getInteger("floe.recovery.seeds", 100), EnumSet.allOf(Case.class));
-  }
+    Set<Case> cases = EnumSet.allOf(Case.class);
+cases.removeIf(Case::needsCompaction);
+run(Integer.getInteger("floe.recovery.seeds", 100), false, cases); }
 
-  /// Runs at least `seeds` seeds, and as many more as it takes to see the cases.
-  private static void run(int seeds, Set<Case> cases) {
+@Test
+@Tag("full")
+void keepsOrReportsTheLatestValuesOfACompactedTopic() {
+  Set<Case> cases = EnumSet.allOf(Case.class);
+  cases.removeIf(each -> !each.needsCompaction());
+  run(Integer.getInteger("floe.recovery.seeds", 20), true, cases);
+}
+
+  private static Set<Case> runOne(long seed, boolean isCompacted, @Nullable Consumer<String> story) {
+ return isCompacted ? RecoverySimulation.runWithCompaction(seed, story) : RecoverySimulation.run(seed, null, story);
+}
+
+/// Runs at least `seeds` seeds, and as many more as it takes to see the cases.
+  private static void run(int seeds, boolean isCompacted, Set<Case> cases) {
     Map<Case, Integer> seen = new EnumMap<>(Case.class);
     int seed = 0;
     while (seed < seeds || (seed < SEED_MAX && !seen.keySet().containsAll(cases))) {
       seed++;
       try {
-        RecoverySimulation.run(seed, null, null).forEach(each -> seen.merge(each, 1, Integer::sum));
+        runOne(seed, isCompacted, null).forEach(each -> seen.merge(each, 1, Integer::sum));
       } catch (BrokenInvariant | RuntimeException e) {
-        throw new AssertionError("rerun with -Dfloe.recovery.seed=" + seed + ": " + e, e);
+        String options = "-Dfloe.recovery.seed=" + seed + " -Dfloe.recovery.compaction=" + isCompacted;
+throw new AssertionError("rerun with " + options + ": " + e, e);
       }
     }
     System.out.println(seed + " seeds: " + seen);

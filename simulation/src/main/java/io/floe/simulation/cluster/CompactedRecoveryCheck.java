@@ -1,0 +1,73 @@
+package io.floe.simulation.cluster;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.RecoveryReport;
+import java.util.Set;
+import static io.floe.simulation.cluster.ClusterHistory.check;
+/// Judges the chain that a recovery has chosen for a compacted partition, record by record. The
+/// survivors may hold replaced inputs, committed outputs, and outputs that were never committed.
+///
+/// Errors: [io.floe.consensus.BrokenInvariant].
+final class CompactedRecoveryCheck {
+  private final RecoveryReport.Partition report;
+  private final Set<RecoverySimulation.Case> cases;
+
+  CompactedRecoveryCheck(RecoveryReport.Partition report, Set<RecoverySimulation.Case> cases) {
+    this.report = report;
+    this.cases = cases;
+  }
+
+  /// Each key's latest value is kept or reported, and a deleted key is back only where reported.
+  ///
+  /// @param lost the partition as it was really committed
+  void judge(OriginalLog original, PartitionRecord lost, List<StoredBatch> recovered) {
+    List<KeyedRecord> kept =
+        recovered.stream()
+            .flatMap(batch -> batch.records().stream())
+            .filter(record -> record.offset() >= report.deletedBelow())
+            .toList();
+    Set<KeyedRecord> present = new HashSet<>(kept);
+    List<KeyedRecord> written = original.visible(lost.logStartOffset(), Long.MAX_VALUE);
+    for (KeyedRecord latest : OriginalLog.latestValues(written)) {
+      check(
+          present.contains(latest) || isLossReported(latest),
+          "readable or reported",
+          "%s is the latest of its key, and gone; the report has %s",
+          latest,
+          report);
+    }
+    Map<Integer, KeyedRecord> lastWritten = new HashMap<>();
+    written.forEach(record -> lastWritten.put(record.key(), record));
+    for (KeyedRecord value : OriginalLog.latestValues(kept)) {
+      KeyedRecord last = lastWritten.get(value.key());
+      if (last != null
+          && last.isTombstone()
+          && last.offset() > value.offset()
+          && !isLossReported(last)) {
+        cases.add(RecoverySimulation.Case.DELETED_KEY_BACK);
+        check(
+            risks(value).contains(RecoveryReport.Risk.STALE),
+            "readable or reported",
+            "%s is back after %s; the report has %s",
+            value,
+            last,
+            report);
+      }
+    }
+  }
+
+  private boolean isLossReported(KeyedRecord record) {
+    return risks(record).stream().anyMatch(risk -> risk != RecoveryReport.Risk.STALE);
+  }
+
+  private List<RecoveryReport.Risk> risks(KeyedRecord record) {
+    return report.ranges().stream()
+        .filter(range -> range.from() <= record.offset() && record.offset() < range.to())
+        .map(RecoveryReport.Range::risk)
+        .toList();
+  }
+}

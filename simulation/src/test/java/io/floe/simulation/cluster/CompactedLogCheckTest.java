@@ -1,0 +1,93 @@
+package io.floe.simulation.cluster;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.floe.model.batch.BatchHeader;
+import io.floe.model.batch.BatchInfo;
+import io.floe.model.batch.BatchKind;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The rules of the checker, each on the smallest log that breaks it.
+final class CompactedLogCheckTest {
+  private static final long END = 7;
+
+  private static final StoredBatch VALUE = batch(BatchKind.PLAIN, new KeyedRecord(0, 1, 10));
+  private static final StoredBatch TOMBSTONE =
+      batch(BatchKind.PLAIN, new KeyedRecord(1, 1, KeyedRecord.TOMBSTONE));
+  private static final StoredBatch LATEST = batch(BatchKind.PLAIN, new KeyedRecord(2, 2, 20));
+  private static final StoredBatch KEYLESS =
+      batch(BatchKind.PLAIN, new KeyedRecord(3, KeyedRecord.NO_KEY, 30));
+  private static final StoredBatch LAST_KEYLESS =
+      batch(BatchKind.PLAIN, new KeyedRecord(4, KeyedRecord.NO_KEY, 40));
+  private static final StoredBatch ABORTED =
+      batch(BatchKind.TRANSACTIONAL, new KeyedRecord(5, 2, 21));
+  private static final OriginalLog ORIGINAL =
+      new OriginalLog(
+          List.of(
+              VALUE,
+              TOMBSTONE,
+              LATEST,
+              KEYLESS,
+              LAST_KEYLESS,
+              ABORTED,
+              new StoredBatch(6, info(BatchKind.ABORT), 6, 1)));
+
+  private static BatchInfo info(BatchKind kind) {
+    return new BatchInfo(BatchHeader.SIZE_BYTES, 1, 0, 1, (short) 0, 0, kind);
+  }
+
+  private static StoredBatch batch(BatchKind kind, KeyedRecord record) {
+    return new StoredBatch(record.offset(), info(kind), record.offset(), 1, List.of(record));
+  }
+
+  private static void judge(long expiredBelow, StoredBatch... kept) {
+    CompactedLogCheck check = new CompactedLogCheck(ORIGINAL, 0);
+    for (StoredBatch batch : kept) {
+      check.add(batch, true);
+    }
+    check.checkRemoved(END, expiredBelow);
+  }
+
+  @Test
+  void acceptsTheLatestRecordsWithOrWithoutAnExpiredTombstone() {
+    assertThatCode(() -> judge(0, TOMBSTONE, LATEST, KEYLESS, LAST_KEYLESS))
+        .doesNotThrowAnyException();
+    assertThatCode(() -> judge(2, LATEST, KEYLESS, LAST_KEYLESS)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void rejectsAChangedRecord() {
+    assertThatThrownBy(() -> judge(0, batch(BatchKind.PLAIN, new KeyedRecord(2, 2, 99))))
+        .hasMessageStartingWith("I9");
+  }
+
+  @Test
+  void rejectsTheLossOfAValueThatOnlyAnAbortedRecordFollows() {
+    assertThatThrownBy(() -> judge(0, TOMBSTONE, KEYLESS, LAST_KEYLESS))
+        .hasMessageStartingWith("I26");
+  }
+
+  @Test
+  void rejectsTheLossOfARecordWithoutAKey() {
+    assertThatThrownBy(() -> judge(0, TOMBSTONE, LATEST, LAST_KEYLESS))
+        .hasMessageStartingWith("I26");
+  }
+
+  @Test
+  void rejectsTheLossOfATombstoneThatHasNotExpired() {
+    assertThatThrownBy(() -> judge(1, LATEST, KEYLESS, LAST_KEYLESS)).hasMessageStartingWith("I26");
+  }
+
+  @Test
+  void rejectsAValueThatOutlivesItsTombstone() {
+    assertThatThrownBy(() -> judge(2, VALUE, LATEST, KEYLESS, LAST_KEYLESS))
+        .hasMessageStartingWith("I27");
+  }
+
+  @Test
+  void rejectsAnAbortedRecordBelowTheCleanOffset() {
+    assertThatThrownBy(() -> judge(0, ABORTED)).hasMessageStartingWith("I27");
+  }
+}
