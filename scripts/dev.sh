@@ -19,7 +19,7 @@ Tasks for contributors; each prints the command that it runs.
                           the data plane of a cluster (--cluster):
                           one run with its story; --seeds A..B counts; --bug NAME plants a bug;
                           --trace FILE (with --raft, --cluster) writes what was done;
-                          --cluster --transactions adds transactions
+                          --cluster --transactions adds transactions, and --compaction a compacted topic
   sim                     the tests of the simulations
   spec [CONFIG...]        the TLA+ specification, large configurations (spec/README.md)
   spec trace FILE         checks a trace of Raft nodes, or of a partition, against the specification

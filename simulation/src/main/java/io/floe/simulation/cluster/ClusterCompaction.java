@@ -1,6 +1,5 @@
 package io.floe.simulation.cluster;
 
-import java.util.ArrayList;
 import io.floe.consensus.compaction.CompactionRules;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.NodeId;
@@ -8,8 +7,10 @@ import io.floe.model.PartitionId;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.simulation.World;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -41,17 +42,21 @@ final class ClusterCompaction {
   final CompactionRules rules;
   final long deleteDelayNanos;
 
-/// Whether a partition changes its leader at every roll, which interrupts most of its passes.
-final boolean rotatesWriters;
+  /// Whether a partition changes its leader at every roll, which interrupts most of its passes.
+  final boolean rotatesWriters;
 
-/// Divides the rate of the faults that are drawn here.
-private final int mildness;
+  /// Divides the rate of the faults that are drawn here.
+  private final int mildness;
 
   private final World<ClusterFault> world;
   private final ClusterNetwork network;
   private final CompactionConvergence convergence;
   private final List<KeyedReader> readers = new ArrayList<>();
-private final boolean isDeleting;
+  private final boolean isDeleting;
+
+  /// By partition, a command of a former leader that arrives during the next pass.
+  private final Map<PartitionId, Runnable> heldBack = new TreeMap<>();
+
   private long requests;
 
   ClusterCompaction(
@@ -71,8 +76,8 @@ private final boolean isDeleting;
     convergence = new CompactionConvergence(this, clusterHistory);
     rules = new BuggyCompactionRules(bug, this);
     rotatesWriters = world.below(4) == 0;
-mildness = 1 << world.below(4);
-deleteDelayNanos = oneOf(0, 20, 100) * World.MILLISECOND;
+    mildness = 1 << world.below(4);
+    deleteDelayNanos = oneOf(0, 20, 100) * World.MILLISECOND;
     isDeleting = plan.special() == ClusterSimulation.Special.TRIMS || world.below(3) == 0;
     for (SimulatedHost node : nodes) {
       node.compaction = this;
@@ -109,10 +114,16 @@ deleteDelayNanos = oneOf(0, 20, 100) * World.MILLISECOND;
   /// Starts the readers, once the partitions exist.
   void start() {
     for (PartitionId id : PARTITIONS) {
-      readers.add(new KeyedReader(this, world, id)); } }
+      readers.add(new KeyedReader(this, world, id));
+    }
+  }
 
-/// The metadata log continues from a recovered state.
-void recovered() { history.recovered(); readers.forEach(KeyedReader::restart); }
+  /// The metadata log continues from a recovered state.
+  void recovered() {
+    heldBack.clear();
+    history.recovered();
+    readers.forEach(KeyedReader::restart);
+  }
 
   List<PartitionId> partitions() {
     return PARTITIONS;
@@ -194,9 +205,11 @@ void recovered() { history.recovered(); readers.forEach(KeyedReader::restart); }
 
   // ---- faults
 
-  private boolean strikes(int oneIn) { return world.strikes(mildness * oneIn); }
+  private boolean strikes(int oneIn) {
+    return world.strikes(mildness * oneIn);
+  }
 
-long spareBytes() {
+  long spareBytes() {
     return world.strikes(150) ? 0 : Integer.MAX_VALUE;
   }
 
@@ -221,6 +234,26 @@ long spareBytes() {
         });
   }
 
+  /// Sometimes a leader stops while its command is on the way, for long enough to be replaced.
+  ///
+  /// @return whether the command is held back until the partition's next pass has begun
+  boolean mayHoldBack(SimulatedHost node, PartitionId id, Runnable command) {
+    if (!world.strikes(25)) {
+      return false;
+    }
+    heldBack.put(id, command);
+    node.pause(World.MILLISECOND * (50L + world.below(150)));
+    return true;
+  }
+
+  /// A pass has taken its snapshot of the chain.
+  void surveyed(PartitionId id) {
+    Runnable command = heldBack.remove(id);
+    if (command != null) {
+      world.soon(DELAY_NANOS_MAX, command);
+    }
+  }
+
   /// Called after each step while faults happen.
   void disturb() {
     if (strikes(1_000)) {
@@ -237,9 +270,11 @@ long spareBytes() {
           new MetadataCommand.AlterTopicConfigs(
               topic.id(), topic.version(), List.of(change), null));
     }
-    if (world.strikes(15_000)) { nodes.get(world.below(nodes.size())).keepDown(ABSENCE_NANOS);
+    if (world.strikes(15_000)) {
+      nodes.get(world.below(nodes.size())).keepDown(ABSENCE_NANOS);
     }
-    if (strikes(10_000)) { // The leader hears neither its peers nor the metadata, so its pass goes on.
+    if (strikes(
+        10_000)) { // The leader hears neither its peers nor the metadata, so its pass goes on.
       SimulatedHost node = leader(anyPartition());
       node.keepUninformed(ABSENCE_NANOS / 2);
       network.isolate(node.nodeId().value(), ABSENCE_NANOS / 2);

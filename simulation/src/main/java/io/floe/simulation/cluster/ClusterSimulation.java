@@ -187,7 +187,7 @@ public final class ClusterSimulation {
     // A transaction takes many appends in a row, and a pass many metadata entries.
     boolean isMild = hasTransactions || compaction != null;
     int harshest = compaction == null ? 4 : 8;
-mildness = isMild ? harshest << world.below(4) : 1 + world.below(4);
+    mildness = isMild ? harshest << world.below(4) : 1 + world.below(4);
     if (isMild) {
       nodes.forEach(node -> node.store().mildness = mildness / 2);
     }
@@ -236,7 +236,9 @@ mildness = isMild ? harshest << world.below(4) : 1 + world.below(4);
     isRecovered = true;
     log.restartFrom(state);
     history.recovered(state, tables);
-if (compaction != null) { compaction.recovered(); }
+    if (compaction != null) {
+      compaction.recovered();
+    }
     producers.removeIf(producer -> state.partition(producer.partition()) == null);
   }
 
@@ -300,8 +302,8 @@ if (compaction != null) { compaction.recovered(); }
 
   void addClients(PartitionId partition) {
     // With fewer appends, the same steps span more passes.
-int count = compaction == null ? PRODUCERS_OF_A_PARTITION : 1;
-for (int i = 0; i < count; i++) {
+    int count = compaction == null ? PRODUCERS_OF_A_PARTITION : 1;
+    for (int i = 0; i < count; i++) {
       producers.add(
           new ClusterProducer(
               world,
@@ -459,7 +461,10 @@ for (int i = 0; i < count; i++) {
     if (world.strikes(800)) {
       trim();
     }
-    if (world.strikes(1_500)) { roll(); } }
+    if (world.strikes(1_500)) {
+      roll();
+    }
+  }
 
   private void moveUnheard() {
     PartitionId id = new PartitionId(TOPIC, world.below(PARTITIONS));

@@ -1,13 +1,14 @@
 package io.floe.simulation.cluster;
 
+import static io.floe.simulation.cluster.ClusterHistory.check;
+
+import io.floe.model.metadata.RecoveryReport;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.metadata.RecoveryReport;
 import java.util.Set;
-import static io.floe.simulation.cluster.ClusterHistory.check;
+
 /// Judges the chain that a recovery has chosen for a compacted partition, record by record. The
 /// survivors may hold replaced inputs, committed outputs, and outputs that were never committed.
 ///
@@ -23,15 +24,15 @@ final class CompactedRecoveryCheck {
 
   /// Each key's latest value is kept or reported, and a deleted key is back only where reported.
   ///
-  /// @param lost the partition as it was really committed
-  void judge(OriginalLog original, PartitionRecord lost, List<StoredBatch> recovered) {
+  /// @param logStartOffset as it was really committed
+  void judge(OriginalLog original, long logStartOffset, List<StoredBatch> recovered) {
     List<KeyedRecord> kept =
         recovered.stream()
             .flatMap(batch -> batch.records().stream())
             .filter(record -> record.offset() >= report.deletedBelow())
             .toList();
     Set<KeyedRecord> present = new HashSet<>(kept);
-    List<KeyedRecord> written = original.visible(lost.logStartOffset(), Long.MAX_VALUE);
+    List<KeyedRecord> written = original.visible(logStartOffset, Long.MAX_VALUE);
     for (KeyedRecord latest : OriginalLog.latestValues(written)) {
       check(
           present.contains(latest) || isLossReported(latest),

@@ -52,13 +52,13 @@ public enum CompactionCase {
   /// Whether a hundred runs of this kind are expected to reach it.
   public boolean isExpectedOf(ClusterSimulation.Special special) {
     return switch (this) {
-      case REWRITE_SUPERSEDED -> false;
       case ABORTED_RECORD_REMOVED,
           COMMITTED_RECORD_MADE_PLAIN,
           MARKER_REMOVED,
           TRANSACTION_OPEN_AT_THE_END_OF_AN_OUTPUT ->
           special == ClusterSimulation.Special.TRANSACTIONS;
-      case COMMITTED_WITHOUT_A_TARGET,
+      case REWRITE_SUPERSEDED,
+          COMMITTED_WITHOUT_A_TARGET,
           PENDING_OUTPUT_KEPT_AT_STARTUP,
           TARGET_HAD_NO_SPACE,
           OUTPUT_REPAIRED,

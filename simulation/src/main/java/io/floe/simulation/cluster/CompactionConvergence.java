@@ -6,6 +6,7 @@ import io.floe.model.batch.BatchKind;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.RecordAges;
 import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
@@ -60,12 +61,18 @@ final class CompactionConvergence {
     if (!history.assigned(SegmentDescription.of(id, partition.last())).isEmpty()) {
       return "the open segment has records";
     }
-    if (partition.compaction().cleanOffset() < sealedEnd(partition)) {
+    // A recovery can keep a damaged segment, and passes stop before it.
+    List<SegmentRecord> chain =
+        CompactionHistory.sealed(partition).stream()
+            .takeWhile(segment -> !((SegmentState.Sealed) segment.state()).damaged())
+            .toList();
+    long end = endOf(chain);
+    if (partition.compaction().cleanOffset() < end) {
       return "there are dirty segments";
     }
     long start = partition.logStartOffset();
     List<KeyedRecord> kept = new ArrayList<>();
-    for (SegmentRecord segment : CompactionHistory.sealed(partition)) {
+    for (SegmentRecord segment : chain) {
       for (StoredBatch batch : cluster.history.batches(id, segment)) {
         if (batch.info().kind() != BatchKind.PLAIN) {
           return batch + " is left of a transaction";
@@ -74,12 +81,12 @@ final class CompactionConvergence {
       }
     }
     List<KeyedRecord> latest =
-        OriginalLog.latestValues(cluster.history.original(id).visible(start, Long.MAX_VALUE));
+        OriginalLog.latestValues(cluster.history.original(id).visible(start, end));
     if (!kept.equals(latest)) {
       kept.removeAll(latest);
       return kept + " are not the latest values";
     }
-    String unmerged = unmerged(id, partition);
+    String unmerged = unmerged(id, chain);
     if (!unmerged.isEmpty() && !cluster.history.isPassFinished(id) && requested.add(id)) {
       // A few small segments that an interrupted pass has left do not make another pass due.
       cluster.request(id);
@@ -87,8 +94,8 @@ final class CompactionConvergence {
     return unmerged;
   }
 
-  private static long sealedEnd(PartitionRecord partition) {
-    return CompactionHistory.sealed(partition).stream()
+  private static long endOf(List<SegmentRecord> sealed) {
+    return sealed.stream()
         .filter(segment -> CompactionHistory.endOf(segment) > segment.baseOffset())
         .mapToLong(CompactionHistory::endOf)
         .max()
@@ -96,9 +103,8 @@ final class CompactionConvergence {
   }
 
   /// The chain is short if no two neighbours fit one segment.
-  private String unmerged(PartitionId id, PartitionRecord partition) {
+  private String unmerged(PartitionId id, List<SegmentRecord> chain) {
     TopicRecord topic = cluster.topic();
-    List<SegmentRecord> chain = CompactionHistory.sealed(partition);
     for (int i = 1; i < chain.size(); i++) {
       SegmentRecord left = chain.get(i - 1);
       SegmentRecord right = chain.get(i);

@@ -1,6 +1,5 @@
 package io.floe.simulation.cluster;
 
-import java.util.ArrayList;
 import static io.floe.simulation.cluster.ClusterHistory.check;
 
 import io.floe.consensus.metadata.core.MetadataEvent;
@@ -16,6 +15,7 @@ import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.simulation.World;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -47,7 +47,7 @@ final class CompactionHistory {
 
   private final Map<PartitionId, List<StoredBatch>> recovered = new TreeMap<>();
 
-/// @param proposedMillis when it was first proposed, from which its tombstones age
+  /// @param proposedMillis when it was first proposed, from which its tombstones age
   /// @param isLast whether it finished its pass
   private record Step(long cleanOffset, long proposedMillis, boolean isLast) {}
 
@@ -94,20 +94,20 @@ final class CompactionHistory {
   }
 
   /// What a recovery has kept counts as the original log from now on, and is dirty.
-void recovered() {
-  steps.clear();
-  cluster.partitions().forEach(id -> recovered.put(id, sealedBatches(id, cluster.newest(id))));
-}
+  void recovered() {
+    steps.clear();
+    cluster.partitions().forEach(id -> recovered.put(id, sealedBatches(id, cluster.newest(id))));
+  }
 
-OriginalLog original(PartitionId id) {
-  List<StoredBatch> batches = new ArrayList<>(recovered.getOrDefault(id, List.of()));
-  batches.addAll(history.log(id, cluster.newest(id)));
-  return new OriginalLog(batches);
-}
+  OriginalLog original(PartitionId id) {
+    List<StoredBatch> batches = new ArrayList<>(recovered.getOrDefault(id, List.of()));
+    batches.addAll(history.log(id, cluster.newest(id)));
+    return new OriginalLog(batches);
+  }
 
-List<StoredBatch> sealedBatches(PartitionId id, PartitionRecord partition) {
-  return sealed(partition).stream().flatMap(segment -> batches(id, segment).stream()).toList();
-}
+  List<StoredBatch> sealedBatches(PartitionId id, PartitionRecord partition) {
+    return sealed(partition).stream().flatMap(segment -> batches(id, segment).stream()).toList();
+  }
 
   /// What every replica of a sealed segment must hold.
   Collection<StoredBatch> batches(PartitionId id, SegmentRecord sealed) {

@@ -28,9 +28,12 @@ final class KeyedReader {
   KeyedReader(ClusterCompaction cluster, World<ClusterFault> world, PartitionId id) {
     this.cluster = cluster;
     this.world = world;
-    this.id = id; restart(); world.soon(SLOW_NANOS_MAX, this::tick); }
+    this.id = id;
+    restart();
+    world.soon(SLOW_NANOS_MAX, this::tick);
+  }
 
-void restart() {
+  void restart() {
     read.clear();
     position = cluster.newest(id).logStartOffset();
     oldestGeneration = Long.MAX_VALUE;
@@ -39,7 +42,9 @@ void restart() {
 
   private void tick() {
     if (!read.isEmpty() && position >= cluster.newest(id).last().baseOffset()) {
-      cluster.history.readerFinished(id, read, position, oldestGeneration); restart(); world.soon(SLOW_NANOS_MAX, this::tick);
+      cluster.history.readerFinished(id, read, position, oldestGeneration);
+      restart();
+      world.soon(SLOW_NANOS_MAX, this::tick);
       return;
     }
     world.soon(pauseNanosMax, this::tick);

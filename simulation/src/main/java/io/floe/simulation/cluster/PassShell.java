@@ -99,6 +99,7 @@ final class PassShell implements PassEffects {
       return;
     }
     generation = scope.partition().compaction().generation();
+    cluster.surveyed(id);
     switch (scope.reason()) {
       case DIRTY_RATIO -> cluster.history.count(CompactionCase.PASS_BY_DIRTY_RATIO);
       case MAX_LAG -> cluster.history.count(CompactionCase.PASS_BY_MAX_LAG);
@@ -167,6 +168,10 @@ final class PassShell implements PassEffects {
   @Override
   public void propose(long proposal, MetadataCommand command) {
     long sinceMillis = proposedMillis.computeIfAbsent(command, _ -> cluster.nowMillis());
+    if (cluster.mayHoldBack(node, id, () -> decide(command, sinceMillis))) {
+      afterWork(() -> step(new RewriteEvent.Answered(proposal, null)));
+      return;
+    }
     node.propose(
         () -> decide(command, sinceMillis),
         decision -> {

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// | nothing wasted | an acknowledged record of a known topic that a survivor held is read |
 /// | no duplicate | no batch is in the log twice, unless the report doubts one of the two |
 ///
-/// A compacted partition loses records on purpose, so [CompactedRecoveryCheck] judges it by its keys.
+/// A compacted partition loses records on purpose, so [CompactedRecoveryCheck] judges it by its
+/// keys.
 final class RecoveryCheck {
   private record Stored(PartitionId partition, StoredBatch batch) {}
 
@@ -55,8 +56,8 @@ final class RecoveryCheck {
   private final List<Stored> survived = new ArrayList<>();
   private final Set<Stored> quarantine = new HashSet<>();
 
-/// What the recovery kept of each compacted partition, before further passes changed it.
-private final Map<PartitionId, Set<StoredBatch>> compacted = new TreeMap<>();
+  /// What the recovery kept of each compacted partition, before further passes changed it.
+  private final Map<PartitionId, Set<StoredBatch>> compacted = new TreeMap<>();
 
   RecoveryCheck(
       ClusterSimulation cluster, RecoveryPlan plan, @Nullable RecoveryBug bug, Set<Case> cases) {
@@ -88,17 +89,20 @@ private final Map<PartitionId, Set<StoredBatch>> compacted = new TreeMap<>();
         "producer ids from %s",
         plan.metadata().state().nextProducerId());
     noteCases();
-ClusterCompaction compaction = cluster.compaction;
-if (compaction != null) { compaction.partitions().forEach(id -> checkCompacted(compaction, id)); }
-}
+    ClusterCompaction compaction = cluster.compaction;
+    if (compaction != null) {
+      compaction.partitions().forEach(id -> checkCompacted(compaction, id));
+    }
+  }
 
-private void checkCompacted(ClusterCompaction compaction, PartitionId id) {
-  PartitionRecord partition = Objects.requireNonNull(plan.metadata().state().partition(id));
-  List<StoredBatch> batches = compaction.history.sealedBatches(id, partition);
-  new CompactedRecoveryCheck(Objects.requireNonNull(reported.get(id)), cases).judge(compaction.history.original(id), compaction.newest(id), batches);
-  compacted.put(id, new HashSet<>(batches));
-  acked.remove(id);
-}
+  private void checkCompacted(ClusterCompaction compaction, PartitionId id) {
+    PartitionRecord partition = Objects.requireNonNull(plan.metadata().state().partition(id));
+    List<StoredBatch> batches = compaction.history.sealedBatches(id, partition);
+    new CompactedRecoveryCheck(Objects.requireNonNull(reported.get(id)), cases)
+        .judge(compaction.history.original(id), compaction.newest(id).logStartOffset(), batches);
+    compacted.put(id, new HashSet<>(batches));
+    acked.remove(id);
+  }
 
   private void noteSurvived(ReplicaFile file) {
     for (StoredBatch batch : file.batches) {
@@ -152,12 +156,14 @@ private void checkCompacted(ClusterCompaction compaction, PartitionId id) {
           Case.UNLISTED_SEGMENT_ADOPTED,
           kept > 0 && recovered.chain().get(kept - 1).id().value() >= known.nextSegmentId());
       PartitionRecord listed = known.partition(partition.id());
-for (SegmentRecord segment : recovered.chain()) {
-  note(Case.OUTPUT_KEPT, segment.isRewritten());
-  note(Case.UNLISTED_OUTPUT_ADOPTED, segment.isRewritten() && (listed == null || listed.indexOf(segment.id()) < 0));
-}
-for (RecoveryReport.Range range : partition.ranges()) {
-note(Case.STALE_RANGE_REPORTED, range.risk() == Risk.STALE);
+      for (SegmentRecord segment : recovered.chain()) {
+        note(Case.OUTPUT_KEPT, segment.isRewritten());
+        note(
+            Case.UNLISTED_OUTPUT_ADOPTED,
+            segment.isRewritten() && (listed == null || listed.indexOf(segment.id()) < 0));
+      }
+      for (RecoveryReport.Range range : partition.ranges()) {
+        note(Case.STALE_RANGE_REPORTED, range.risk() == Risk.STALE);
         note(
             Case.HOLE_IN_A_CHAIN,
             range.risk() == Risk.MISSING && range.from() > recovered.logStartOffset());
@@ -167,7 +173,7 @@ note(Case.STALE_RANGE_REPORTED, range.risk() == Risk.STALE);
     for (RecoveryReport.Quarantined replica : plan.report().quarantined()) {
       note(Case.UNKNOWN_TOPIC_QUARANTINED, replica.cause() == Cause.UNKNOWN_TOPIC);
       note(Case.OVERLAPPING_SEGMENT_QUARANTINED, replica.cause() == Cause.REPLACED);
-note(Case.TAIL_CUT, replica.cause() == Cause.TAIL_SUPERSEDED);
+      note(Case.TAIL_CUT, replica.cause() == Cause.TAIL_SUPERSEDED);
     }
   }
 
@@ -195,7 +201,7 @@ note(Case.TAIL_CUT, replica.cause() == Cause.TAIL_SUPERSEDED);
       checkSurvived(each, logs.getOrDefault(each.partition, Map.of()).get(each.batch.baseOffset()));
     }
     logs.keySet().removeAll(compacted.keySet());
-logs.forEach(this::checkNoDuplicate);
+    logs.forEach(this::checkNoDuplicate);
   }
 
   private void checkAcked(PartitionId id, long content, long offset, @Nullable StoredBatch read) {
@@ -215,7 +221,9 @@ logs.forEach(this::checkNoDuplicate);
   private void checkSurvived(Stored stored, @Nullable StoredBatch read) {
     StoredBatch batch = stored.batch;
     RecoveryReport.Partition partition = reported.get(stored.partition);
-    if (batch.equals(read) || compacted.getOrDefault(stored.partition, Set.of()).contains(batch) || (partition != null && batch.endOffset() <= partition.deletedBelow())) {
+    if (batch.equals(read)
+        || compacted.getOrDefault(stored.partition, Set.of()).contains(batch)
+        || (partition != null && batch.endOffset() <= partition.deletedBelow())) {
       return;
     }
     check(quarantine.contains(stored), "nothing destroyed", "%s is gone", stored);

@@ -1,6 +1,5 @@
 package io.floe.simulation.cluster;
 
-import io.floe.model.metadata.RecordAges;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -26,6 +25,7 @@ import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.RecordAges;
 import io.floe.model.metadata.RecoveryReport;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -80,29 +80,34 @@ public final class RecoverySimulation {
     /// An unconfirmed record is kept at an offset at which another one was acknowledged.
     ACKED_RECORD_SHADOWED,
 
-// Of runs with compaction.
-OUTPUT_KEPT,
-/// The surviving metadata does not list an output that is kept.
-UNLISTED_OUTPUT_ADOPTED,
-OVERLAPPING_SEGMENT_QUARANTINED,
-STALE_RANGE_REPORTED,
-DELETED_KEY_BACK;
+    // Of runs with compaction.
+    OUTPUT_KEPT,
+    /// The surviving metadata does not list an output that is kept.
+    UNLISTED_OUTPUT_ADOPTED,
+    OVERLAPPING_SEGMENT_QUARANTINED,
+    STALE_RANGE_REPORTED,
+    DELETED_KEY_BACK;
 
-public boolean needsCompaction() { return compareTo(OUTPUT_KEPT) >= 0; }
-}
+    public boolean needsCompaction() {
+      return compareTo(OUTPUT_KEPT) >= 0;
+    }
+  }
 
   private final ClusterSimulation cluster;
   private final World<ClusterFault> world;
   private final MetadataLog log;
   private final @Nullable RecoveryBug bug;
-private final int phaseSteps;
+  private final int phaseSteps;
   private final Set<Case> cases = EnumSet.noneOf(Case.class);
 
-  private RecoverySimulation( long seed, boolean isCompacted, @Nullable RecoveryBug bug, @Nullable Consumer<String> story) {
+  private RecoverySimulation(
+      long seed, boolean isCompacted, @Nullable RecoveryBug bug, @Nullable Consumer<String> story) {
     Special variant = VARIANTS.get(Math.floorMod(seed, VARIANTS.size()));
     ClusterSimulation.Plan plan = new ClusterSimulation.Plan(seed, 0, null, variant);
-cluster = new ClusterSimulation(isCompacted ? plan.withCompaction(CompactionBug.NONE) : plan, story, null);
-phaseSteps = isCompacted ? 3 * PHASE_STEPS : PHASE_STEPS;
+    cluster =
+        new ClusterSimulation(
+            isCompacted ? plan.withCompaction(CompactionBug.NONE) : plan, story, null);
+    phaseSteps = isCompacted ? 3 * PHASE_STEPS : PHASE_STEPS;
     world = cluster.world;
     log = cluster.log;
     this.bug = bug;
@@ -113,10 +118,13 @@ phaseSteps = isCompacted ? 3 * PHASE_STEPS : PHASE_STEPS;
   /// @param story hears each line of what happens, or null
   public static Set<Case> run(
       long seed, @Nullable RecoveryBug bug, @Nullable Consumer<String> story) {
-    return new RecoverySimulation(seed, false, bug, story).run(); }
+    return new RecoverySimulation(seed, false, bug, story).run();
+  }
 
-/// The same with a compacted topic.
-public static Set<Case> runWithCompaction(long seed, @Nullable Consumer<String> story) { return new RecoverySimulation(seed, true, null, story).run(); }
+  /// The same with a compacted topic.
+  public static Set<Case> runWithCompaction(long seed, @Nullable Consumer<String> story) {
+    return new RecoverySimulation(seed, true, null, story).run();
+  }
 
   private Set<Case> run() {
     cluster.found();
@@ -248,15 +256,17 @@ public static Set<Case> runWithCompaction(long seed, @Nullable Consumer<String> 
         segment.baseOffset(),
         new End(end, file.digestOf(count)),
         file.isSealed(),
-        damaged, earlierEnds, file.isRewritten ? ages(file) : null);
+        damaged,
+        earlierEnds,
+        file.isRewritten ? ages(file) : null);
   }
 
   private static RecordAges ages(ReplicaFile file) {
-  long newest = Math.max(0, ClusterCompaction.newestMillis(file.batches));
-  return new RecordAges(newest, newest);
-}
+    long newest = Math.max(0, ClusterCompaction.newestMillis(file.batches));
+    return new RecordAges(newest, newest);
+  }
 
-/// What the node had applied, sometimes followed by entries that were never committed.
+  /// What the node had applied, sometimes followed by entries that were never committed.
   private MetadataCopy survivingLog(SimulatedHost node) {
     int index = node.appliedIndex();
     MetadataState state = log.at(index);

@@ -238,7 +238,7 @@ final class WriterShell implements WriterEffects {
       }
     }
     boolean mayRotate = node.compaction == null || node.compaction.rotatesWriters;
-settings = partition.index() % 3 != 0 && mayRotate ? ROTATED : BY_SIZE;
+    settings = partition.index() % 3 != 0 && mayRotate ? ROTATED : BY_SIZE;
     rules = new BuggyWriterRules(node.writerBug);
     diskStall = new DiskStallDetector(DISK_STALL_NANOS, TICK_NANOS_MAX, rules, world.nowNanos());
     authority = new WriterAuthority(node.writerId(), rules);

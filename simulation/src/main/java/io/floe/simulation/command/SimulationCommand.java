@@ -40,13 +40,14 @@ import org.jspecify.annotations.Nullable;
 /// run on all processors, and the first of them that broke a promise is the one told of. `--raft`
 /// runs the metadata group instead of a partition, `--cluster` the data plane of a whole cluster.
 ///
-/// Options: `--steps N` (default 3000; 12000 with `--compaction`) before the calm, `--crash-at N` (of a partition only),
-/// `--bug NAME` (see [PlantedBug], [RaftBug], [ClusterBug], [TransactionBug]), `--trace FILE` (of
-/// `--raft --seed N`: what the members did, of `--cluster --seed N`: what was done with the first
-/// partition, for `./floe dev spec trace FILE`), `--trims`, `--forced-seals`, `--written`,
-/// `--single-replica`, `--uninformed-writers`, `--moving-producers`, `--drains`, `--assignments`,
-/// `--transactions` (of `--cluster`, see [ClusterSimulation.Special]), `--compaction` (of
-/// `--cluster`, alone or with one of those; its bugs are [CompactionBug]), `--quiet`.
+/// Options: `--steps N` (default 3000; 12000 with `--compaction`) before the calm, `--crash-at N`
+/// (of a partition only), `--bug NAME` (see [PlantedBug], [RaftBug], [ClusterBug],
+/// [TransactionBug]), `--trace FILE` (of `--raft --seed N`: what the members did, of `--cluster
+/// --seed N`: what was done with the first partition, for `./floe dev spec trace FILE`), `--trims`,
+/// `--forced-seals`, `--written`, `--single-replica`, `--uninformed-writers`, `--moving-producers`,
+/// `--drains`, `--assignments`, `--transactions` (of `--cluster`, see [ClusterSimulation.Special]),
+/// `--compaction` (of `--cluster`, alone or with one of those; its bugs are [CompactionBug]),
+/// `--quiet`.
 public final class SimulationCommand {
   private static final String USAGE =
       "usage: [--raft | --cluster] --seed N | --seeds A..B [--steps N] [--crash-at N] [--bug NAME]"
@@ -105,8 +106,8 @@ public final class SimulationCommand {
   }
 
   private void parse(String[] args) {
-// A key is deleted only after two passes and `delete.retention.ms`.
-steps = Arrays.asList(args).contains("--compaction") ? 12_000 : 3_000;
+    // A key is deleted only after two passes and `delete.retention.ms`.
+    steps = Arrays.asList(args).contains("--compaction") ? 12_000 : 3_000;
     for (int i = 0; i < args.length; i++) {
       String option = args[i];
       if (option.equals("--quiet")) {

@@ -3,13 +3,18 @@ package io.floe.simulation.cluster;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.BatchKind;
+import io.floe.model.metadata.RecoveryReport;
+import io.floe.model.metadata.RecoveryReport.Range;
+import io.floe.model.metadata.RecoveryReport.Risk;
+import java.util.HashSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The rules of the checker, each on the smallest log that breaks it.
+/// The rules of the checkers of compacted logs, each on the smallest log that breaks it.
 final class CompactedLogCheckTest {
   private static final long END = 7;
 
@@ -84,6 +89,27 @@ final class CompactedLogCheckTest {
   void rejectsAValueThatOutlivesItsTombstone() {
     assertThatThrownBy(() -> judge(2, VALUE, LATEST, KEYLESS, LAST_KEYLESS))
         .hasMessageStartingWith("I27");
+  }
+
+  private static void recover(List<Range> ranges, StoredBatch... kept) {
+    RecoveryReport.Partition report =
+        new RecoveryReport.Partition(
+            "simulated", new PartitionId(ClusterSimulation.TOPIC, 0), 0, END, END, ranges);
+    new CompactedRecoveryCheck(report, new HashSet<>()).judge(ORIGINAL, 0, List.of(kept));
+  }
+
+  @Test
+  void aRecoveryMayLoseALatestValueOnlyWhereItReportsALoss() {
+    recover(List.of(new Range(Risk.MISSING, 2, 3)), KEYLESS, LAST_KEYLESS);
+    assertThatThrownBy(() -> recover(List.of(new Range(Risk.STALE, 2, 3)), KEYLESS, LAST_KEYLESS))
+        .hasMessageContaining("is the latest of its key, and gone");
+  }
+
+  @Test
+  void aRecoveryMayBringBackADeletedKeyOnlyInAStaleRange() {
+    recover(List.of(new Range(Risk.STALE, 0, 1)), VALUE, LATEST, KEYLESS, LAST_KEYLESS);
+    assertThatThrownBy(() -> recover(List.of(), VALUE, LATEST, KEYLESS, LAST_KEYLESS))
+        .hasMessageContaining("is back");
   }
 
   @Test

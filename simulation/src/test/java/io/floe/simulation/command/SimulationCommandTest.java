@@ -101,6 +101,19 @@ class SimulationCommandTest {
   }
 
   @Test
+  void runsCompactionAndPlantsItsBugs() {
+    assertThat(run("--cluster --compaction --seed 1 --steps 300 --quiet".split(" ", -1))).isZero();
+    assertThat(output()).contains("every promise kept", "TOMBSTONE_EXPIRED");
+    String bug =
+        "--cluster --compaction --seed 1 --steps 300 --quiet --bug tombstone_aged_by_its_timestamp";
+    assertThat(run(bug.split(" ", -1))).isEqualTo(1);
+    assertThat(output()).contains("BROKEN I26", "story: --cluster --compaction --seed 1 ");
+    assertThat(run("--compaction", "--seed", "1")).isEqualTo(2);
+    assertThat(run("--cluster", "--compaction", "--seed", "1", "--trace", "t")).isEqualTo(2);
+    assertThat(run("--cluster", "--seed", "1", "--bug", "newest_epoch")).isEqualTo(2);
+  }
+
+  @Test
   void refusesOptionsThatMakeNoSense() {
     assertThat(run("--raft", "--seed", "1", "--bug", "torn_batch_kept")).isEqualTo(2);
     assertThat(run("--raft", "--seed", "1", "--crash-at", "5")).isEqualTo(2);
