@@ -107,6 +107,9 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
 
   private final Map<SegmentId, Long> deferredUntil = new HashMap<>();
 
+  /// Deferred copies that began without a session with their source, as they do after a start.
+  private final Map<SegmentId, NodeId> awaitedSources = new HashMap<>();
+
   /// Copies that did not succeed so often.
   private final Map<SegmentId, Integer> failures = new HashMap<>();
 
@@ -273,6 +276,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     lastDeprioritized = Set.copyOf(now.deprioritized());
     hadRoom = hasRoom.getAsBoolean();
     isPlanDue |= deferredUntil.values().removeIf(until -> until - nanos < 0);
+    isPlanDue |= resumeConnected();
     isPlanDue |= rolledAt.values().removeIf(at -> nanos - at > ROLL_NANOS);
     isPlanDue |= targets.tick(nanos);
     if (isPlanDue || (isStateNew && pace.isRested(nanos))) {
@@ -282,6 +286,19 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
       plan(now.with(state), isCalm);
       pace.planned(nanos, System.nanoTime());
     }
+  }
+
+  /// Ends the deferral of copies whose source has connected, and returns whether there were any.
+  private boolean resumeConnected() {
+    int deferred = deferredUntil.size();
+    awaitedSources.forEach(
+        (segment, source) -> {
+          if (parts.plane().isConnected(source)) {
+            deferredUntil.remove(segment);
+          }
+        });
+    awaitedSources.keySet().retainAll(deferredUntil.keySet());
+    return deferredUntil.size() < deferred;
   }
 
   private void plan(LivenessView now, boolean isCalm) {
@@ -483,7 +500,9 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
         .addKeyValue("segment", id)
         .addKeyValue("sources", sources)
         .log("copying a segment");
-    TaskHost host = new TaskHost(place.partition(), id);
+    NodeId unconnected =
+        sources.stream().filter(node -> !parts.plane().isConnected(node)).findFirst().orElse(null);
+    TaskHost host = new TaskHost(place.partition(), id, unconnected);
     RepairTask task =
         new RepairTask(
             parts,
@@ -513,11 +532,13 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   private final class TaskHost implements RepairTask.Host {
     private final PartitionId partition;
     private final SegmentId segment;
+    private final @Nullable NodeId unconnectedSource;
 
     /// Set before the task begins.
     private volatile @Nullable RepairTask task;
 
-    TaskHost(PartitionId partition, SegmentId segment) {
+    TaskHost(PartitionId partition, SegmentId segment, @Nullable NodeId unconnectedSource) {
+      this.unconnectedSource = unconnectedSource;
       this.partition = partition;
       this.segment = segment;
     }
@@ -571,6 +592,9 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
       } else {
         failures.merge(segment, 1, Integer::sum);
         deferredUntil.put(segment, System.nanoTime() + DEFER_NANOS);
+        if (unconnectedSource != null) {
+          awaitedSources.put(segment, unconnectedSource);
+        }
       }
       LivenessView now = livenessView.get();
       if (now != null) {

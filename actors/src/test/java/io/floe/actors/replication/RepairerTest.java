@@ -179,6 +179,26 @@ class RepairerTest {
   }
 
   @Test
+  void aCopyThatFailedWithoutASessionBeginsAgainWithTheSession() throws Exception {
+    mayBegin.complete(true);
+    repairer(
+        after(
+            sealedOn(OTHER, new TopicId(UUID.randomUUID()), 1, 2),
+            new MetadataCommand.RegisterNode(SELF)));
+    tick();
+    Copy failed = next();
+    failed.aborted().complete(null);
+    while (!copying.isEmpty()) {
+      Thread.sleep(1);
+    }
+    try (var _ = new ScriptedPeer(Objects.requireNonNull(plane), dir)) {
+      plane = null;
+      tick();
+      assertThat(next().segment()).isEqualTo(failed.segment());
+    }
+  }
+
+  @Test
   void copiesThatOthersLostWaitForRoomOnTheDisk() throws Exception {
     hasRoom = false;
     mayBegin.complete(true);

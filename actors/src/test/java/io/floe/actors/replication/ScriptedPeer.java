@@ -42,7 +42,12 @@ final class ScriptedPeer implements AutoCloseable {
   private long nonce;
 
   ScriptedPeer(Path dir) throws TransportException {
-    tested = plane(SELF.id(), dir);
+    this(plane(SELF.id(), dir), dir);
+  }
+
+  /// Connects to a data plane that runs already, and closes it too.
+  ScriptedPeer(DataPlane tested, Path dir) throws TransportException {
+    this.tested = tested;
     peer = plane(OTHER.id(), dir);
     tested.owner(fake(DataPlane.Owner.class, (method, arguments) -> null));
     tested.peer(OTHER.id(), peer.address());
