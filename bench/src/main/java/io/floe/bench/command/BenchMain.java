@@ -84,6 +84,7 @@ public final class BenchMain implements Runnable {
             .addSubcommand(new Validation())
             .addSubcommand(new Metrics())
             .addSubcommand(new Security())
+            .setCaseInsensitiveEnumValuesAllowed(true)
             .setUsageHelpAutoWidth(true)
             .setExecutionExceptionHandler(BenchMain::reportFailure);
     line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
@@ -201,10 +202,18 @@ public final class BenchMain implements Runnable {
       name = "compaction",
       mixinStandardHelpOptions = true,
       description =
-          "A compaction pass: its memory with 20 million keys, and its rate. Floe and Kafka 4.3.")
+          "A compaction pass: its memory with 20 million keys, its rate beside Kafka 4.3, and"
+ + " produce latency while it runs.")
   static final class Compaction extends Subcommand {
+    @Mixin CompactionBenchmark.Parts parts;
+
     Compaction() {
-      super("compaction", CompactionBenchmark::run);
+      this(new CompactionBenchmark.Parts());
+    }
+
+    private Compaction(CompactionBenchmark.Parts parts) {
+      super("compaction", context -> CompactionBenchmark.run(context, parts));
+      this.parts = parts;
     }
   }
 

@@ -17,11 +17,15 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
-/// Log compaction: the time and memory of a pass over many keys in a small heap, and the rate of
-/// Floe's cleaner beside Kafka's on the same batches.
+/// Log compaction: the time and memory of a pass over many keys in a small heap, the rate of
+/// Floe's cleaner beside Kafka's on the same batches, and [CompactionLatency].
 public final class CompactionBenchmark {
   private static final String FLOE = "Floe";
   private static final String KAFKA = "Kafka";
@@ -43,16 +47,51 @@ public final class CompactionBenchmark {
   private final RoundLog log = new RoundLog();
   private final List<Ratio> ratios = new ArrayList<>();
   private final List<Limit> limits = new ArrayList<>();
+  private final Map<String, String> settings = new HashMap<>();
 
   private CompactionBenchmark(BenchContext context) {
     this.context = context;
   }
 
-  public static Report run(BenchContext context) throws IOException, InterruptedException {
-    return new CompactionBenchmark(context).run();
+  /// Chooses what is measured.
+  public static final class Parts {
+    enum Part {
+      ENGINE,
+      LATENCY
+    }
+
+    @Option(
+        names = "--only",
+        paramLabel = "PART",
+        description = "engine (memory and rates) or latency (default: both).")
+    @Nullable Part only;
   }
 
-  private Report run() throws IOException, InterruptedException {
+  public static Report run(BenchContext context, Parts parts)
+      throws IOException, InterruptedException {
+    return new CompactionBenchmark(context).run(parts.only);
+  }
+
+  private Report run(Parts.@Nullable Part only) throws IOException, InterruptedException {
+    if (only != Parts.Part.LATENCY) {
+      measureEngine();
+    }
+    if (only != Parts.Part.ENGINE) {
+      ratios.add(CompactionLatency.measure(context, log));
+      settings.put("latency", CompactionLatency.describe());
+    }
+    return new Report(
+        "compaction",
+        context.command() + (only == null ? "" : " --only " + only.name().toLowerCase(Locale.ROOT)),
+        !context.options().isQuick(),
+        context.machine(),
+        settings,
+        log.series(),
+        ratios,
+        limits);
+  }
+
+  private void measureEngine() throws IOException, InterruptedException {
     int divisor = context.options().isQuick() ? 100 : 1;
     for (int keys : List.of(MANY_KEYS / 10 / divisor, MANY_KEYS / divisor)) {
       measureMemory(new KeyedLoad(Compression.NONE, keys + keys / 10, keys, 8));
@@ -63,18 +102,9 @@ public final class CompactionBenchmark {
         compare(new KeyedLoad(codec, 200_000 / divisor, 100_000 / divisor, 1_024), kafka);
       }
     }
-    return new Report(
-        "compaction",
-        context.command(),
-        !context.options().isQuick(),
-        context.machine(),
-        Map.of(
-            "heap", HEAP_MIB + " MiB for the passes whose memory is measured",
-            "input", "16 KiB batches of JSON-like text; in the page cache for the rates",
-            "rate", "stored input bytes; with the output's syncs, and Floe's verification"),
-        log.series(),
-        ratios,
-        limits);
+    settings.put("heap", HEAP_MIB + " MiB for the passes whose memory is measured");
+    settings.put("input", "16 KiB batches of JSON-like text; in the page cache for the rates");
+    settings.put("rate", "stored input bytes; with the output's syncs, and Floe's verification");
   }
 
   private void measureMemory(KeyedLoad load) throws IOException, InterruptedException {
