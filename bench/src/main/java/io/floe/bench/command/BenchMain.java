@@ -203,7 +203,7 @@ public final class BenchMain implements Runnable {
       mixinStandardHelpOptions = true,
       description =
           "A compaction pass: its memory with 20 million keys, its rate beside Kafka 4.3, and"
- + " produce latency while it runs.")
+              + " produce latency while it runs.")
   static final class Compaction extends Subcommand {
     @Mixin CompactionBenchmark.Parts parts;
 

@@ -24,8 +24,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Log compaction: the time and memory of a pass over many keys in a small heap, the rate of
-/// Floe's cleaner beside Kafka's on the same batches, and [CompactionLatency].
+/// Log compaction: the time and memory of a pass over many keys in a small heap, the rate of Floe's
+/// cleaner beside Kafka's on the same batches, and [CompactionLatency].
 public final class CompactionBenchmark {
   private static final String FLOE = "Floe";
   private static final String KAFKA = "Kafka";

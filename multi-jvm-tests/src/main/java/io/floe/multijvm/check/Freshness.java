@@ -47,6 +47,13 @@ public final class Freshness {
     return freshness;
   }
 
+  /// Whether no node can have been behind between two moments.
+  boolean areAllFresh(long fromNanos, long toNanos) {
+    return disturbances.values().stream()
+        .flatMap(List::stream)
+        .noneMatch(each -> each[0] < toNanos && each[1] > fromNanos - lagNanos);
+  }
+
   /// Whether a read must see what was acknowledged at some time by any node.
   boolean mustSee(long acknowledgedNanos, Operation read) {
     long since = read.invokedNanos() - lagNanos;

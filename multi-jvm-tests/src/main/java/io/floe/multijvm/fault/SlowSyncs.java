@@ -9,14 +9,14 @@ import java.util.TreeSet;
 
 /// Makes what nodes do last longer, so that a fault can meet it: each sync of their disks ends
 /// later.
-final class SlowSyncs implements AutoCloseable {
+public final class SlowSyncs implements AutoCloseable {
   /// The nodes look at the file ten times a second.
   private static final long SEEN_WITHIN_MILLIS = 300;
 
   private final TestCluster cluster;
   private final Set<Integer> nodes;
 
-  SlowSyncs(TestCluster cluster, Set<Integer> nodes, int delayMillis)
+  public SlowSyncs(TestCluster cluster, Set<Integer> nodes, int delayMillis)
       throws IOException, InterruptedException {
     this.cluster = cluster;
     this.nodes = new TreeSet<>(nodes);

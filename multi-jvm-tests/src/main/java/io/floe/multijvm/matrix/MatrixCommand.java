@@ -9,6 +9,7 @@ import io.floe.multijvm.history.HistoryFile;
 import io.floe.multijvm.net.Network;
 import io.floe.multijvm.net.Networks;
 import io.floe.multijvm.workload.BothWorkload;
+import io.floe.multijvm.workload.CompactionWorkload;
 import io.floe.multijvm.workload.GroupWorkload;
 import io.floe.multijvm.workload.LogWorkload;
 import io.floe.multijvm.workload.TopicWorkload;
@@ -43,7 +44,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  floe dev matrix --minutes 14 --report report.md",
+      "  floe dev matrix --minutes 16 --report report.md",
       "  floe dev matrix --secure",
       "  floe dev matrix --seed 17 --minutes 2 --faults kill,partition",
       "  floe dev matrix --minutes 0 --restarts 20",
@@ -59,7 +60,8 @@ public final class MatrixCommand implements Callable<Integer> {
 
   /// The others are parts of the first one.
   private static final List<String> ROTATION =
-      List.of("both", "rolling", "many", "large", "groups", "transactions", "thousand");
+      List.of(
+          "both", "rolling", "many", "large", "groups", "transactions", "compaction", "thousand");
 
   /// Beside the history of a run: the name of its workload.
   private static final String WORKLOAD_FILE = "workload";
@@ -70,7 +72,7 @@ public final class MatrixCommand implements Callable<Integer> {
       description =
           "Minutes of faults in total, in runs of two (default: ${DEFAULT-VALUE}, once round all"
               + " workloads).",
-      defaultValue = "14")
+      defaultValue = "16")
   int minutes;
 
   @Option(
@@ -97,6 +99,7 @@ public final class MatrixCommand implements Callable<Integer> {
               + " topics (many), large records (large), segments of 10 KB (rolling), a topic of"
               + " 1,000 partitions (thousand), records and consumer groups that read them (groups),"
               + " transfers between partitions in transactions (transactions),"
+              + " keyed records and tombstones in a compacted topic (compaction),"
               + " or another one in each run (${DEFAULT-VALUE}, the default).",
       defaultValue = ALL)
   String workload = ALL;
@@ -223,6 +226,7 @@ public final class MatrixCommand implements Callable<Integer> {
       case "both" -> new BothWorkload(new TopicWorkload(120), records(name));
       case "groups" -> new BothWorkload(records(name), new GroupWorkload(LogWorkload.Shape.MIXED));
       case "transactions" -> new TransactionWorkload(50);
+      case "compaction" -> new CompactionWorkload(100);
       default -> records(name);
     };
   }
@@ -235,13 +239,14 @@ public final class MatrixCommand implements Callable<Integer> {
       case "large" -> new LogWorkload(300, LogWorkload.Shape.LARGE);
       case "rolling" -> new LogWorkload(50, LogWorkload.Shape.ROLLING);
       case "thousand" -> new LogWorkload(1_000, LogWorkload.Shape.THOUSAND);
-      case "topics", "transactions" ->
+      case "topics", "transactions", "compaction" ->
           throw invalid("--failovers needs a workload with plain records");
       default ->
           throw invalid(
               "--workload: no '"
                   + name
-                  + "': all, topics, log, both, many, large, rolling, thousand, groups, transactions");
+                  + "': all, topics, log, both, many, large, rolling, thousand, groups,"
+                  + " transactions, compaction");
     };
   }
 

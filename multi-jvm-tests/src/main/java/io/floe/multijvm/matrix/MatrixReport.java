@@ -101,7 +101,8 @@ final class MatrixReport {
             + " idempotent producers and read meanwhile, and the replicas of each segment are"
             + " compared in the end (workload log); consumer groups of both protocols read and"
             + " commit them (workload groups); transactional producers transfer amounts between partitions"
-            + " (workload transactions). Every fault proved that it bit.%n");
+            + " (workload transactions); keyed records are compacted and compared with a model of"
+            + " the latest values (workload compaction). Every fault proved that it bit.%n");
     out.format("%n");
     out.format(
         "| seed | workload | faults | ok | refused | unknown | formed, ms | longest without an"

@@ -269,13 +269,18 @@ final class Teller {
     return new Transfer(id, order, entries);
   }
 
-  /// A fault may delay a transaction, but only its timeout may get its producer a fatal error.
   private void judge(Exception error, long beganNanos) {
-    Throwable cause = rootCause(error);
-    if (!(cause instanceof RetriableException || cause instanceof TransactionAbortableException)
-        && System.nanoTime() - beganNanos < TIMEOUT.toNanos()) {
-      findings.add(new Finding("fatal error", name, "before attempt " + attempts + ": " + cause));
+    if (isUnexpected(error, beganNanos)) {
+      findings.add(
+          new Finding("fatal error", name, "before attempt " + attempts + ": " + rootCause(error)));
     }
+  }
+
+  /// A fault may delay a transaction, but only its timeout may get its producer a fatal error.
+  static boolean isUnexpected(Exception error, long beganNanos) {
+    Throwable cause = rootCause(error);
+    return !(cause instanceof RetriableException || cause instanceof TransactionAbortableException)
+        && System.nanoTime() - beganNanos < TIMEOUT.toNanos();
   }
 
   private static Throwable rootCause(Throwable error) {
