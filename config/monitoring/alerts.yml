@@ -172,6 +172,16 @@ groups:
           summary: "Open transactions hold read_committed consumers of {{ $value }} partitions back."
           runbook: docs/operating/alerts.md#floelongtransaction
 
+      - alert: FloeCompactionBlocked
+        expr: |
+          cluster:floe_doctor_findings:max{kind=~"COMPACTION_BLOCKED|COMPACTION_STUCK"} > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Compaction cannot go on ({{ $labels.kind }}), so compacted topics keep growing."
+          runbook: docs/operating/alerts.md#floecompactionblocked
+
       - alert: FloeCertificateExpiring
         expr: |
           min without (name) (floe_certificate_expiry_timestamp_seconds) - time() < 14 * 24 * 3600

@@ -300,6 +300,27 @@ tests:
         eval_time: 10m
         exp_samples: []
 
+  - name: compaction that is blocked for long, and stuck for a moment
+    interval: 1m
+    input_series:
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n1"}'
+        values: 1x30
+      - series: 'floe_doctor_findings{job="floe", cluster="a", instance="n1", kind="COMPACTION_BLOCKED", severity="WARN"}'
+        values: 1x20 stale
+      - series: 'floe_doctor_findings{job="floe", cluster="a", instance="n1", kind="COMPACTION_STUCK", severity="WARN"}'
+        values: 1x5 stale
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 14m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="FloeCompactionBlocked", cluster="a", kind="COMPACTION_BLOCKED"}', value: 1}
+      - expr: *firing
+        eval_time: 23m
+        exp_samples: []
+
   - name: disks that are full in 5 and in 8 hours
     interval: 1m
     input_series:

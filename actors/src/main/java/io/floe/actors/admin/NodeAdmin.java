@@ -197,13 +197,18 @@ public final class NodeAdmin implements Admin {
         node.metadata().get().featureLevel().number() < FeatureLevel.TRANSACTIONS.number()
             ? completedStage(List.of())
             : askNodes(PeerService.TRANSACTION_FINDINGS);
+    CompletionStage<List<ClusterHealth.Finding>> compaction =
+        node.metadata().get().featureLevel().isAtLeast(FeatureLevel.COMPACTION)
+            ? askNodes(PeerService.COMPACTION_FINDINGS)
+            : completedStage(List.of());
     return quorum
         .describe()
         .handleAsync(
             (view, _) -> Reports.health(node.liveness(), view, node.status().get()), BACKGROUND)
         .thenCompose(upgrades::withNote)
         .thenCombine(security, NodeFindings::addTo)
-        .thenCombine(transactions, NodeFindings::addTo);
+        .thenCombine(transactions, NodeFindings::addTo)
+        .thenCombine(compaction, NodeFindings::addTo);
   }
 
   private CompletionStage<List<ClusterHealth.Finding>> askNodes(PeerService service) {

@@ -30,7 +30,8 @@ public final class CompactionMonitor {
 
   private final Map<PartitionId, Entry> entries = new ConcurrentHashMap<>();
   private final Map<PassResult.Kind, AtomicLong> passes = new ConcurrentHashMap<>();
-  private final AtomicLong coveredBytes = new AtomicLong();
+  private final AtomicLong readBytes = new AtomicLong();
+  private final AtomicLong writtenBytes = new AtomicLong();
   private final AtomicLong removedBytes = new AtomicLong();
 
   /// The compacted partitions that this node leads, in id order. Idle ones without dirty segments
@@ -56,12 +57,17 @@ public final class CompactionMonitor {
     return count == null ? 0 : count.get();
   }
 
-  /// The size of the segments that ended passes have covered.
-  public long coveredBytes() {
-    return coveredBytes.get();
+  /// What passes have read of their inputs.
+  public long readBytes() {
+    return readBytes.get();
   }
 
-  /// By how much those passes have shrunk them, counting one replica.
+  /// What passes have written to their outputs on this node.
+  public long writtenBytes() {
+    return writtenBytes.get();
+  }
+
+  /// By how much ended passes have shrunk their partitions, counting one replica.
   public long removedBytes() {
     return removedBytes.get();
   }
@@ -82,9 +88,13 @@ public final class CompactionMonitor {
     entries.keySet().removeIf(isKept.negate());
   }
 
+  void transferred(long read, long written) {
+    readBytes.addAndGet(read);
+    writtenBytes.addAndGet(written);
+  }
+
   void ended(PassResult result) {
     if (result.kind() != PassResult.Kind.FINISHED || result.steps() > 0) {
-      coveredBytes.addAndGet(result.bytesBefore());
       removedBytes.addAndGet(Math.max(0, result.bytesBefore() - result.bytesAfter()));
       passes.computeIfAbsent(result.kind(), _ -> new AtomicLong()).incrementAndGet();
     }

@@ -200,6 +200,7 @@ public final class Compactor extends AbstractMatchingBehavior<Compactor.Command>
     stepRunning(new RewriteEvent.Tick());
     PassScope scope = running == null ? null : running.scope();
     if (running != null && scope != null) {
+      running.countIn(monitor);
       var _ = publish(running.partition(), scope);
     }
     checkWaiting();
@@ -382,6 +383,7 @@ public final class Compactor extends AbstractMatchingBehavior<Compactor.Command>
 
     @Override
     public void ended(PassRun run, PassResult result) {
+      run.countIn(monitor);
       monitor.ended(result);
       check(new AfterPass(result), List.of(run.partition()));
     }

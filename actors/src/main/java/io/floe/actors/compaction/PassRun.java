@@ -68,6 +68,8 @@ final class PassRun implements PassEffects {
   /// What had been read when the last step was committed, or the scan ended.
   private long readBytesAtStep;
 
+  private long countedReadBytes;
+  private long countedWrittenBytes;
   private long activity;
   private long activeNanos = beganNanos;
 
@@ -104,6 +106,15 @@ final class PassRun implements PassEffects {
       activity = now;
       activeNanos = context.nowNanos();
     }
+  }
+
+  /// Adds what has been read and written since the last call.
+  void countIn(CompactionMonitor monitor) {
+    long read = work.readBytes();
+    long written = work.writtenBytes();
+    monitor.transferred(read - countedReadBytes, written - countedWrittenBytes);
+    countedReadBytes = read;
+    countedWrittenBytes = written;
   }
 
   PartitionCompaction.State state() {

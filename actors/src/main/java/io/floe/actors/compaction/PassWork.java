@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ final class PassWork {
   private final CompactionParts parts;
   private final PartitionId partition;
   private final InputReader reader;
+  private final AtomicLong writtenBytes = new AtomicLong();
   private final List<PassInput> scanned = new ArrayList<>();
   private @Nullable Cleaner cleaner;
   private @Nullable Written written;
@@ -55,6 +57,11 @@ final class PassWork {
   /// Of inputs, in both scans.
   long readBytes() {
     return reader.readBytes();
+  }
+
+  /// Any thread may call.
+  long writtenBytes() {
+    return writtenBytes.get();
   }
 
   PassEvent scan(
@@ -140,6 +147,7 @@ final class PassWork {
                   rewrite.output(),
                   batches -> {
                     pace.stored(batches.remaining());
+                    writtenBytes.addAndGet(batches.remaining());
                     pace.await(copy.append(batches));
                   });
       for (PassInput input : scanned.subList(first, last + 1)) {

@@ -1,5 +1,7 @@
 package io.floe.actors.node;
 
+import io.floe.actors.compaction.CompactionFindings;
+import io.floe.actors.compaction.CompactionMetrics;
 import io.floe.actors.compaction.CompactionMonitor;
 import io.floe.actors.compaction.CompactionParts;
 import io.floe.actors.compaction.CompactionServer;
@@ -258,6 +260,10 @@ final class NodeComponents {
         new TransactionHealth(partitionTransactions, log::metadata, warningAge);
     transactionHealth.serve(plane.calls());
     metrics.register(transactionHealth);
+    metrics.register(new CompactionMetrics(compaction, log::metadata, self));
+    Duration stuckAfter =
+        context.getSystem().settings().config().getDuration("floe.compaction.stuck-warning");
+    new CompactionFindings(compaction::partitions, log::metadata, stuckAfter).serve(plane.calls());
     HealthMetrics health = new HealthMetrics(() -> log.admin().health(Caller.NODE));
     metrics.register(health);
     metrics.refreshInBackground("health", health::refresh);

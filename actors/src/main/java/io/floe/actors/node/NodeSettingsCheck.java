@@ -111,6 +111,7 @@ public final class NodeSettingsCheck {
     duration("floe.compaction.check-interval", MILLISECOND, TIMER_MAX);
     bytes("floe.compaction.rate", 1, Long.MAX_VALUE);
     bytes("floe.compaction.disk-reserve", 0, Long.MAX_VALUE);
+    duration("floe.compaction.stuck-warning", MILLISECOND, AGE_MAX);
     duration("floe.compaction.delete-delay", Duration.ZERO, AGE_MAX);
   }
 

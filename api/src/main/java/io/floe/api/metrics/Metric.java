@@ -27,6 +27,21 @@ public enum Metric {
   APPEND_DURATION_SECONDS(Type.HISTOGRAM, "Time from accepting a batch to acknowledging it."),
   APPENDS_REFUSED_TOTAL(Type.COUNTER, "Batches that the leader refused.", "reason"),
 
+  // Compaction
+  TOPIC_COMPACTION_DIRTY_RATIO(
+      Type.GAUGE, "Highest dirty ratio of the partitions that this node leads.", "topic"),
+  TOPIC_COMPACTION_DIRTY_BYTES(
+      Type.GAUGE, "Bytes that await compaction in the partitions that this node leads.", "topic"),
+  TOPIC_COMPACTION_LAST_PASS_TIMESTAMP_SECONDS(
+      Type.GAUGE, "When the latest pass finished, in seconds since the epoch.", "topic"),
+  TOPIC_COMPACTION_LAST_PASS_DURATION_SECONDS(
+      Type.GAUGE, "Longest of the last passes of the partitions that this node leads.", "topic"),
+  COMPACTION_PARTITIONS(Type.GAUGE, "Partitions that this node has yet to compact.", "state"),
+  COMPACTION_PASSES_TOTAL(Type.COUNTER, "Compaction passes that ended on this node.", "result"),
+  COMPACTION_READ_BYTES_TOTAL(Type.COUNTER, "Bytes of the segments that passes read."),
+  COMPACTION_WRITTEN_BYTES_TOTAL(Type.COUNTER, "Bytes of the segments that passes wrote."),
+  COMPACTION_RECLAIMED_BYTES_TOTAL(Type.COUNTER, "Bytes by which passes shrank one replica."),
+
   // Transactions in partitions
   PARTITION_OPEN_TRANSACTIONS(
       Type.GAUGE, "Open transactions, summed over the partitions that this node leads."),

@@ -28,7 +28,9 @@ public enum PeerService {
   /// Long and orphaned transactions in the partitions that a node leads, as [#SECURITY_FINDINGS].
   TRANSACTION_FINDINGS(10, true),
   /// Requests for compaction passes, their status, and the copies of rewritten segments.
-  COMPACTION(11, false);
+  COMPACTION(11, false),
+  /// Blocked and stuck compaction in the partitions that a node leads, as [#SECURITY_FINDINGS].
+  COMPACTION_FINDINGS(12, true);
 
   private final int code;
   private final boolean isUrgent;

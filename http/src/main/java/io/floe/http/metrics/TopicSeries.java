@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Decides which topics have series of their own, and adds up the others in an overflow series.
 ///
@@ -25,6 +26,13 @@ final class TopicSeries {
       Arrays.stream(Metric.values())
           .filter(metric -> metric.labels().equals(List.of("topic")))
           .toList();
+
+  /// The gauges whose sum would mean nothing. Their overflow series has the largest value.
+  private static final Set<Metric> MAXIMA =
+      Set.of(
+          Metric.TOPIC_COMPACTION_DIRTY_RATIO,
+          Metric.TOPIC_COMPACTION_LAST_PASS_TIMESTAMP_SECONDS,
+          Metric.TOPIC_COMPACTION_LAST_PASS_DURATION_SECONDS);
 
   private static final Comparator<Topic> PRECEDENCE =
       Comparator.<Topic, Boolean>comparing(topic -> !topic.keepsSeries)
@@ -179,6 +187,8 @@ final class TopicSeries {
       }
       if (topic.hasSeries) {
         samples.value(gauge, topic.reported[index], topic.name);
+      } else if (MAXIMA.contains(gauge)) {
+        overflow = Math.max(overflow, topic.reported[index]);
       } else {
         overflow += topic.reported[index];
       }

@@ -583,6 +583,59 @@ paths:
               schema: {$ref: "#/components/schemas/SegmentPage"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/topics/{topic}/compaction:
+    get:
+      tags: [Topics]
+      operationId: getCompaction
+      summary: Get the dirty ratio, last pass and progress of a topic's compaction
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - name: partitions
+          in: query
+          description: "Only these partitions, separated by commas."
+          schema: {type: string, example: "0,3"}
+        - name: request
+          in: query
+          description: The id in a status URL. Adds the state of that request.
+          schema: {type: integer, format: int64, minimum: 1}
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: A summary, and the partitions by number.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Compaction"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [Topics]
+      operationId: compactTopic
+      summary: Compact a topic now, whatever its dirty ratio
+      description: >-
+        Seals the open segments and starts a pass over all partitions, or up to 500 chosen ones.
+        `min.compaction.lag.ms` and `delete.retention.ms` still apply.
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/PartitionSelection"}
+      responses:
+        "200":
+          description: A dry run.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        "202":
+          description: The leaders have accepted the request.
+          headers:
+            Location: {schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/topics/{topic}/partitions/{partition}/move:
     post:
       tags: [Topics]
@@ -1967,11 +2020,18 @@ components:
     Topic:
       type: object
       required:
-        [name, id, internal, partitions, replicationFactor, replicas, configs, authorizedOperations]
+        [name, id, internal, compacted, sparse, partitions, replicationFactor, replicas, configs,
+         authorizedOperations]
       properties:
         name: {type: string}
         id: {type: string, nullable: true, description: Null in a dry run.}
         internal: {type: boolean}
+        compacted: {type: boolean, description: Compaction applies to it.}
+        sparse:
+          type: boolean
+          description: >-
+            It has been compacted, so offsets may have no record, and a difference of offsets is
+            only an upper bound of a number of records.
         partitions: {type: integer}
         replicationFactor: {type: integer, description: As configured.}
         replicas:
@@ -2120,14 +2180,15 @@ components:
     Segment:
       type: object
       required:
-        [partition, id, epoch, state, damaged, baseOffset, endOffset, writer, sealer, ackQuorum,
-         sizeBytes, maxTimestamp, replicas]
+        [partition, id, epoch, state, damaged, rewritten, baseOffset, endOffset, writer, sealer,
+         ackQuorum, sizeBytes, maxTimestamp, replicas]
       properties:
         partition: {type: integer}
         id: {type: integer, format: int64}
         epoch: {type: integer}
         state: {type: string, enum: [open, sealing, sealed]}
         damaged: {type: boolean, description: Some of its records cannot be read on any replica.}
+        rewritten: {type: boolean, description: "Compaction wrote it, so offsets may have no record."}
         baseOffset: {type: integer, format: int64}
         endOffset:
           type: integer
@@ -2186,6 +2247,72 @@ components:
           type: array
           items: {$ref: "#/components/schemas/Gap"}
           description: All gaps of the partitions on this page.
+
+    Compaction:
+      description: The summary covers all selected partitions, not only those of the page.
+      type: object
+      required:
+        [compacted, dirtyRatio, lastPassAt, queued, running, blocked, request, items, next, total]
+      properties:
+        compacted: {type: boolean, description: "If false, there are no items."}
+        dirtyRatio: {type: number, nullable: true, description: The highest that is known.}
+        lastPassAt:
+          type: integer
+          format: int64
+          nullable: true
+          description: When the latest pass finished, in milliseconds since 1970.
+        queued: {type: integer, description: Partitions that wait for their turn.}
+        running: {type: integer}
+        blocked: {type: integer}
+        request: {$ref: "#/components/schemas/CompactionRequestState"}
+        items: {type: array, items: {$ref: "#/components/schemas/PartitionCompaction"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+
+    CompactionRequestState:
+      description: >-
+        Null without the parameter `request`. `lost`: a leader does not know the request, usually
+        because it is a new one; start again. `unknown`: a leader did not answer; ask again. The
+        summary has the first of these states that a partition has.
+      type: string
+      nullable: true
+      enum: [lost, pending, unknown, failed, ended, null]
+
+    PartitionCompaction:
+      type: object
+      required:
+        [partition, leader, state, cleanOffset, cleanBytes, dirtyBytes, dirtyRatio, progress,
+         lastPass, problem, request]
+      properties:
+        partition: {type: integer}
+        leader: {type: integer}
+        state:
+          type: string
+          enum: [idle, queued, scanning, rewriting, blocked, unknown]
+          description: "`unknown`: the leader did not answer, so the sizes and the ratio are null."
+        cleanOffset:
+          type: integer
+          format: int64
+          description: Below it, each key has at most one record.
+        cleanBytes: {type: integer, format: int64, nullable: true}
+        dirtyBytes:
+          type: integer
+          format: int64
+          nullable: true
+          description: Of the sealed segments above the clean offset that a pass may cover now.
+        dirtyRatio: {type: number, nullable: true}
+        progress: {type: number, nullable: true, description: "Of a running pass, from 0 to 1."}
+        lastPass:
+          type: object
+          nullable: true
+          required: [finishedAt, durationMillis, bytesBefore, bytesAfter]
+          properties:
+            finishedAt: {type: integer, format: int64, description: In milliseconds since 1970.}
+            durationMillis: {type: integer, format: int64}
+            bytesBefore: {type: integer, format: int64}
+            bytesAfter: {type: integer, format: int64}
+        problem: {type: string, nullable: true, description: Why a pass cannot go on.}
+        request: {$ref: "#/components/schemas/CompactionRequestState"}
 
     PartitionMove:
       type: object

@@ -3,6 +3,7 @@ package io.floe.http.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.metrics.Metric;
+import io.floe.http.testing.Client;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.Scrape;
 import io.floe.http.testing.TestCluster;
@@ -41,6 +42,15 @@ class CatalogueTest {
     TestCluster cluster = TestCluster.shared();
     Traffic traffic = Traffic.create(cluster, "metrics-all", 1, Map.of());
     traffic.produce(2, 10);
+    Client api = cluster.client(1);
+    String topic = "/v1/topics/metrics-compacted";
+    api.send(
+            "POST",
+            "/v1/topics",
+            "{\"name\": \"metrics-compacted\", \"configs\": {\"cleanup.policy\": \"compact\"}}")
+        .json(201);
+    api.send("POST", topic + "/records", "{\"records\": [{\"key\": \"k\", \"value\": \"v\"}]}").json(200);
+    api.send("POST", topic + "/compaction").json(202);
     try (var consumer = traffic.consumer(Map.of("group.id", "metrics-all"))) {
       Traffic.read(consumer, 2);
       consumer.commitSync();

@@ -42,6 +42,7 @@ class LimitedMetricsTest {
               (topic, count) -> {
                 sink.value(TOPIC_IN_RECORDS_TOTAL, count.doubleValue(), topic);
                 sink.value(TOPIC_SIZE_BYTES, 10, topic);
+                sink.value(Metric.TOPIC_COMPACTION_DIRTY_RATIO, 0.75, topic);
               });
         });
   }
@@ -92,6 +93,9 @@ class LimitedMetricsTest {
         .hasSize(1_001)
         .containsEntry(OVERFLOW, 150.0);
     assertThat(series(samples, TOPIC_SIZE_BYTES)).hasSize(1_001).containsEntry(OVERFLOW, 30.0);
+    assertThat(series(samples, Metric.TOPIC_COMPACTION_DIRTY_RATIO))
+        .hasSize(1_001)
+        .containsEntry(OVERFLOW, 0.75);
   }
 
   @Test

@@ -19,6 +19,7 @@ public final class AdminRoutes {
             TopicConfigRoutes.all(),
             PlacementRoutes.all(),
             SegmentRoutes.all(),
+            CompactionRoutes.all(),
             LossRoutes.all(),
             new RebalanceRoutes().all(),
             VerificationRoutes.all())

@@ -51,6 +51,7 @@ final class SegmentRoutes {
       int epoch,
       String state,
       boolean damaged,
+      boolean rewritten,
       long baseOffset,
       @Nullable Long endOffset,
       int writer,
@@ -213,6 +214,7 @@ final class SegmentRoutes {
           case State.Sealed _ -> "sealed";
         },
         segment.state() instanceof State.Sealed sealed && sealed.isDamaged(),
+        segment.isRewritten(),
         segment.baseOffset(),
         segment.isSealed() ? segment.endOffset() : null,
         segment.writer().value(),

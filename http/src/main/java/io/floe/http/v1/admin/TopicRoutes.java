@@ -16,8 +16,10 @@ import io.floe.http.rest.Page;
 import io.floe.http.rest.Route;
 import io.floe.http.rest.Rule;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.QuotaKind;
 import io.floe.model.security.Resource;
@@ -48,6 +50,8 @@ final class TopicRoutes {
       String name,
       @Nullable String id,
       boolean internal,
+      boolean compacted,
+      boolean sparse,
       int partitions,
       int replicationFactor,
       int replicas,
@@ -60,6 +64,10 @@ final class TopicRoutes {
           topic.name(),
           topic.id().toString(),
           topic.isInternal(),
+          topic.isCompacted()
+              && !topic.isInternal()
+              && state.featureLevel().isAtLeast(FeatureLevel.COMPACTION),
+          topic.partitions().stream().anyMatch(each -> each.compaction().generation() > 0),
           topic.partitions().size(),
           topic.replicationFactor(),
           topic.copies(state.takerCount()),
@@ -71,6 +79,9 @@ final class TopicRoutes {
       return new Topic(
           spec.name(),
           null,
+          false,
+          spec.configs().getOrDefault(TopicConfigs.CLEANUP_POLICY.name(), "").contains("compact")
+              && state.featureLevel().isAtLeast(FeatureLevel.COMPACTION),
           false,
           spec.partitions(),
           spec.replicationFactor(),

@@ -15,6 +15,20 @@ export function count(value) {
 }
 
 /**
+ * A number of records that was derived from offsets, of which compaction leaves some without one.
+ * @param {Amount} offsets
+ * @param {boolean | undefined} isSparse
+ */
+export function recordCount(offsets, isSparse) {
+  return isSparse && offsets ? `≤ ${count(offsets)}` : count(offsets);
+}
+
+/** @param {Amount} fraction from 0 to 1 */
+export function percent(fraction) {
+  return fraction == null ? UNKNOWN : `${Math.round(fraction * 100)}%`;
+}
+
+/**
  * A count with its noun: "1 record", "2 records".
  * @param {number} value
  * @param {string} noun

@@ -52,6 +52,8 @@ final class Rights {
       POST   topics/{topic}/assignment/cancel?dryRun | ALTER CLUSTER
       POST   topics/{topic}/leader-election?dryRun | ALTER CLUSTER
       GET    topics/{topic}/segments | DESCRIBE TOPIC
+      GET    topics/{topic}/compaction | DESCRIBE TOPIC
+      POST   topics/{topic}/compaction?dryRun | DELETE TOPIC
       POST   topics/{topic}/records | WRITE TOPIC | {'records': [{'value': 'v', 'partition': 0}]}
       GET    topics/{topic}/records | READ TOPIC
       GET    topics/{topic}/partitions | DESCRIBE TOPIC

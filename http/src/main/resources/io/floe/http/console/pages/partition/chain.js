@@ -23,10 +23,10 @@ const REPLICA_STATES = /** @type {const} */ ({
 });
 
 /** @param {Segment} segment */
-export function segmentBadge({ state, damaged }) {
+export function segmentBadge({ state, damaged, rewritten }) {
   if (damaged) return badge('critical', 'Damaged');
   if (state === 'sealing') return badge('warning', 'Sealing');
-  return state === 'open' ? badge('info', 'Open', 'pen') : badge('neutral', 'Sealed', 'lock');
+  return state === 'open' ? badge('info', 'Open', 'pen') : badge('neutral', rewritten ? 'Rewritten' : 'Sealed', 'lock');
 }
 
 /**

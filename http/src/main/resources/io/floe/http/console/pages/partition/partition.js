@@ -3,7 +3,7 @@
 import { api } from '../../lib/api.js';
 import { health } from '../../lib/cluster.js';
 import { h } from '../../lib/dom.js';
-import { bytes, count, dateTime, plural } from '../../lib/format.js';
+import { bytes, count, dateTime, plural, recordCount } from '../../lib/format.js';
 import { href } from '../../lib/location.js';
 import { Poll } from '../../lib/poll.js';
 import { may, mayOnCluster } from '../../lib/session.js';
@@ -55,7 +55,7 @@ export function partitionPage(view, topic, partition) {
       actions: whenLoaded(poll, (current) => [
         h('a', { class: 'button', href: href(['topics', topic], { partition }) }, 'Records'),
         mayOnCluster('alter') && button('Move leader', () => moveLeader(path, current, refresh)),
-        rights.value && may('delete', rights.value) && button('Delete records', () => deleteRecords(path, refresh), { kind: 'danger' }),
+        rights.value && may('delete', rights.value) && button('Delete records', () => deleteRecords(path, rights.value?.sparse, refresh), { kind: 'danger' }),
       ]),
     }),
     whenLoaded(health, ({ findings }) => {
@@ -93,7 +93,7 @@ function segmentTable(topic, segments, partition) {
       cell: (segment) => offsetLink(topic, segment.partition,
         Math.max(segment.baseOffset, partition?.logStartOffset ?? 0), count(segment.baseOffset)),
     },
-    { label: 'Records', kind: 'number', isOptional: true, cell: (segment) => count(records(segment)) },
+    { label: 'Records', kind: 'number', isOptional: true, cell: (segment) => recordCount(records(segment), segment.rewritten) },
     { label: 'Size', kind: 'number', isOptional: true, cell: (segment) => bytes(segment.sizeBytes) },
     { label: 'Epoch', kind: 'number', isOptional: true, cell: (segment) => count(segment.epoch) },
     { label: 'Ack quorum', kind: 'number', isOptional: true, cell: (segment) => count(segment.ackQuorum) },
@@ -119,9 +119,11 @@ function moveLeader(path, { leader, replicas }, done) {
 
 /**
  * @param {{topic: string, partition: number}} path
+ * @param {boolean | undefined} isSparse
  * @param {() => void} done
  */
-function deleteRecords(path, done) {
+function deleteRecords(path, isSparse, done) {
+  const bound = isSparse ? 'up to ' : '';
   const before = input('before', { type: 'number', min: 0, max: Number.MAX_SAFE_INTEGER, required: true });
   const route = '/v1/topics/{topic}/partitions/{partition}/records';
   previewDialog({
@@ -135,11 +137,11 @@ function deleteRecords(path, done) {
       const { deletedRecords } = await api('delete', route, { path, query: { ...query, dryRun: true }, signal });
       if (deletedRecords === 0) return { effect: notice('info', 'There are no records before this offset.') };
       return {
-        effect: notice('warning', h('strong', {}, 'Dry run: '), `${plural(deletedRecords, 'record')} would be deleted permanently.`),
+        effect: notice('warning', h('strong', {}, 'Dry run: '), `${bound}${plural(deletedRecords, 'record')} would be deleted permanently.`),
         apply: async () => {
           const result = await api('delete', route, { path, query });
           done();
-          return `Deleted ${plural(result.deletedRecords, 'record')}.`;
+          return `Deleted ${bound}${plural(result.deletedRecords, 'record')}.`;
         },
       };
     },

@@ -1,8 +1,8 @@
-// One topic: its key figures, and tabs for records, partitions, groups and settings.
+// One topic: its key figures, and tabs for records, partitions, compaction, groups and settings.
 
 import { api } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { byteRate, bytes, count, rate } from '../../lib/format.js';
+import { byteRate, bytes, count, rate, recordCount } from '../../lib/format.js';
 import { href } from '../../lib/location.js';
 import { Poll } from '../../lib/poll.js';
 import { may } from '../../lib/session.js';
@@ -14,6 +14,7 @@ import { live, whenLoaded } from '../../ui/live.js';
 import { PagedList, table } from '../../ui/table.js';
 import { groupList } from '../groups/table.js';
 import { recordBrowser } from '../records/browser.js';
+import { compactionFigure, compactionTab, compactNow } from './compaction.js';
 import { addPartitions, deleteTopic } from './dialogs.js';
 import { settingsTab } from './settings.js';
 
@@ -24,6 +25,7 @@ import { settingsTab } from './settings.js';
 const TABS = {
   records: { label: 'Records', show: recordBrowser },
   partitions: { label: 'Partitions', show: partitionsTab },
+  compaction: { label: 'Compaction', show: compactionTab },
   groups: { label: 'Groups', show: groupsTab },
   settings: { label: 'Settings', show: settingsTab },
 };
@@ -46,16 +48,24 @@ export function topicPage(view, name, tab) {
   if (lastShown?.name === name) poll.value = lastShown;
   const traffic = pollTopicTraffic(view.signal, () => [name]);
   traffic.subscribe(() => poll.notify());
+  /** @type {Poll<Schema<'Compaction'>> | undefined} */
+  let compaction;
 
   /** @param {string} each */
   const address = (each) => href(each === 'records' ? ['topics', name] : ['topics', name, each]);
   const body = h('div', { class: 'stack' },
-    tabs(address(tab), Object.entries(TABS).map(([each, { label }]) => [label, address(each)])));
+    whenLoaded(poll, ({ compacted }) => tabs(address(tab), Object.entries(TABS)
+      .filter(([each]) => each !== 'compaction' || compacted || each === tab)
+      .map(([each, { label }]) => [label, address(each)]))));
   // The tab holds typed text, so it is built once and not with each poll.
   let isBuilt = false;
   poll.subscribe(() => {
     body.hidden = poll.problem !== undefined && poll.value === undefined;
     lastShown = poll.value;
+    if (poll.value?.compacted && !compaction) {
+      compaction = new Poll(view.signal, (signal) => api('get', '/v1/topics/{topic}/compaction', { path: { topic: name }, query: { limit: 1 }, signal }));
+      compaction.subscribe(() => poll.notify());
+    }
     if (poll.value && poll.loadedAtMillis > 0 && !isBuilt) {
       isBuilt = true;
       body.append(h('div', { class: 'stack' }, TABS[tab].show(view, poll.value)));
@@ -68,11 +78,12 @@ export function topicPage(view, name, tab) {
       trail: [['Topics', href(['topics'])]],
       status: whenLoaded(poll, (topic) => topic.internal && tag('internal')),
       actions: whenLoaded(poll, (topic) => !topic.internal && [
+        topic.compacted && may('delete', topic) && button('Compact now', () => compactNow(view, name)),
         may('alter', topic) && button('Add partitions', () => addPartitions(topic, () => view.reload())),
         may('delete', topic) && button('Delete', () => deleteTopic(name), { kind: 'danger', name: 'Delete topic' }),
       ]),
     }),
-    card({}, live(poll, ({ partitions, replicas, replicationFactor }) => {
+    card({}, live(poll, ({ partitions, replicas, replicationFactor, compacted }) => {
       const { flow, sizeBytes } = traffic.value?.get(name) ?? {};
       return figures([
         { label: 'Partitions', value: count(partitions) },
@@ -81,6 +92,7 @@ export function topicPage(view, name, tab) {
         { label: 'Records in', value: rate(flow?.inRecords) },
         { label: 'Bytes in', value: byteRate(flow?.inBytes) },
         { label: 'Bytes out', value: byteRate(flow?.outBytes) },
+        ...(compacted ? [compactionFigure(compaction?.value)] : []),
       ]);
     })),
     body,
@@ -91,7 +103,7 @@ export function topicPage(view, name, tab) {
  * @param {View} view
  * @param {Schema<'Topic'>} topic
  */
-function partitionsTab(view, { name }) {
+function partitionsTab(view, { name, compacted, sparse }) {
   const list = new PagedList(view,
     (after, signal) => api('get', '/v1/topics/{topic}/partitions', { path: { topic: name }, query: { after, limit: 50 }, signal }),
     ({ items }) => table('Partitions', items, (row) => row.partition, [
@@ -100,7 +112,7 @@ function partitionsTab(view, { name }) {
       { label: 'Replicas on nodes', isOptional: true, cell: (row) => row.replicas.join(', ') },
       { label: 'Start offset', kind: 'number', isOptional: true, cell: (row) => count(row.logStartOffset) },
       { label: 'End offset', kind: 'number', help: 'The high watermark', cell: (row) => count(row.highWatermark) },
-      { label: 'Records', kind: 'number', isOptional: true, cell: (row) => count(row.highWatermark === null ? null : row.highWatermark - row.logStartOffset) },
+      { label: 'Records', kind: 'number', isOptional: true, cell: (row) => recordCount(row.highWatermark === null ? null : row.highWatermark - row.logStartOffset, compacted || sparse) },
     ]));
   return card({}, list.element);
 }
