@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -94,6 +95,34 @@ final class TypedCommandsTest {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly();
     }
+  }
+
+  @Test
+  @Tag("full")
+  void compactsATopicAndDescribesIt() throws Exception {
+    log.topics()
+        .create(
+            "prices", 2, 1, Map.of("cleanup.policy", "compact", "min.cleanable.dirty.ratio", "1"));
+    log.topics().create("uncompacted", 1, 1, Map.of());
+
+    Result result =
+        shell(
+            """
+            printf 'k:1\\nk:2\\n' | floe produce prices --key-separator : --partition 1 --bootstrap $NODE
+            floe topic compact prices --bootstrap $NODE || exit 9
+            floe topic describe prices --bootstrap $NODE
+            floe topic compact uncompacted --bootstrap $NODE
+            """);
+
+    assertThat(result.out())
+        .as(result.err())
+        .contains("partition 0: nothing to compact", "compacted prices in", "<=2", "dirty ratio")
+        .containsPattern("partition 1: \\d+ B -> \\d+ B\n");
+    assertThat(result.err()).contains("its cleanup.policy is delete");
+    assertThat(result.exitCode()).isOne();
+    assertThat(log.segments().list("prices").chain(1))
+        .extracting(segment -> segment.isRewritten())
+        .containsExactly(true, false);
   }
 
   @Test

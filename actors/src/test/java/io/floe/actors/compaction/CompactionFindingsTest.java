@@ -31,8 +31,7 @@ class CompactionFindingsTest {
         new TopicRecord(
             TOPIC, "t", 1, TreePMap.singleton("cleanup.policy", policy), TreePVector.empty(), 0));
     MetadataState state = draft.done();
-    return new CompactionFindings(() -> partitions, () -> state, Duration.ofSeconds(120))
-        .findings();
+    return new CompactionFindings(() -> partitions, () -> state, Duration.ofMinutes(2)).findings();
   }
 
   private void add(State state, String obstacle, int seconds) {

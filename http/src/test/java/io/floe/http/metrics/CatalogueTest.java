@@ -49,7 +49,8 @@ class CatalogueTest {
             "/v1/topics",
             "{\"name\": \"metrics-compacted\", \"configs\": {\"cleanup.policy\": \"compact\"}}")
         .json(201);
-    api.send("POST", topic + "/records", "{\"records\": [{\"key\": \"k\", \"value\": \"v\"}]}").json(200);
+    api.send("POST", topic + "/records", "{\"records\": [{\"key\": \"k\", \"value\": \"v\"}]}")
+        .json(200);
     api.send("POST", topic + "/compaction").json(202);
     try (var consumer = traffic.consumer(Map.of("group.id", "metrics-all"))) {
       Traffic.read(consumer, 2);
