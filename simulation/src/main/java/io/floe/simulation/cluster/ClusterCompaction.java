@@ -78,7 +78,13 @@ final class ClusterCompaction {
     rotatesWriters = world.below(4) == 0;
     mildness = 1 << world.below(4);
     deleteDelayNanos = oneOf(0, 20, 100) * World.MILLISECOND;
-    isDeleting = plan.special() == ClusterSimulation.Special.TRIMS || world.below(3) == 0;
+    isDeleting =
+        switch (plan.special()) {
+          case TRIMS -> true;
+          // A simulated node finds no producer state after a trim up to a forced gap.
+          case FORCED_SEALS -> false;
+          default -> world.below(3) == 0;
+        };
     for (SimulatedHost node : nodes) {
       node.compaction = this;
       node.compactionBug = bug;

@@ -104,6 +104,9 @@ final class WriterShell implements WriterEffects {
   /// Whether a roll was due while the metadata did not answer.
   private boolean isRollLate;
 
+  /// Whether the present roll began all the same. Another outage may begin while it drains.
+  private boolean hasRollBegunWhileAway;
+
   private @Nullable Runnable onEnded;
 
   /// Replicas that said "not fenced", by question that a writer must not take.
@@ -549,6 +552,7 @@ final class WriterShell implements WriterEffects {
         case WriterEvent.RollRequested roll when core.state() != before -> {
           world.count(ClusterFault.ROLL);
           rollReason = roll.reason();
+          hasRollBegunWhileAway = node.isMetadataAway();
         }
         case WriterEvent.MetadataAnswers _
             when before == WriterState.DRAINING && core.state() == WriterState.OPEN -> {
@@ -790,7 +794,10 @@ final class WriterShell implements WriterEffects {
     if (isRollLate) {
       isRollLate = false;
       ClusterHistory.check(
-          !node.isMetadataAway(), "liveness", "%s proposes to nobody", WriterShell.this);
+          !(hasRollBegunWhileAway && node.isMetadataAway()),
+          "liveness",
+          "%s proposes to nobody",
+          WriterShell.this);
       node.history.outcome(ClusterOutcome.ROLL_WAITED_FOR_THE_METADATA);
     }
     if (core.finalReplicas().size() < segment.replicas().size()) {
