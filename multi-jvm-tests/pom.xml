@@ -13,6 +13,14 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
+  <dependencyManagement>
+    <dependencies>
+      <!-- Connect's REST server needs all of Jetty in one version. -->
+      <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-bom</artifactId><version>${jetty.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.eclipse.jetty.ee10</groupId><artifactId>jetty-ee10-bom</artifactId><version>${jetty.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${kafka.version}</version></dependency>
+    </dependencies>
+  </dependencyManagement>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-cli</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId></dependency>
@@ -24,8 +32,9 @@
     <!-- The tools run in processes of their own, with this module's class path. ConfigCommand is in the core jar. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_${scala.suffix}</artifactId><scope>test</scope></dependency>
-    <!-- MirrorMaker 2. The Connect runtime that it needs comes with kafka-tools. -->
+    <!-- MirrorMaker 2 and Kafka Connect. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><scope>test</scope></dependency>
     <!-- What people build on Kafka's clients. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-connectors-kafka_${scala.suffix}</artifactId><scope>test</scope></dependency>

@@ -155,3 +155,29 @@ ensure_chromium() {
     install_package chromium chromium || return 0
   command -v chromedriver >/dev/null || install_package chromium-driver chromedriver || true
 }
+
+# Installs Kafka clients for Go and Python into target/kafka-clients, where those languages are there
+# and that is allowed. Without them their tests are skipped.
+ensure_kafka_clients() {
+  [[ ${FLOE_NO_INSTALL:-0} != 1 ]] || return 0
+  local home=$WORK_DIR/kafka-clients sources=$CHECKOUT/multi-jvm-tests/src/test
+  local log=$WORK_DIR/install.log requirements=$sources/python/requirements.txt
+  mkdir -p -- "$home"
+  if command -v go >/dev/null; then
+    printf 'floe: building the Go clients in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$home" >&2
+    timeout --foreground 600 go build -C "$sources/go" -buildvcs=false -o "$home/consume" . \
+      >"$log" 2>&1 </dev/null 9>&- ||
+      printf 'floe: the Go clients were not built; see %s\n' "$log" >&2
+  fi
+  if command -v python3 >/dev/null && ! cmp -s "$requirements" "$home/python/requirements.txt"; then
+    printf 'floe: installing the Python clients in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$home" >&2
+    rm -rf -- "$home/python"
+    if timeout --foreground 300 python3 -m pip install -q --target "$home/python" \
+      -r "$requirements" >>"$log" 2>&1 </dev/null 9>&-; then
+      cp -- "$requirements" "$home/python/"
+    else
+      rm -rf -- "$home/python"
+      printf 'floe: the Python clients were not installed; see %s\n' "$log" >&2
+    fi
+  fi
+}

@@ -50,6 +50,7 @@ command_test() {
     ensure_helm
     ensure_prometheus
     ensure_chromium
+    ensure_kafka_clients
   fi
   touch -- "$WORK_DIR/floe.stamp.new"
   # Independent modules are built and tested concurrently.
