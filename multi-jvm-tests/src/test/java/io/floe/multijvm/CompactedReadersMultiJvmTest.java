@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -61,7 +60,7 @@ final class CompactedReadersMultiJvmTest {
   /// Where `./floe test --full` installs the Go and Python clients.
   private static final Path INSTALLED = Launcher.home().resolve("target/kafka-clients");
 
-  private static final String OLD_CLIENT =
+  private static final String NATIVE_READER =
       """
       import io.floe.client.*;
       import org.apache.pekko.actor.typed.ActorSystem;
@@ -137,7 +136,7 @@ final class CompactedReadersMultiJvmTest {
     List<List<? extends RecordBatch>> fetches = new ArrayList<>();
     try (KafkaConnection connection = new KafkaConnection(node.kafka())) {
       for (long at = 0; at < topic.endOffset; at = fetches.getLast().getLast().nextOffset()) {
-        fetches.add(fetch(connection, at));
+        fetches.add(fetch(connection, 0, at, 12, 0));
       }
     }
 
@@ -151,13 +150,26 @@ final class CompactedReadersMultiJvmTest {
     assertThat(fetches.get(3)).map(RecordBatch::countOrNull).containsExactly(2, 0);
   }
 
-  private static List<? extends RecordBatch> fetch(KafkaConnection connection, long offset)
+  @Test
+  void oldFetchesPassEmptiedSegmentsAndWaitAtAnEmptiedTail() throws Exception {
+    try (KafkaConnection connection = new KafkaConnection(node.kafka())) {
+      assertThat(fetch(connection, 0, topic.inEmptiedSegment.offset(), 10, 0))
+          .map(RecordBatch::countOrNull)
+          .containsExactly(2, 0);
+      long began = System.nanoTime();
+      assertThat(fetch(connection, 0, topic.inTail.offset(), 10, 500)).isEmpty();
+      // A lower bound, which no pause can break.
+      assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofMillis(400));
+    }
+  }
+
+  private static List<? extends RecordBatch> fetch(KafkaConnection connection, int index, long offset, int version, int waitMillis)
       throws IOException {
     var partition =
-        new FetchRequestData.FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1 << 20);
+        new FetchRequestData.FetchPartition().setPartition(index).setFetchOffset(offset).setPartitionMaxBytes(1 << 20);
     var wanted = new FetchRequestData.FetchTopic().setTopic(NAME).setPartitions(List.of(partition));
-    var response =
-        (FetchResponseData) connection.call(new FetchRequestData().setTopics(List.of(wanted)), 12);
+    var request = new FetchRequestData().setMinBytes(1).setMaxWaitMs(waitMillis).setTopics(List.of(wanted));
+    var response = (FetchResponseData) connection.call(request, version);
     List<RecordBatch> batches = new ArrayList<>();
     ((MemoryRecords) response.responses().getFirst().partitions().getFirst().records())
         .batches()
@@ -285,7 +297,7 @@ final class CompactedReadersMultiJvmTest {
         "-XX:TieredStopAtLevel=1",
         "-cp",
         launcher.resolveSibling("cli/target/floe/lib/*").toString(),
-        Files.writeString(dir.resolve("Reader.java"), OLD_CLIENT).toString());
+        Files.writeString(dir.resolve("Reader.java"), NATIVE_READER).toString());
   }
 
   /// Runs a program whose further arguments are `ADDRESS TOPIC PARTITION ISOLATION START`.
@@ -317,25 +329,26 @@ final class CompactedReadersMultiJvmTest {
                 .start());
       }
       for (int i = 0; i < starts.size(); i++) {
-        Process process = processes.get(i);
-        Path output = outputs.get(i);
-        int count = starts.get(i).expected(List.of()).size();
-        eventually(
-            () ->
-                assertThat(records(output).size() >= count || !process.isAlive())
-                    .as("%s: %s", process.info().commandLine(), Files.readString(output))
-                    .isTrue());
+        awaitRecords(processes.get(i), outputs.get(i), starts.get(i).expected(List.of()).size());
       }
       List<Entry> later = topic.appendLater(partition);
       for (int i = 0; i < starts.size(); i++) {
-        processes.get(i).waitFor(2, TimeUnit.MINUTES);
+        awaitRecords(processes.get(i), outputs.get(i), starts.get(i).expected(later).size());
         assertThat(records(outputs.get(i)))
-            .as("%s: %s", starts.get(i), Files.readString(outputs.get(i)))
+            .as("%s: %.4000s", starts.get(i), Files.readString(outputs.get(i)))
             .isEqualTo(starts.get(i).expected(later));
       }
     } finally {
       processes.forEach(Process::destroyForcibly);
     }
+  }
+
+  private static void awaitRecords(Process process, Path output, int count) throws Exception {
+    eventually(
+        () ->
+            assertThat(!process.isAlive() || records(output).size() >= count)
+                .as("%s: %s", process.info().commandLine(), Files.readString(output))
+                .isTrue());
   }
 
   /// Without what the client has logged.
@@ -391,9 +404,8 @@ final class CompactedReadersMultiJvmTest {
 
   @Test
   void aGroupThatHasReadEverySurvivorHasNoLag() throws Exception {
-    String[] reset = {"group", "reset", "readers", "--topic", NAME, "-p", "0", "--to", ""};
-    reset[8] = Instant.ofEpochMilli(topic.inEmptiedSegment.timestamp()).toString();
-    node.floe(reset);
+    String time = Instant.ofEpochMilli(topic.inEmptiedSegment.timestamp()).toString();
+    node.floe("group", "reset", "readers", "--topic", NAME, "-p", "0", "--to", time);
     assertThat(progress().get("committed").asLong())
         .isEqualTo(offsetsFrom(topic.inEmptiedSegment.offset()).getFirst());
 

@@ -72,7 +72,7 @@ final class CompactedTopic {
   CompactedTopic(CompactedNode node, int partitions) throws Exception {
     this.node = node;
     this.partitions = partitions;
-    // With `delete`, segments whose records are more than `segment.ms` apart are not merged.
+    // With `delete`, segments whose records are more than `segment.ms` apart are not merged. A marker dates its segment today.
     node.createTopic(
         NAME,
         partitions,
@@ -84,6 +84,7 @@ final class CompactedTopic {
     write("none", "hot", "hot", "hot");
     write("gzip", "a", "hot", "hot", "b", "hot");
     inGap = write("snappy", "c", "hot", "hot", "d", "deleted").get(1);
+    transaction(false, "b", "aborted");
     node.restart();
     write("lz4", "hot", "e", "hot", "f");
     write("zstd", "g", "hot", "h", "hot");
@@ -93,7 +94,7 @@ final class CompactedTopic {
     endDay();
     inEmptiedSegment = write("lz4", "hot", "hot", "hot").get(1);
     endDay();
-    transaction(false, "b", "aborted");
+    write("none", "hot");
     endDay();
     transaction(true, "hot", "m");
     inTail = write("gzip", "deleted", "deleted", "-deleted").get(1);
