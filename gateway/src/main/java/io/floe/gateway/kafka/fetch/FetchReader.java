@@ -13,6 +13,7 @@ import io.floe.model.transaction.Isolation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -36,18 +37,22 @@ final class FetchReader {
   private final ResponseMemory memory;
   private final Executor executor;
   private final FetchResponseBuilder response;
+  private final BiConsumer<List<FetchPart>, Runnable> delay;
+  private final EmptyBatches emptyBatches;
   private long reservedBytes;
   private int nextPart;
   private boolean isThrottled;
   private boolean isAnswered;
 
+  /// @param delay runs the action when these parts are readable or the request has waited enough
   FetchReader(
       Call<FetchRequest> call,
       SessionFetch session,
       int bytesMax,
       FetchTargets targets,
       ResponseMemory memory,
-      Executor executor) {
+      Executor executor,
+      BiConsumer<List<FetchPart>, Runnable> delay) {
     this.call = call;
     this.parts = session.parts();
     this.isolation = ReadLimits.isolation(call.request().data().isolationLevel());
@@ -55,6 +60,8 @@ final class FetchReader {
     this.targets = targets;
     this.memory = memory;
     this.executor = executor;
+    this.delay = delay;
+    this.emptyBatches = new EmptyBatches(call.version());
     this.response = new FetchResponseBuilder(call, session, bytesMax);
   }
 
@@ -94,7 +101,15 @@ final class FetchReader {
           return;
         }
       }
-      answer();
+      if (emptyBatches.hasPassed() && response.isEmpty()) {
+        // The empty batches counted as readable, so the fetch has not waited, and its client would
+        // spin. The next fetch reads what ends this wait.
+        memory.release(reservedBytes);
+        reservedBytes = 0;
+        delay.accept(emptyBatches.advanced(parts), this::answer);
+      } else {
+        answer();
+      }
     } catch (RuntimeException | Error e) {
       // Errors too: a failed direct allocation is one, and does not end the process.
       fail(e);
@@ -128,7 +143,7 @@ final class FetchReader {
       response.add(part, log, new LogRead.AtEnd(part.offset()));
       return true;
     }
-    CompletableFuture<LogRead> read = log.read(part.offset(), Math.max(0, limit), isolation);
+    CompletableFuture<LogRead> read = log.read(emptyBatches.offset(part), Math.max(0, limit), isolation);
     if (read.isDone()) {
       add(part, log, read.join());
       return true;
@@ -150,7 +165,12 @@ final class FetchReader {
 
   /// A read also fails if the right to it was revoked after the lookup.
   private void add(FetchPart part, PartitionLog log, LogRead read) {
-    if (read instanceof LogRead.Failed
+    if (emptyBatches.pass(part, read)) {
+      nextPart--;
+    } else if (read instanceof LogRead.AtEnd(long end) && end == emptyBatches.offset(part)) {
+      // Not a gap that the response should cover.
+      response.add(part, log, new LogRead.AtEnd(part.offset()));
+    } else if (read instanceof LogRead.Failed
         && targets.of(call, part) instanceof Target.Refused refused
         && refused.error() == Errors.TOPIC_AUTHORIZATION_FAILED) {
       response.addError(part, refused);

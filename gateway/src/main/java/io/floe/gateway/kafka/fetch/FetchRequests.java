@@ -4,6 +4,7 @@ import io.floe.api.log.Log;
 import io.floe.api.security.Access;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Partitions;
+import io.floe.gateway.kafka.session.FetchPart;
 import io.floe.gateway.kafka.session.FetchSessions;
 import io.floe.gateway.kafka.session.SessionFetch;
 import io.floe.gateway.network.ResponseMemory;
@@ -11,7 +12,9 @@ import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.security.Acl;
 import io.floe.model.security.QuotaKind;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -117,10 +120,18 @@ public final class FetchRequests {
             .rate(call.caller(), QuotaKind.FETCH_BYTES);
     int limit = (int) Math.min(settings.fetchBytesMax(), Math.ceil(quota));
     int bytesMax = Math.clamp(call.request().data().maxBytes(), 0, limit);
-    FetchReader reader = new FetchReader(call, session, bytesMax, targets, memory, readers);
-    DelayedFetch fetch =
-        new DelayedFetch(call, session.parts(), bytesMax, targets, readers, delayed, reader::start);
     long waitMillis = Math.min(call.request().maxWait(), settings.fetchWaitMax().toMillis());
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
+    BiConsumer<List<FetchPart>, Runnable> delay =
+        (parts, onReady) -> delay(call, parts, bytesMax, deadlineNanos, onReady);
+    FetchReader reader = new FetchReader(call, session, bytesMax, targets, memory, readers, delay);
+    delay.accept(session.parts(), reader::start);
+  }
+
+  private void delay(
+      Call<FetchRequest> call, List<FetchPart> parts, int bytesMax, long deadlineNanos, Runnable onReady) {
+    DelayedFetch fetch = new DelayedFetch(call, parts, bytesMax, targets, readers, delayed, onReady);
+    long waitMillis = Math.ceilDiv(deadlineNanos - System.nanoTime(), 1_000_000);
     fetch.start(timer, isShuttingDown ? 0 : waitMillis);
     if (isShuttingDown) {
       // beginShutdown() may have run before the fetch was registered.

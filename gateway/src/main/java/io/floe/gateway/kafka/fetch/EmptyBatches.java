@@ -1,0 +1,90 @@
+package io.floe.gateway.kafka.fetch;
+
+import io.floe.api.log.LogRead;
+import io.floe.gateway.kafka.session.FetchPart;
+import io.floe.model.batch.BatchHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Keeps one fetch of an old version from returning only the empty batches that compaction leaves.
+///
+/// After such a response kafka-go, whose reader sends at most version 10, starts again at offset 1.
+/// These fetches therefore continue after the empty batches. At an emptied tail they get nothing
+/// and wait. Newer clients need those batches, so that their position reaches the end offset.
+///
+/// Thread-safety: that of its [FetchReader].
+final class EmptyBatches {
+
+  private static final short SENT_ALONE_SINCE = 11;
+
+  /// Larger slices are not examined. So many empty batches cover 2³⁶ offsets.
+  private static final int BYTES_MAX = 64 * BatchHeader.SIZE_BYTES;
+
+  private final boolean isPassing;
+  private Map<FetchPart, Long> passedTo = Map.of();
+
+  EmptyBatches(short fetchVersion) {
+    isPassing = fetchVersion < SENT_ALONE_SINCE;
+  }
+
+  /// Where to read the part.
+  long offset(FetchPart part) {
+    Long passed = hasPassed() ? passedTo.get(part) : null;
+    return passed == null ? part.offset() : passed;
+  }
+
+  /// Discards a read that the client must not get, and returns whether to read the part again.
+  boolean pass(FetchPart part, LogRead read) {
+    if (!isPassing || !(read instanceof LogRead.Batches batches) || !areEmpty(batches)) {
+      return false;
+    }
+    read.discard();
+    if (!hasPassed()) {
+      passedTo = new HashMap<>();
+    }
+    passedTo.put(part, batches.nextOffset());
+    return true;
+  }
+
+  boolean hasPassed() {
+    return !passedTo.isEmpty();
+  }
+
+  /// The parts, each at its [#offset].
+  List<FetchPart> advanced(List<FetchPart> parts) {
+    return parts.stream()
+        .map(
+            part ->
+                new FetchPart(
+                    part.topicName(),
+                    part.topicId(),
+                    part.index(),
+                    part.clientEpoch(),
+                    offset(part),
+                    part.bytesMax()))
+        .toList();
+  }
+
+  private static boolean areEmpty(LogRead.Batches batches) {
+    int sizeBytes = batches.slice().sizeBytes();
+    if (sizeBytes > BYTES_MAX || sizeBytes % BatchHeader.SIZE_BYTES != 0) {
+      return false;
+    }
+    try {
+      ByteBuffer bytes = batches.slice().asBuffer();
+      for (int at = bytes.position(); at < bytes.limit(); at += BatchHeader.SIZE_BYTES) {
+        if (BatchHeader.sizeBytes(bytes, at) != BatchHeader.SIZE_BYTES
+            || BatchHeader.recordCount(bytes, at) != 0) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException _) {
+      // Sending the slice reports the error.
+      return false;
+    }
+  }
+}
