@@ -1,5 +1,10 @@
 package io.floe.multijvm;
 
+import static io.floe.multijvm.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.adminclient.ClusterConnection;
+import io.floe.api.admin.PartitionCompaction;
 import io.floe.cli.process.NodeProcess;
 import io.floe.cli.process.ReadyLine;
 import java.nio.file.Path;
@@ -7,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -68,8 +74,17 @@ final class CompactedNode {
   }
 
   /// Seals the open segments and runs one pass.
-  void compact(String topic) throws InterruptedException {
-    floe("topic", "compact", topic);
+  void compact(String topic) throws Exception {
+    long request = PartitionCompaction.Request.newId();
+    try (ClusterConnection cluster = ClusterConnection.connect(kafka())) {
+      // Starting again changes nothing, unless a leader was not ready for the request.
+      eventually(
+          () -> {
+            cluster.compaction().start(topic, Set.of(), request);
+            assertThat(cluster.compaction().report(topic).partitions())
+                .allMatch(each -> each.stateOf(request) == PartitionCompaction.RequestState.ENDED);
+          });
+    }
   }
 
   /// The output of a `floe` command that succeeds.

@@ -12,6 +12,7 @@ import io.floe.actors.node.HostPort;
 import io.floe.cli.process.Launcher;
 import io.floe.multijvm.CompactedTopic.Entry;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -163,12 +164,17 @@ final class CompactedReadersMultiJvmTest {
     }
   }
 
-  private static List<? extends RecordBatch> fetch(KafkaConnection connection, int index, long offset, int version, int waitMillis)
+  private static List<? extends RecordBatch> fetch(
+      KafkaConnection connection, int index, long offset, int version, int waitMillis)
       throws IOException {
     var partition =
-        new FetchRequestData.FetchPartition().setPartition(index).setFetchOffset(offset).setPartitionMaxBytes(1 << 20);
+        new FetchRequestData.FetchPartition()
+            .setPartition(index)
+            .setFetchOffset(offset)
+            .setPartitionMaxBytes(1 << 20);
     var wanted = new FetchRequestData.FetchTopic().setTopic(NAME).setPartitions(List.of(partition));
-    var request = new FetchRequestData().setMinBytes(1).setMaxWaitMs(waitMillis).setTopics(List.of(wanted));
+    var request =
+        new FetchRequestData().setMinBytes(1).setMaxWaitMs(waitMillis).setTopics(List.of(wanted));
     var response = (FetchResponseData) connection.call(request, version);
     List<RecordBatch> batches = new ArrayList<>();
     ((MemoryRecords) response.responses().getFirst().partitions().getFirst().records())
@@ -186,10 +192,14 @@ final class CompactedReadersMultiJvmTest {
         var consumer =
             new KafkaConsumer<>(
                 Map.of(
-                    "bootstrap.servers", node.kafka(),
-                    "isolation.level", start.isolation(),
-                    "auto.offset.reset", "none",
-                    "fetch.max.wait.ms", 100),
+                    "bootstrap.servers",
+                    node.kafka(),
+                    "isolation.level",
+                    start.isolation(),
+                    "auto.offset.reset",
+                    "none",
+                    "fetch.max.wait.ms",
+                    100),
                 new StringDeserializer(),
                 new StringDeserializer());
         consumers.put(start, consumer);
@@ -228,11 +238,16 @@ final class CompactedReadersMultiJvmTest {
     try (Admin admin = node.admin()) {
       for (var expected :
           Map.of(
-                  OffsetSpec.earliest(), 0L,
-                  OffsetSpec.latest(), topic.endOffset,
-                  OffsetSpec.maxTimestamp(), topic.survivors.getLast().offset(),
-                  OffsetSpec.forTimestamp(0), topic.survivors.getFirst().offset(),
-                  OffsetSpec.forTimestamp(topic.inTail.timestamp()), -1L)
+                  OffsetSpec.earliest(),
+                  0L,
+                  OffsetSpec.latest(),
+                  topic.endOffset,
+                  OffsetSpec.maxTimestamp(),
+                  topic.survivors.getLast().offset(),
+                  OffsetSpec.forTimestamp(0),
+                  topic.survivors.getFirst().offset(),
+                  OffsetSpec.forTimestamp(topic.inTail.timestamp()),
+                  -1L)
               .entrySet()) {
         var found = admin.listOffsets(Map.of(partition, expected.getKey())).all().get();
         assertThat(found.get(partition).offset()).isEqualTo(expected.getValue());
@@ -353,7 +368,9 @@ final class CompactedReadersMultiJvmTest {
 
   /// Without what the client has logged.
   private static List<String> records(Path output) throws IOException {
-    return Files.readAllLines(output).stream().filter(line -> line.matches("\\d+ \\d+ .*")).toList();
+    return Files.readAllLines(output).stream()
+        .filter(line -> line.matches("\\d+ \\d+ .*"))
+        .toList();
   }
 
   @Test
@@ -434,7 +451,8 @@ final class CompactedReadersMultiJvmTest {
                 Map.of("bootstrap.servers", node.kafka()),
                 new StringSerializer(),
                 new StringSerializer());
-        Socket walrus = new Socket("127.0.0.1", HostPort.parse(node.walrus()).port())) {
+        Socket walrus =
+            new Socket(InetAddress.getLoopbackAddress(), HostPort.parse(node.walrus()).port())) {
       producer.send(new ProducerRecord<>("small", "a", "old")).get();
       producer.send(new ProducerRecord<>("small", "a", "new")).get();
       producer.send(new ProducerRecord<>("small", "b", "deleted")).get();

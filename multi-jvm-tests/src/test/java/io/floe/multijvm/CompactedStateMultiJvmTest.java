@@ -241,10 +241,14 @@ final class CompactedStateMultiJvmTest {
     try (var consumer =
         new KafkaConsumer<>(
             Map.of(
-                "bootstrap.servers", node.kafka(),
-                "isolation.level", "read_committed",
-                "allow.auto.create.topics", false,
-                "fetch.max.wait.ms", 50),
+                "bootstrap.servers",
+                node.kafka(),
+                "isolation.level",
+                "read_committed",
+                "allow.auto.create.topics",
+                false,
+                "fetch.max.wait.ms",
+                50),
             new StringDeserializer(),
             new StringDeserializer())) {
       assertThat(consumer.partitionsFor(topic)).hasSize(1);

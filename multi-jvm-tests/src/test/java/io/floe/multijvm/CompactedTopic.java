@@ -72,7 +72,8 @@ final class CompactedTopic {
   CompactedTopic(CompactedNode node, int partitions) throws Exception {
     this.node = node;
     this.partitions = partitions;
-    // With `delete`, segments whose records are more than `segment.ms` apart are not merged. A marker dates its segment today.
+    // With `delete`, segments whose records are more than `segment.ms` apart are not merged. A
+    // marker dates its segment today.
     node.createTopic(
         NAME,
         partitions,
@@ -111,7 +112,7 @@ final class CompactedTopic {
             .toList();
   }
 
-  private void endDay() throws InterruptedException {
+  private void endDay() throws Exception {
     node.compact(NAME);
     clock += DAY_MILLIS;
   }

@@ -143,7 +143,8 @@ final class FetchReader {
       response.add(part, log, new LogRead.AtEnd(part.offset()));
       return true;
     }
-    CompletableFuture<LogRead> read = log.read(emptyBatches.offset(part), Math.max(0, limit), isolation);
+    CompletableFuture<LogRead> read =
+        log.read(emptyBatches.offset(part), Math.max(0, limit), isolation);
     if (read.isDone()) {
       add(part, log, read.join());
       return true;

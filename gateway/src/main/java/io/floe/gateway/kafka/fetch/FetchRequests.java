@@ -14,12 +14,12 @@ import io.floe.model.security.QuotaKind;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.jspecify.annotations.Nullable;
@@ -129,8 +129,13 @@ public final class FetchRequests {
   }
 
   private void delay(
-      Call<FetchRequest> call, List<FetchPart> parts, int bytesMax, long deadlineNanos, Runnable onReady) {
-    DelayedFetch fetch = new DelayedFetch(call, parts, bytesMax, targets, readers, delayed, onReady);
+      Call<FetchRequest> call,
+      List<FetchPart> parts,
+      int bytesMax,
+      long deadlineNanos,
+      Runnable onReady) {
+    DelayedFetch fetch =
+        new DelayedFetch(call, parts, bytesMax, targets, readers, delayed, onReady);
     long waitMillis = Math.ceilDiv(deadlineNanos - System.nanoTime(), 1_000_000);
     fetch.start(timer, isShuttingDown ? 0 : waitMillis);
     if (isShuttingDown) {

@@ -93,7 +93,7 @@ function segmentTable(topic, segments, partition) {
       cell: (segment) => offsetLink(topic, segment.partition,
         Math.max(segment.baseOffset, partition?.logStartOffset ?? 0), count(segment.baseOffset)),
     },
-    { label: 'Records', kind: 'number', isOptional: true, cell: (segment) => recordCount(records(segment), segment.rewritten) },
+    { label: 'Records', kind: 'number', help: 'Counts offsets; compaction and transactions leave fewer records', isOptional: true, cell: (segment) => recordCount(records(segment), segment.rewritten) },
     { label: 'Size', kind: 'number', isOptional: true, cell: (segment) => bytes(segment.sizeBytes) },
     { label: 'Epoch', kind: 'number', isOptional: true, cell: (segment) => count(segment.epoch) },
     { label: 'Ack quorum', kind: 'number', isOptional: true, cell: (segment) => count(segment.ackQuorum) },

@@ -80,7 +80,7 @@ function summary(reader, mode) {
   } else if (reader.isNewestFirst) {
     if (records.length >= ROWS_MAX && !reader.isOnePartition) parts.push('To go further back, choose a partition or a time.');
   } else {
-    parts.push(reader.hasMore ? `${count(reader.remainingRecords)} more to the end of the log.` : 'Reached the end of the log.');
+    parts.push(reader.hasMore ? `Up to ${count(reader.remainingRecords)} more to the end of the log.` : 'Reached the end of the log.');
   }
   if (reader.isHeldBack) parts.push('An open transaction holds back later records.');
   if (reader.hasDropped) parts.push(`Only the last ${ROWS_MAX} that were loaded are listed.`);
