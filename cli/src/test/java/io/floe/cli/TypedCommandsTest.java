@@ -20,6 +20,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -123,6 +125,15 @@ final class TypedCommandsTest {
     assertThat(log.segments().list("prices").chain(1))
         .extracting(segment -> segment.isRewritten())
         .containsExactly(true, false);
+    assertThat(result.out()).doesNotContain("retention.ms");
+    try (Admin admin =
+        Admin.create(Map.<String, Object>of("bootstrap.servers", node.ready().kafka()))) {
+      String id = admin.describeCluster().nodes().get().iterator().next().idString();
+      var broker = new ConfigResource(ConfigResource.Type.BROKER, id);
+      var configs = admin.describeConfigs(List.of(broker)).values().get(broker).get();
+      assertThat(configs.get("log.cleaner.enable").value()).isEqualTo("true");
+      assertThat(configs.get("log.cleaner.backoff.ms").value()).isEqualTo("15000");
+    }
   }
 
   @Test

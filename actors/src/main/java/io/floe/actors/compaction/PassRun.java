@@ -146,14 +146,15 @@ final class PassRun implements PassEffects {
     return activeNanos;
   }
 
-  /// The scan counts as one half, and the steps as the other.
+  /// The scan counts as one half, and the steps as the other. It stays below 1, because copying and
+  /// committing follow the last read.
   double progress() {
     long totalBytes = scope == null ? 0 : scope.cleanBytes() + scope.dirtyBytes();
     long doneBytes =
         state() == PartitionCompaction.State.SCANNING
             ? work.readBytes()
             : totalBytes + coveredBytes + work.readBytes() - readBytesAtStep;
-    return totalBytes == 0 ? 0 : Math.min(1, doneBytes / (2.0 * totalBytes));
+    return totalBytes == 0 ? 0 : Math.min(0.99, doneBytes / (2.0 * totalBytes));
   }
 
   @Override

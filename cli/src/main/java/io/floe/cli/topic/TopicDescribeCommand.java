@@ -82,9 +82,11 @@ public final class TopicDescribeCommand implements Runnable {
                         + "="
                         + value
                         + (notes.containsKey(key) ? " (" + notes.get(key) + ")" : "")));
-    topic
-        .retentionDefaults()
-        .forEach((key, value) -> out.line("  " + key + "=" + value + " (default)"));
+    if (topic.configs().getOrDefault("cleanup.policy", "delete").contains("delete")) {
+      topic
+          .retentionDefaults()
+          .forEach((key, value) -> out.line("  " + key + "=" + value + " (default)"));
+    }
     int fewest = topic.partitions().stream().mapToInt(each -> each.isr().size()).min().orElse(0);
     if (topic.replicationFactor() > fewest) {
       // Nodes that should have a copy are named as replicas, too.

@@ -22,7 +22,7 @@ export function compactionFigure(summary) {
 /** @param {Schema<'Compaction'>} summary */
 function activity({ blocked, running, queued, lastPassAt }) {
   if (blocked > 0) return badge('warning', `${count(blocked)} blocked`);
-  if (running + queued > 0) return `Compacting, ${count(running + queued)} to go`;
+  if (running + queued > 0) return `${count(running + queued)} to compact`;
   return lastPassAt === null ? 'No pass yet' : `Last pass ${dateTime(lastPassAt)}`;
 }
 
