@@ -10,6 +10,7 @@ import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -166,6 +167,11 @@ public final class OutputPuller extends AbstractMatchingBehavior<OutputPuller.Co
     @Override
     public void propose(MetadataCommand command) {
       throw new IllegalStateException("a target proposes nothing: " + command);
+    }
+
+    @Override
+    public FeatureLevel featureLevel() {
+      throw new IllegalStateException("only a proposal needs the feature level");
     }
 
     @Override

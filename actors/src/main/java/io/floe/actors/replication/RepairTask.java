@@ -15,6 +15,7 @@ import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentState;
 import io.floe.storage.BatchRun;
@@ -95,6 +96,8 @@ final class RepairTask implements RepairEffects {
     void after(Duration pause, Signal signal);
 
     void propose(MetadataCommand command);
+
+    FeatureLevel featureLevel();
 
     /// The state of the segment now; null when no chain lists it.
     @Nullable SegmentState state();
@@ -366,16 +369,16 @@ final class RepairTask implements RepairEffects {
   }
 
   @Override
-  public void proposeReplaceReplica(List<ReplicaId> expected, @Nullable ReplicaId replaced) {
+  public void proposeReplaceReplica(SegmentState.Sealed seen, @Nullable ReplicaId replaced) {
     host.propose(
-        new MetadataCommand.ReplaceReplica(
+        MetadataCommand.ReplaceReplica.offering(
+            host.featureLevel(),
             segment.partition(),
             segment.id(),
-            sealed.endOffset(),
-            sealed.digest(),
-            expected,
+            seen,
             replaced,
-            parts.self()));
+            parts.self(),
+            parts.writer().incarnation()));
   }
 
   private void onAnswered(@Nullable Outcome outcome) {
@@ -408,6 +411,9 @@ final class RepairTask implements RepairEffects {
 
   @Override
   public void done(boolean isListed) {
+    if (!isListed) {
+      abort(); // An installed copy stays.
+    }
     end(isListed);
   }
 

@@ -16,6 +16,7 @@ import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
@@ -556,6 +557,11 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     @Override
     public void propose(MetadataCommand command) {
       Repairer.this.propose(command, outcome -> forTask(new RepairTask.Answered(outcome)));
+    }
+
+    @Override
+    public FeatureLevel featureLevel() {
+      return state.featureLevel();
     }
 
     private Command forTask(RepairTask.Signal signal) {

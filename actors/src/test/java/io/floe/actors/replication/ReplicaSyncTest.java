@@ -31,6 +31,7 @@ import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.ChainDigest;
 import io.floe.model.batch.Compression;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.SegmentState;
 import io.floe.storage.BatchRun;
 import io.floe.storage.DurabilityListener;
@@ -236,7 +237,11 @@ class ReplicaSyncTest {
                     case "propose" -> proposed.add((MetadataCommand) arguments[0]);
                     default -> {}
                   }
-                  return method.equals("throttle") ? Duration.ZERO : null;
+                  return switch (method) {
+                    case "throttle" -> Duration.ZERO;
+                    case "featureLevel" -> FeatureLevel.COMPACTION;
+                    default -> null;
+                  };
                 }),
             false);
     syncs.holdAfterWriteOf(marker);

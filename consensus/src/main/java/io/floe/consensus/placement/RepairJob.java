@@ -1,6 +1,5 @@
 package io.floe.consensus.placement;
 
-import io.floe.consensus.metadata.core.MetadataCommand.ReplaceReplica;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.ReplicaId;
@@ -8,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A copy of a sealed segment that is to be made: the target pulls [base, end) from a source,
-/// compares the digest, proposes [#command()] itself, and keeps what it copied until it has read
-/// the outcome.
+/// compares the digest, proposes `ReplaceReplica` itself, and keeps what it copied until it has
+/// read the outcome.
 ///
 /// @param baseOffset B
 /// @param endOffset L
@@ -49,10 +48,5 @@ public record RepairJob(
   public RepairJob {
     expected = List.copyOf(expected);
     sources = List.copyOf(sources);
-  }
-
-  /// What the target proposes when it holds all of it, synced.
-  public ReplaceReplica command() {
-    return new ReplaceReplica(partition, segment, endOffset, digest, expected, remove, target);
   }
 }

@@ -22,6 +22,7 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -73,6 +74,22 @@ public final class PlacementCluster {
                 7000,
                 false)));
     live.add(new NodeId(id));
+  }
+
+  /// What the job's target proposes when it holds the whole segment.
+  MetadataCommand offer(RepairJob job) {
+    PartitionRecord partition = Objects.requireNonNull(state.partition(job.partition()));
+    SegmentState.Sealed now =
+        (SegmentState.Sealed) partition.chain().get(partition.indexOf(job.segment())).state();
+    return MetadataCommand.ReplaceReplica.offering(
+        state.featureLevel(),
+        job.partition(),
+        job.segment(),
+        new SegmentState.Sealed(
+            job.endOffset(), job.digest(), job.expected(), false, now.revision()),
+        job.remove(),
+        job.target(),
+        Objects.requireNonNull(state.node(job.target().node())).process());
   }
 
   public void apply(MetadataCommand command) {

@@ -449,7 +449,7 @@ class PlannersSeededTest {
         assertThat(holders).doesNotContain(job.target());
         assertThat(cluster.livenessView().isGood(job.target())).isTrue();
         holders.add(job.target());
-        cluster.apply(job.command());
+        cluster.apply(cluster.offer(job));
         holders.remove(job.remove());
         seen("copied " + job.reason());
         isBusy = true;

@@ -86,8 +86,8 @@ class RepairPlanTest {
     assertThat(job.baseOffset()).isZero();
     assertThat(job.endOffset()).isEqualTo(10);
     assertThat(job.goodCopies()).isEqualTo(2);
-    cluster.apply(job.command());
-    cluster.apply(job.command());
+    cluster.apply(cluster.offer(job));
+    cluster.apply(cluster.offer(job));
     assertThat(plan(cluster).copies()).isEmpty();
     assertThat(finals(cluster, P, 0)).contains(job.target()).hasSize(3);
   }
@@ -118,7 +118,7 @@ class RepairPlanTest {
     assertThat(job.reason()).isEqualTo(RepairJob.Reason.TOO_FEW_COPIES);
     assertThat(job.target()).as("it has most of it").isEqualTo(replicas.get(2));
     assertThat(job.remove()).isNull();
-    cluster.apply(job.command());
+    cluster.apply(cluster.offer(job));
     assertThat(finals(cluster, P, 0)).containsExactlyElementsOf(replicas);
   }
 
@@ -179,7 +179,7 @@ class RepairPlanTest {
       targets.planned(copies, nowNanos);
       for (RepairJob job : copies) {
         if (!job.target().node().equals(full)) {
-          cluster.apply(job.command());
+          cluster.apply(cluster.offer(job));
         }
       }
     }
@@ -218,7 +218,7 @@ class RepairPlanTest {
         only(RepairPlan.plan(cluster.livenessView(), WIDE, _ -> false, node(4)::equals));
     assertThat(third.target()).isEqualTo(replicas.get(2));
     assertThat(third.remove()).isNull();
-    cluster.apply(third.command());
+    cluster.apply(cluster.offer(third));
     RepairJob spread =
         only(RepairPlan.plan(cluster.livenessView(), WIDE, _ -> false, node(4)::equals));
     assertThat(spread.target().node()).isEqualTo(node(4));
@@ -241,7 +241,7 @@ class RepairPlanTest {
       for (RepairJob job : plan(cluster).copies()) {
         assertThat(job.target()).isEqualTo(targets.get(job.segment()));
       }
-      cluster.apply(plan(cluster).copies().getFirst().command());
+      cluster.apply(cluster.offer(plan(cluster).copies().getFirst()));
     }
   }
 
@@ -268,14 +268,14 @@ class RepairPlanTest {
     assertThat(job.target().node()).isEqualTo(node(3));
     assertThat(job.remove()).isEqualTo(cluster.record(1).replica());
     assertThat(job.sources()).as("it can still be read").contains(cluster.record(1).replica());
-    cluster.apply(job.command());
+    cluster.apply(cluster.offer(job));
     assertThat(plan(cluster).copies()).isEmpty();
     assertThat(plan(cluster).rolls())
         .extracting(RollWanted::why)
         .containsExactly(RollWanted.Why.DRAINING);
     cluster.roll(P, 10);
     assertThat(plan(cluster).copies()).hasSize(1);
-    cluster.apply(only(plan(cluster)).command());
+    cluster.apply(cluster.offer(only(plan(cluster))));
     assertThat(plan(cluster)).isEqualTo(new RepairPlan(List.of(), List.of(), List.of()));
     cluster.apply(new UnregisterNode(node(1)));
   }
@@ -362,7 +362,7 @@ class RepairPlanTest {
     for (RepairPlan plan = plan(cluster);
         !plan.equals(new RepairPlan(List.of(), List.of(), List.of()));
         plan = plan(cluster)) {
-      plan.copies().forEach(job -> cluster.apply(job.command()));
+      plan.copies().forEach(job -> cluster.apply(cluster.offer(job)));
       plan.removals().forEach(removal -> cluster.apply(removal.command()));
       plan.rolls().forEach(roll -> cluster.roll(roll.partition(), 5));
     }

@@ -93,7 +93,7 @@ final class ReplicaAssignmentTest {
         MetadataInvariants.checkState(cluster.state);
         return;
       }
-      plan.copies().forEach(job -> cluster.apply(job.command()));
+      plan.copies().forEach(job -> cluster.apply(cluster.offer(job)));
       plan.removals().forEach(removal -> cluster.apply(removal.command()));
       for (BalancePlan.Move move : moves) {
         var last = cluster.last(move.partition());

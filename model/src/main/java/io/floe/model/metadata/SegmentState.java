@@ -22,10 +22,32 @@ public sealed interface SegmentState {
   /// @param replicas stores that hold all of it
   /// @param damaged true when a range below the end is known to be unreadable on every copy: reads
   ///   there are an error, never a gap
-  record Sealed(long endOffset, long digest, List<ReplicaId> replicas, boolean damaged)
+  /// @param revision how often `replicas` has changed from feature level 5 on
+  record Sealed(
+      long endOffset, long digest, List<ReplicaId> replicas, boolean damaged, int revision)
       implements SegmentState {
     public Sealed {
       replicas = List.copyOf(replicas);
+    }
+
+    /// A segment that is still on the replicas that it was sealed with.
+    public Sealed(long endOffset, long digest, List<ReplicaId> replicas, boolean damaged) {
+      this(endOffset, digest, replicas, damaged, 0);
+    }
+
+    /// Refusals quote this text and are stored, so it must not change below feature level 5.
+    @Override
+    public String toString() {
+      return "Sealed[endOffset="
+          + endOffset
+          + ", digest="
+          + digest
+          + ", replicas="
+          + replicas
+          + ", damaged="
+          + damaged
+          + (revision == 0 ? "" : ", revision=" + revision)
+          + "]";
     }
   }
 }

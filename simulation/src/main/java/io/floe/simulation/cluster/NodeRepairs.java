@@ -35,6 +35,10 @@ final class NodeRepairs {
   private final Map<SegmentId, RepairShell> repairs = new TreeMap<>();
   private int removalsUnderWay;
 
+  /// The state on which this process last offered each copy. A node keeps the copy until it
+  /// changes.
+  private final Map<SegmentId, SegmentState.Sealed> offers = new TreeMap<>();
+
   /// Of which the planners wanted nothing here. They would say the same again.
   private @Nullable LivenessView settled;
 
@@ -45,6 +49,7 @@ final class NodeRepairs {
   /// The process ends.
   void forget() {
     repairs.clear();
+    offers.clear();
     removalsUnderWay = 0;
     settled = null;
   }
@@ -63,6 +68,10 @@ final class NodeRepairs {
 
   void forget(RepairShell repair) {
     repairs.remove(repair.segment.id(), repair);
+  }
+
+  void offered(SegmentId segment, SegmentState.Sealed seen) {
+    offers.put(segment, seen);
   }
 
   void plan() {
@@ -235,6 +244,7 @@ final class NodeRepairs {
           if (!repairs.containsKey(segment)
               && SegmentKnowledge.of(node.metadata(), pid, segment)
                   instanceof SegmentKnowledge.IsSealed known
+              && !known.sealed().equals(offers.get(segment))
               && !known.sealed().replicas().contains(node.replica())) {
             var _ = node.takeReplica(segment);
             node.store().delete(segment);

@@ -190,16 +190,17 @@ final class RepairShell implements RepairEffects {
   }
 
   @Override
-  public void proposeReplaceReplica(List<ReplicaId> expected, @Nullable ReplicaId replaced) {
+  public void proposeReplaceReplica(SegmentState.Sealed seen, @Nullable ReplicaId replaced) {
+    node.repairs().offered(segment.id(), seen);
     node.submit(
-        new MetadataCommand.ReplaceReplica(
+        MetadataCommand.ReplaceReplica.offering(
+            node.metadata().featureLevel(),
             segment.partition(),
             segment.id(),
-            sealed.endOffset(),
-            sealed.digest(),
-            expected,
+            seen,
             replaced,
-            node.replica()),
+            node.replica(),
+            node.writerId().incarnation()),
         decision -> {
           if (decision == null) {
             step(new RepairEvent.ProposalUnknown());

@@ -108,6 +108,7 @@ import java.util.List;
 ///   26–29 users, ACLs, quotas  see [SecurityCodec]
 ///   since version 9, which is feature level 5:
 ///   30–33 compaction           see [CompactionCodec]
+///   14    ReplaceReplica       as before, then the offer: i64 process, i32 revision
 ///
 ///   placing: u8 rule (2 spread), nodes to avoid; since version 7 also the assigned node lists.
 ///   Types 3 and 5 mean the first rule, by which those entries were judged; type 2 replaces any
@@ -198,6 +199,10 @@ public final class CommandCodec {
         writeReplicas(out, c.expected());
         writeOptionalReplica(out, c.remove());
         writeOptionalReplica(out, c.add());
+        ReplaceReplica.Offer offer = c.offer();
+        if (offer != null) {
+          out.i64(offer.process().value()).i32(offer.revision());
+        }
       }
       case ForceSeal c -> {
         writeItem(out.u8(15), c.item());
@@ -240,7 +245,9 @@ public final class CommandCodec {
               : Math.max(MetadataCodec.VERSION_4, MetadataCodec.versionOf(register.node()));
       case CreateTopic create -> versionOf(create.placing());
       case CreatePartitions create -> versionOf(create.placing());
-      case BeginSeals _, ReplaceReplica _, ForceSeal _, SetDraining _ -> MetadataCodec.VERSION_2;
+      case ReplaceReplica replace ->
+          replace.offer() == null ? MetadataCodec.VERSION_2 : MetadataCodec.VERSION_9;
+      case BeginSeals _, ForceSeal _, SetDraining _ -> MetadataCodec.VERSION_2;
       case TrimPartitions _ -> MetadataCodec.VERSION_3;
       case AlterGroupConfigs _ -> MetadataCodec.VERSION_4;
       case GiveUpSegments _ -> MetadataCodec.VERSION_5;
@@ -340,7 +347,10 @@ public final class CommandCodec {
               in.i64(),
               readReplicas(in),
               readOptionalReplica(in),
-              readOptionalReplica(in));
+              readOptionalReplica(in),
+              in.version() < MetadataCodec.VERSION_9
+                  ? null
+                  : new ReplaceReplica.Offer(new ProcessIncarnation(in.i64()), in.i32()));
       case 15 -> new ForceSeal(readItem(in), in.i64(), in.text());
       case 16 -> new SetDraining(new NodeId(in.i32()), in.flag());
       case 17 -> readTrim(in);

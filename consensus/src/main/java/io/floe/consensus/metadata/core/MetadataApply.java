@@ -29,6 +29,7 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.MetadataState.Draft;
@@ -412,13 +413,16 @@ final class MetadataApply {
     }
     List<ReplicaId> after = withReplica(sealed.replicas(), replaced.removed(), replaced.added());
     check(!after.isEmpty() && !after.equals(sealed.replicas()), SEALED_REPLICATED, replaced);
+    int revision =
+        draft.featureLevel.isAtLeast(FeatureLevel.COMPACTION) ? sealed.revision() + 1 : 0;
     putSegment(
         draft,
         topic,
         partition,
         index,
         segment.withState(
-            new SegmentState.Sealed(sealed.endOffset(), sealed.digest(), after, sealed.damaged())));
+            new SegmentState.Sealed(
+                sealed.endOffset(), sealed.digest(), after, sealed.damaged(), revision)));
   }
 
   /// The replicas after a change: who comes takes the place of who goes, or the last one.

@@ -117,6 +117,8 @@ import org.pcollections.TreePMap;
 ///                                                  2 sealed, as above
 ///                                                  3 sealed and rewritten, sealed, ages;
 ///                                                    since version 9
+///                                                  4, 5 as 2, 3 with i32 revision after sealed;
+///                                                    since version 9
 ///   reason     1 to 14, in the order of [Refusal.Reason]
 /// ```
 ///
@@ -568,7 +570,11 @@ public final class MetadataCodec {
           out.u8(1).i64(sealing.attempt()).i32(sealing.sealer().value());
       case SegmentState.Sealed sealed -> {
         RecordAges ages = segment.rewritten();
-        writeSealed(out.u8(ages == null ? 2 : 3), sealed);
+        boolean isRevised = sealed.revision() != 0;
+        writeSealed(out.u8((ages == null ? 2 : 3) + (isRevised ? 2 : 0)), sealed);
+        if (isRevised) {
+          out.i32(sealed.revision());
+        }
         if (ages != null) {
           CompactionCodec.writeAges(out, ages);
         }
@@ -592,7 +598,7 @@ public final class MetadataCodec {
         replicas,
         ackQuorum,
         readSegmentState(in, state),
-        state == 3 ? CompactionCodec.readAges(in) : null);
+        state == 3 || state == 5 ? CompactionCodec.readAges(in) : null);
   }
 
   private static SegmentState readSegmentState(ByteReader in, int state) {
@@ -600,6 +606,8 @@ public final class MetadataCodec {
       case 0 -> new SegmentState.Open();
       case 1 -> new SegmentState.Sealing(in.i64(), new NodeId(in.i32()));
       case 2, 3 -> readSealed(in);
+      case 4, 5 ->
+          new SegmentState.Sealed(in.i64(), in.i64(), readReplicas(in), in.flag(), in.i32());
       default -> throw new MalformedBytes("unknown state " + state + " of a segment");
     };
   }

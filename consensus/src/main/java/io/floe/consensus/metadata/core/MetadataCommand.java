@@ -12,6 +12,7 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.RecordAges;
 import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.StoredProducers;
 import io.floe.model.metadata.WriterId;
 import io.floe.model.security.Acl;
@@ -286,6 +287,7 @@ public sealed interface MetadataCommand {
   /// @param remove one of them that is to go, or null. Without `add` only when the rest is as many
   ///   as the topic wishes and the nodes allow
   /// @param add a registered store that is to come, or null; takes the place of `remove`
+  /// @param offer required with `add` from feature level 5 on; null below that level
   record ReplaceReplica(
       PartitionId partition,
       SegmentId segment,
@@ -293,10 +295,50 @@ public sealed interface MetadataCommand {
       long digest,
       List<ReplicaId> expected,
       @Nullable ReplicaId remove,
-      @Nullable ReplicaId add)
+      @Nullable ReplicaId add,
+      @Nullable Offer offer)
       implements MetadataCommand {
+    /// The conditions under which the store to add keeps its copy. It may delete the copy as soon
+    /// as either has changed, so the command is then refused.
+    ///
+    /// @param process the incarnation of the store's node that proposes
+    /// @param revision of the segment's replica list, as the proposer saw it
+    public record Offer(ProcessIncarnation process, int revision) {}
+
     public ReplaceReplica {
       expected = List.copyOf(expected);
+    }
+
+    /// A command without an offer.
+    public ReplaceReplica(
+        PartitionId partition,
+        SegmentId segment,
+        long endOffset,
+        long digest,
+        List<ReplicaId> expected,
+        @Nullable ReplicaId remove,
+        @Nullable ReplicaId add) {
+      this(partition, segment, endOffset, digest, expected, remove, add, null);
+    }
+
+    /// The command with which a store offers its complete copy, in the form that `level` allows.
+    public static ReplaceReplica offering(
+        FeatureLevel level,
+        PartitionId partition,
+        SegmentId segment,
+        SegmentState.Sealed seen,
+        @Nullable ReplicaId remove,
+        ReplicaId store,
+        ProcessIncarnation process) {
+      return new ReplaceReplica(
+          partition,
+          segment,
+          seen.endOffset(),
+          seen.digest(),
+          seen.replicas(),
+          remove,
+          store,
+          level.isAtLeast(FeatureLevel.COMPACTION) ? new Offer(process, seen.revision()) : null);
     }
   }
 

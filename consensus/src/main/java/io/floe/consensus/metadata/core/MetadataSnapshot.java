@@ -106,7 +106,8 @@ public final class MetadataSnapshot {
 
   /// The lowest version that can say all of a state.
   private static int versionOf(MetadataState state) {
-    if (state.featureLevel().isAtLeast(FeatureLevel.COMPACTION) && hasCompaction(state)) {
+    if (state.featureLevel().isAtLeast(FeatureLevel.COMPACTION)
+        && (hasCompaction(state) || hasRevisions(state))) {
       return MetadataCodec.VERSION_9;
     }
     if (!state.security().equals(SecurityState.EMPTY)) {
@@ -133,6 +134,14 @@ public final class MetadataSnapshot {
       }
     }
     return version;
+  }
+
+  private static boolean hasRevisions(MetadataState state) {
+    return state.topics().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .flatMap(partition -> partition.chain().stream())
+        .anyMatch(
+            each -> each.state() instanceof SegmentState.Sealed sealed && sealed.revision() != 0);
   }
 
   private static boolean hasCompaction(MetadataState state) {
@@ -311,7 +320,8 @@ public final class MetadataSnapshot {
                 sealed.endOffset(),
                 sealed.digest(),
                 shared(replicas, sealed.replicas()),
-                sealed.damaged());
+                sealed.damaged(),
+                sealed.revision());
       }
       return new SegmentRecord(
           segment.id(),

@@ -16,6 +16,7 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Judges a [ReplaceReplica].
@@ -71,6 +72,9 @@ final class ReplaceDecision {
               + command.expected());
     }
     Refusal problem = problem(state, topic, command, after);
+    if (problem == null) {
+      problem = expiredOffer(state, sealed, command);
+    }
     return problem != null
         ? new Decision.Refused(problem)
         : new Decision.Accepted(
@@ -128,6 +132,26 @@ final class ReplaceDecision {
                 + MetadataLimits.REPLICATION_FACTOR_MAX
                 + " replicas")
         : null;
+  }
+
+  /// A store deletes an unlisted copy when its node restarts or the replica list changes. The list
+  /// may have changed back since, so equal lists prove nothing.
+  private static @Nullable Refusal expiredOffer(
+      MetadataState state, SegmentState.Sealed sealed, ReplaceReplica command) {
+    ReplicaId add = command.add();
+    if (add == null || !state.featureLevel().isAtLeast(FeatureLevel.COMPACTION)) {
+      return null;
+    }
+    NodeRecord node = Objects.requireNonNull(state.node(add.node()));
+    return new ReplaceReplica.Offer(node.process(), sealed.revision()).equals(command.offer())
+        ? null
+        : new Refusal(
+            CONFLICT,
+            "replica "
+                + add
+                + " may have deleted segment "
+                + command.segment()
+                + " since it offered it");
   }
 
   /// A command may have been planned before another replica was lost. Its new replica is not proven

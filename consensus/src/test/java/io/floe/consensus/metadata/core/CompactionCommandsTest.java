@@ -18,6 +18,7 @@ import io.floe.consensus.metadata.core.MetadataEvent.RewriteCancelled;
 import io.floe.consensus.metadata.core.MetadataEvent.RewriteCommitted;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.CompactionState;
 import io.floe.model.metadata.CompactionState.Mark;
@@ -176,7 +177,14 @@ class CompactionCommandsTest {
     CompactionState before = compaction();
     cluster.accept(
         new MetadataCommand.ReplaceReplica(
-            PARTITION, new SegmentId(6), 30, 77, stores(0, 2), null, stores(1).getFirst()));
+            PARTITION,
+            new SegmentId(6),
+            30,
+            77,
+            stores(0, 2),
+            null,
+            stores(1).getFirst(),
+            new MetadataCommand.ReplaceReplica.Offer(new ProcessIncarnation(1), 0)));
     cluster.accept(cluster.seal(cluster.roll(PARTITION, 50)));
     cluster.accept(trim(10));
 

@@ -244,16 +244,23 @@ final class RandomMetadata {
             ? is
             : new SegmentState.Sealed(9, 9, segment.replicas(), false);
     List<NodeRecord> nodes = List.copyOf(state.nodes());
+    long digest = sealed.digest() + (random.nextInt(8) == 0 ? 1 : 0);
+    ReplicaId remove =
+        random.nextInt(3) == 0
+            ? null
+            : sealed.replicas().get(random.nextInt(sealed.replicas().size()));
+    NodeRecord add = random.nextInt(3) == 0 ? null : nodes.get(random.nextInt(nodes.size()));
     return new MetadataCommand.ReplaceReplica(
         new PartitionId(topic.id(), partition.index()),
         segment.id(),
         sealed.endOffset(),
-        sealed.digest() + (random.nextInt(8) == 0 ? 1 : 0),
+        digest,
         sealed.replicas(),
-        random.nextInt(3) == 0
-            ? null
-            : sealed.replicas().get(random.nextInt(sealed.replicas().size())),
-        random.nextInt(3) == 0 ? null : nodes.get(random.nextInt(nodes.size())).replica());
+        remove,
+        add == null ? null : add.replica(),
+        add != null && state.featureLevel().isAtLeast(FeatureLevel.COMPACTION)
+            ? new MetadataCommand.ReplaceReplica.Offer(add.process(), sealed.revision())
+            : null);
   }
 
   private MetadataCommand trim(List<TopicRecord> topics) {

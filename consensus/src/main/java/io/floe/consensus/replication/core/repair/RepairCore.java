@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// What it holds to:
 /// - Nothing is proposed before [B, L) is synced with digest D and the footer is durable (I7).
 /// - A proposal of unknown outcome is followed by reading the metadata; until the outcome is read
-///   the copy stays, and it is deleted only when the outcome does not list it.
+///   the copy stays.
+/// - The copy is deleted only after the replica list has changed, which ends every earlier offer. A
+///   refusal does not: another proposal, even of an earlier repair, may still be on its way.
 /// - Where another repair was quicker and nothing is wanted any more, the copy is dropped on that
 ///   very entry: whoever deletes superfluous copies judges by the same one.
 /// - A chunk whose digest differs is not written; a copy whose prefix does not fit is written again
@@ -50,7 +52,10 @@ public final class RepairCore {
   private long durableEnd;
   private long requestId;
   private boolean isRefused;
-  private List<ReplicaId> proposedOn = List.of();
+
+  /// The newest state on which this repair or an earlier one may have offered the copy.
+  private Sealed offeredOn;
+
   private boolean isStepping;
 
   /// @param start what the store has of the segment
@@ -68,6 +73,7 @@ public final class RepairCore {
     this.segment = segment;
     this.self = self;
     this.sealed = sealed;
+    offeredOn = sealed;
     this.replaced = replaced;
     this.wished = wished;
     this.trace = trace;
@@ -256,10 +262,10 @@ public final class RepairCore {
         end(true, "listed", effects);
       }
     } else if (wasListed || !isStillWanted()) {
-      drop("not wanted", effects);
+      giveUp("not wanted", effects);
     } else if (state == RepairState.PROPOSING) {
-      if (isRefused && now.replicas().equals(proposedOn)) {
-        drop("refused", effects);
+      if (isRefused && now.equals(offeredOn)) {
+        giveUp("refused", effects);
       } else {
         propose(effects);
       }
@@ -275,8 +281,17 @@ public final class RepairCore {
 
   private void propose(RepairEffects effects) {
     isRefused = false;
-    proposedOn = sealed.replicas();
-    effects.proposeReplaceReplica(proposedOn, replaced);
+    offeredOn = sealed;
+    effects.proposeReplaceReplica(sealed, replaced);
+  }
+
+  /// A copy that stays is deleted at the next change of the list or the next start.
+  private void giveUp(String reason, RepairEffects effects) {
+    if (sealed.equals(offeredOn)) {
+      end(false, reason, effects);
+    } else {
+      drop(reason, effects);
+    }
   }
 
   private void drop(String reason, RepairEffects effects) {

@@ -2,7 +2,7 @@ package io.floe.consensus.replication.core.repair;
 
 import io.floe.model.NodeId;
 import io.floe.model.metadata.ReplicaId;
-import java.util.List;
+import io.floe.model.metadata.SegmentState.Sealed;
 import org.jspecify.annotations.Nullable;
 
 /// What a repair wants done. The calls of one step are the effects in their order. None may call
@@ -27,19 +27,19 @@ public interface RepairEffects {
 
   /// Propose `ReplaceReplica`: this store becomes a final replica of the segment.
   ///
-  /// @param expected final replicas as they are applied here
+  /// @param seen the segment as it is applied here
   /// @param replaced who leaves the list for it, or null when it only grows
-  void proposeReplaceReplica(List<ReplicaId> expected, @Nullable ReplicaId replaced);
+  void proposeReplaceReplica(Sealed seen, @Nullable ReplicaId replaced);
 
   /// Read the segment's state again, linearizably.
   void readMetadata();
 
-  /// Delete the copy: the outcome was read and does not list it.
+  /// Delete the copy: the metadata does not list it, and has changed since it was last offered.
   void delete();
 
   /// The try failed; the copy and what it has stay. [RepairEvent.Retry] goes on.
   void failed(String why);
 
-  /// The copy is complete and the metadata lists it, or it was deleted.
+  /// The copy is complete and the metadata lists it, or the repair was given up.
   void done(boolean isListed);
 }

@@ -96,8 +96,8 @@ class RepairCoreTest {
         }
 
         @Override
-        public void proposeReplaceReplica(List<ReplicaId> expected, @Nullable ReplicaId replaced) {
-          lines.add("replace " + replaced + " of " + expected.size());
+        public void proposeReplaceReplica(Sealed seen, @Nullable ReplicaId replaced) {
+          lines.add("replace " + replaced + " of " + seen.replicas().size());
         }
 
         @Override
@@ -169,7 +169,33 @@ class RepairCoreTest {
         .containsExactly("replace " + store(3) + " of 3");
     assertThat(step(repair, new ProposalRefused())).containsExactly("read metadata");
     assertThat(step(repair, new StateApplied(sealedOn(store(1), store(2), store(3)))))
-        .containsExactly("delete", "done false");
+        .as("the first proposal can still commit")
+        .containsExactly("done false");
+  }
+
+  @Test
+  void aLateRefusalOfAnEarlierProposalKeepsTheCopy() {
+    RepairCore repair = proposing();
+    StateApplied changed = new StateApplied(sealedOn(store(1), store(7), store(3)));
+    assertThat(step(repair, changed)).containsExactly("replace " + store(3) + " of 3");
+    step(repair, new ProposalRefused());
+    assertThat(step(repair, changed)).containsExactly("done false");
+  }
+
+  @Test
+  void aCopyThatAnEarlierRepairMayHaveOfferedStaysWhileTheListIsUnchanged() {
+    Sealed full = sealedOn(store(1), store(2), store(7));
+    RepairCore repair = repair(ReplicaStart.absent(DESCRIPTION), full);
+    assertThat(step(repair, new StateApplied(full))).containsExactly("done false");
+  }
+
+  @Test
+  void proposesAgainWhenTheListChangedAndChangedBack() {
+    RepairCore repair = proposing();
+    step(repair, new ProposalRefused());
+    Sealed back = new Sealed(30, digest(30), List.of(store(1), store(2), store(3)), false, 2);
+    assertThat(step(repair, new StateApplied(back)))
+        .containsExactly("replace " + store(3) + " of 3");
   }
 
   @Test
