@@ -260,6 +260,8 @@ public final class MatrixCommand implements Callable<Integer> {
         chosen().stream()
             .filter(kind -> !kind.needsRecords() || !name.equals("topics"))
             .filter(kind -> !kind.needsRolls() || !name.equals("thousand"))
+            // A rewrite may replace a flipped segment before the fault can prove its effect.
+            .filter(kind -> kind.group() != FaultKind.Group.ROT || !name.equals("compaction"))
             .toList();
     if (kinds.isEmpty()) {
       throw invalid("--faults: none of these can be there under --workload " + name);
