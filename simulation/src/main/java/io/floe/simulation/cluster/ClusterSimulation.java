@@ -3,6 +3,7 @@ package io.floe.simulation.cluster;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.node.ReplicaRouter;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.WriterState;
 import io.floe.model.NodeId;
@@ -546,7 +547,9 @@ public final class ClusterSimulation {
 
   /// Whether a store's copies may be lost: then still fewer than Qa of each segment are.
   private boolean mayLose(SimulatedHost victim) {
-    for (PartitionRecord partition : partitions().values()) {
+    for (Map.Entry<PartitionId, PartitionRecord> each : partitions().entrySet()) {
+      PartitionRecord partition = each.getValue();
+      int factor = ReplicaRouter.replicationFactor(log.newest(), each.getKey());
       PendingRewrite pending = partition.compaction().pending();
       if (pending != null && !mayLose(victim, pending)) {
         return false;
@@ -563,8 +566,10 @@ public final class ClusterSimulation {
         boolean counts =
             listed.contains(victim.replica())
                 || (file != null && file.isSealed() && !isLossKnown(listed));
-        // A lowered replication factor can leave fewer replicas than the ack quorum.
-        if (counts && lost + 1 >= Math.min(segment.ackQuorum(), listed.size())) {
+        // A lowered replication factor can leave fewer replicas than the ack quorum, and the
+        // removal of the others may be on its way.
+        int staying = segment.isSealed() ? Math.min(listed.size(), factor) : listed.size();
+        if (counts && lost + 1 >= Math.min(segment.ackQuorum(), staying)) {
           return false;
         }
       }

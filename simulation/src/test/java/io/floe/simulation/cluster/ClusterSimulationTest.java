@@ -143,6 +143,16 @@ class ClusterSimulationTest {
     assertThat(run(seed).steps()).isGreaterThan(STEPS);
   }
 
+  /// A `ReplaceReplica` that commits after its target deleted the copy (645, 1287), and a bit flip
+  /// in the one replica that a lowered replication factor leaves (1692: the simulator must not).
+  @ParameterizedTest
+  @ValueSource(longs = {645, 1287, 1692})
+  void movesLoseNothingWithSeedsThatFoundSomething(long seed) {
+    ClusterSimulation.Plan plan =
+        new ClusterSimulation.Plan(seed, STEPS, null, ClusterSimulation.Special.ASSIGNMENTS);
+    assertThat(ClusterSimulation.run(plan, null).steps()).isGreaterThan(STEPS);
+  }
+
   /// A producer's second batch reaches a new writer before its first.
   @Test
   void noBatchOvertakesAProducersFirst() {
