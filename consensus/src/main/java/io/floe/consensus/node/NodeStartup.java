@@ -16,7 +16,6 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.WriterId;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Takes a node from its recovered metadata to the point where it serves, and from then on checks
@@ -28,7 +27,9 @@ import java.util.List;
 /// ```
 ///
 /// Any phase can end in STOPPED. The [StartupRecovery] is planned only after the registration is
-/// applied, because the metadata is then newer than anything the previous incarnation knew.
+/// applied, because the metadata is then newer than anything the previous incarnation knew. It is
+/// planned again if one of its seals is refused because the partition has changed since: a delayed
+/// roll or another sealer came first, or the topic was deleted.
 ///
 /// Thread-safety: none. Source: `docs/internals/replication-actors.md`.
 public final class NodeStartup {
@@ -72,8 +73,8 @@ public final class NodeStartup {
 
   private record Registering(Store store, RegisterNode proposed) implements Phase {}
 
-  /// `proposed` of the plan's seals have been proposed.
-  private record Sealing(Store store, NodeRecord self, StartupRecovery plan, int proposed)
+  /// The plan's seals from index `from` up to `to` were proposed last.
+  private record Sealing(Store store, NodeRecord self, StartupRecovery plan, int from, int to)
       implements Phase {}
 
   private record Serving(NodeRecord self) implements Phase {}
@@ -207,12 +208,12 @@ public final class NodeStartup {
         }
       }
       case Sealing sealing -> {
-        if (isTopicDeleted(decision)) {
-          plan(sealing.store(), sealing.self()); // The topic's files must now be deleted.
-        } else if (refusal == null) {
-          sealNext(sealing);
-        } else {
+        if (refusal != null && isStillPlanned(sealing)) {
           fail(refusal.message());
+        } else if (refusal != null || isPartlyRefused(decision)) {
+          plan(sealing.store(), sealing.self());
+        } else {
+          sealNext(sealing);
         }
       }
       case Serving _ -> isRegisteringListeners = false; // If refused, the next entry retries.
@@ -237,18 +238,21 @@ public final class NodeStartup {
     effects.propose(command);
   }
 
+  private StartupRecovery currentPlan(Store store, NodeRecord self) {
+    return StartupRecovery.plan(
+        metadata,
+        self.writer(),
+        store.replica(),
+        store.recovered(),
+        store.held(),
+        rules.keepsPendingOutputs());
+  }
+
   private void plan(Store store, NodeRecord self) {
-    StartupRecovery plan =
-        StartupRecovery.plan(
-            metadata,
-            self.writer(),
-            store.replica(),
-            store.recovered(),
-            store.held(),
-            rules.keepsPendingOutputs());
+    StartupRecovery plan = currentPlan(store, self);
     plan.troubles().forEach(effects::report);
     if (plan.unheardOf().isEmpty()) {
-      sealNext(new Sealing(store, self, plan, 0));
+      sealNext(new Sealing(store, self, plan, 0, 0));
     } else {
       fail(
           "the store holds segments "
@@ -262,31 +266,32 @@ public final class NodeStartup {
 
   private void sealNext(Sealing sealing) {
     List<SealAndOpenItem> items = sealing.plan().toSeal();
-    int from = sealing.proposed();
+    int from = sealing.to();
     if (from == items.size()) {
       phase = new Serving(sealing.self());
       effects.serve(sealing.self().writer(), sealing.plan());
       registerListeners();
     } else {
       int to = Math.min(items.size(), from + MetadataLimits.SEALS_PER_ENTRY);
-      phase = new Sealing(sealing.store(), sealing.self(), sealing.plan(), to);
+      phase = new Sealing(sealing.store(), sealing.self(), sealing.plan(), from, to);
       effects.propose(new MetadataCommand.SealAndOpen(items.subList(from, to)));
     }
   }
 
-  private static boolean isTopicDeleted(Decision decision) {
-    List<Refusal> refusals = new ArrayList<>();
-    switch (decision) {
-      case Decision.Refused refused -> refusals.add(refused.refusal());
-      case Decision.Accepted accepted -> {
-        for (MetadataEvent event : accepted.events()) {
-          if (event instanceof MetadataEvent.SegmentsSealedAndOpened sealed) {
-            sealed.refused().forEach(item -> refusals.add(item.refusal()));
-          }
-        }
-      }
-    }
-    return refusals.stream().anyMatch(refusal -> refusal.reason() == Refusal.Reason.UNKNOWN_TOPIC);
+  /// Whether a new plan would repeat the first seal of a refused command, which is the one that the
+  /// refusal describes.
+  private boolean isStillPlanned(Sealing refused) {
+    SealAndOpenItem first = refused.plan().toSeal().get(refused.from());
+    return currentPlan(refused.store(), refused.self()).toSeal().contains(first);
+  }
+
+  private static boolean isPartlyRefused(Decision decision) {
+    return decision instanceof Decision.Accepted accepted
+        && accepted.events().stream()
+            .anyMatch(
+                event ->
+                    event instanceof MetadataEvent.SegmentsSealedAndOpened sealed
+                        && !sealed.refused().isEmpty());
   }
 
   private void fail(String reason) {

@@ -6,6 +6,7 @@ import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCodec;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.MetadataSnapshot;
@@ -14,6 +15,7 @@ import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.TopicId;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.MetadataState;
@@ -23,9 +25,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class NodeStartupTest implements NodeStartup.Effects {
+  private static final TopicId TOPIC = new TopicId(new UUID(1, 1));
+
   private final NodeStartup startup = new NodeStartup(NodeRules.SAFE, this);
   private final Deque<MetadataCommand> proposed = new ArrayDeque<>();
   private final List<String> calls = new ArrayList<>();
@@ -143,6 +150,66 @@ class NodeStartupTest implements NodeStartup.Effects {
     startup.opened(node(2, 1));
     answerAll();
     assertThat(calls).containsExactly("open 1", "fail");
+  }
+
+  /// Restarts the only replica of some partitions, up to the point where it proposes their seals.
+  private List<SealAndOpenItem> restartWithOpenSegments(int partitions) {
+    commit(new MetadataCommand.FoundCluster("c"));
+    commit(new MetadataCommand.RegisterNode(node(2, 1)));
+    commit(new MetadataCommand.CreateTopic(TOPIC, "t", partitions, 1, new TreeMap<>()));
+    recover("c");
+    startup.opened(node(2, 2));
+    startup.answered(commit(proposed.remove()));
+    return ((MetadataCommand.SealAndOpen) proposed.element()).items();
+  }
+
+  private void beginSeal(SealAndOpenItem item) {
+    commit(new MetadataCommand.BeginSeal(item.partition(), item.segment(), new NodeId(1)));
+  }
+
+  private void assertServesEveryPartition() {
+    assertThat(calls).containsExactly("open 2", "serve");
+    assertThat(Objects.requireNonNull(state.topic(TOPIC)).partitions())
+        .extracting(partition -> partition.last().writer())
+        .containsOnly(node(2, 2).writer());
+  }
+
+  @Test
+  void plansAgainWhenItsSegmentWasSealedMeanwhile() {
+    commit(new MetadataCommand.SealAndOpen(restartWithOpenSegments(1)));
+    answerAll();
+    assertServesEveryPartition();
+  }
+
+  @Test
+  void plansAgainWhenASealOfItsSegmentBeganMeanwhile() {
+    beginSeal(restartWithOpenSegments(1).getFirst());
+    answerAll();
+    assertServesEveryPartition();
+  }
+
+  @Test
+  void plansAgainWhenOnlySomeOfItsSealsAreRefused() {
+    beginSeal(restartWithOpenSegments(2).getLast());
+    answerAll();
+    assertServesEveryPartition();
+  }
+
+  @Test
+  void plansAgainWhenItsTopicWasDeletedMeanwhile() {
+    restartWithOpenSegments(2);
+    commit(new MetadataCommand.DeleteTopic(TOPIC));
+    answerAll();
+    assertThat(calls).containsExactly("open 2", "serve");
+  }
+
+  @Test
+  void failsWhenANewPlanWouldRepeatTheRefusedSeal() {
+    restartWithOpenSegments(2);
+    commit(new MetadataCommand.RegisterNode(node(2, 3)));
+    startup.answered(commit(proposed.remove()));
+    assertThat(proposed).isEmpty();
+    assertThat(calls).containsExactly("open 2", "fail");
   }
 
   @Override
