@@ -39,6 +39,11 @@ public final class SealTriggers {
   /// Further in the order than this nobody waits for a turn.
   private static final int TURNS_MAX = 8;
 
+  /// Up to this attempt an unreachable sealer is replaced without a backoff.
+  private static final int ATTEMPTS_WITHOUT_BACKOFF = 5;
+
+  private static final int BACKOFF_STALLS_MAX = 4;
+
   private final LivenessView livenessView;
   private final NodeId self;
   private final Settings settings;
@@ -218,8 +223,16 @@ public final class SealTriggers {
           (4 * settings.stallNanos()) << Math.min(sealing.attempt() - 1, 4),
           sealing.sealer());
     } else {
+      // Where one replica is a recovery quorum, two nodes that reach the metadata but not each other
+      // need nobody's agreement. Without a backoff each would replace the other before it finishes.
+      int stalls = Math.clamp(sealing.attempt() - ATTEMPTS_WITHOUT_BACKOFF, 0, BACKOFF_STALLS_MAX);
       inTurn(
-          id, last, sealing.attempt(), SealTrigger.Reason.SEALER_UNREACHABLE, 0, sealing.sealer());
+          id,
+          last,
+          sealing.attempt(),
+          SealTrigger.Reason.SEALER_UNREACHABLE,
+          stalls * settings.stallNanos(),
+          sealing.sealer());
     }
   }
 

@@ -220,6 +220,19 @@ class SealTriggersTest {
   }
 
   @Test
+  void anUnreachableSealerGetsMoreTimeAfterManyAttempts() {
+    PlacementCluster cluster = PlacementCluster.of(3);
+    cluster.topic(1, 1, 3);
+    cluster.stop(0);
+    List<Long> stalls = new ArrayList<>();
+    for (int attempt = 1; attempt <= 10; attempt++) {
+      cluster.apply(new BeginSeal(P, cluster.last(P).id(), node(0)));
+      stalls.add(only(plan(cluster, 1)).delayNanos() / STALL);
+    }
+    assertThat(stalls).containsExactly(0L, 0L, 0L, 0L, 0L, 1L, 2L, 3L, 4L, 4L);
+  }
+
+  @Test
   void eachAttemptHasAnotherOrder() {
     PlacementCluster cluster = PlacementCluster.of(5);
     cluster.topic(1, 1, 5);
