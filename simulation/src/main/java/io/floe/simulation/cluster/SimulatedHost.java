@@ -1076,7 +1076,11 @@ final class SimulatedHost implements ClusterStore.Listener {
   private void tableArrived(SegmentId before, ProducerState table) {
     PartitionId pid = awaitedTables.remove(before);
     PartitionRecord partition = pid == null ? null : metadata().partition(pid);
-    if (pid != null && partition != null && isToBeWritten(pid, partition.last())) {
+    // The answer may be for an earlier segment than the one that is open by now.
+    if (pid != null
+        && partition != null
+        && partition.afterGaps(table.endOffset()) == partition.last().baseOffset()
+        && isToBeWritten(pid, partition.last())) {
       writeAfter(pid, partition.last(), passedOver(table, partition.last().baseOffset()));
     }
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -151,6 +152,16 @@ class ClusterSimulationTest {
     ClusterSimulation.Plan plan =
         new ClusterSimulation.Plan(seed, STEPS, null, ClusterSimulation.Special.ASSIGNMENTS);
     assertThat(ClusterSimulation.run(plan, null).steps()).isGreaterThan(STEPS);
+  }
+
+  /// Two sealers that cannot reach each other (177), a roll that commits while its restarted writer
+  /// seals the same segment (3891), and producer state that arrives for an earlier segment (3959).
+  @ParameterizedTest
+  @CsvSource({"177, 8000", "3891, 3000", "3959, 3000"})
+  void movesSurviveRacesWithSeals(long seed, int steps) {
+    ClusterSimulation.Plan plan =
+        new ClusterSimulation.Plan(seed, steps, null, ClusterSimulation.Special.ASSIGNMENTS);
+    assertThat(ClusterSimulation.run(plan, null).steps()).isGreaterThan(steps);
   }
 
   /// A producer's second batch reaches a new writer before its first.
