@@ -4,7 +4,6 @@ import io.floe.actors.compaction.message.CompactionCodec;
 import io.floe.actors.compaction.message.CompactionMessage;
 import io.floe.actors.replication.OutputPuller;
 import io.floe.api.peer.PeerRpc;
-import io.floe.api.peer.PeerService;
 import io.floe.consensus.compaction.CopyReport;
 import io.floe.consensus.compaction.CopyRequest;
 import io.floe.model.NodeId;

@@ -224,8 +224,8 @@ public final class SealTriggers {
           sealing.sealer());
     } else {
       // Where one replica is a recovery quorum, two nodes that reach the metadata but not each
-      // other
-      // need nobody's agreement. Without a backoff each would replace the other before it finishes.
+      // other need nobody's agreement. Without a backoff each would replace the other before it
+      // finishes.
       int stalls = Math.clamp(sealing.attempt() - ATTEMPTS_WITHOUT_BACKOFF, 0, BACKOFF_STALLS_MAX);
       inTurn(
           id,

@@ -1,7 +1,6 @@
 package io.floe.actors.compaction.message;
 
 import io.floe.api.admin.PartitionCompaction;
-import io.floe.api.peer.PeerService;
 import io.floe.consensus.compaction.CopyReport;
 import io.floe.consensus.compaction.CopyRequest;
 import io.floe.model.PartitionId;
