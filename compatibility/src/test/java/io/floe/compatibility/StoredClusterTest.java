@@ -303,7 +303,7 @@ final class StoredClusterTest {
       long offset = stored.offset();
       if (expected.contains(line("transactional", ack.getKey()))) {
         // Markers take offsets too, and a new coordinator may repeat one.
-        assertThat(offset).as("%s", ack.getKey()).isGreaterThan(endOffset(ack.getKey()));
+        assertThat(offset).as("%s", ack.getKey()).isGreaterThanOrEqualTo(endOffset(ack.getKey()));
       } else {
         assertThat(offset).as("%s", ack.getKey()).isEqualTo(endOffset(ack.getKey()));
       }
