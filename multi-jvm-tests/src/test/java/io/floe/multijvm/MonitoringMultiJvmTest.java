@@ -33,7 +33,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 final class MonitoringMultiJvmTest {
   private static final List<String> SETTINGS =
-      List.of("--http", "127.0.0.1:0", "--set", "floe.metrics.refresh-interval=1s");
+      List.of(
+          "--http",
+          "127.0.0.1:0",
+          "--set=floe.metrics.refresh-interval=1s",
+          "--set=floe.compaction.check-interval=1s");
 
   @TempDir Path directory;
   @RegisterExtension final Nodes nodes = new Nodes();
@@ -120,8 +124,10 @@ final class MonitoringMultiJvmTest {
 
   private static void runTrafficUntilEveryPanelHasData(Cluster cluster, Prometheus prometheus)
       throws Exception {
-    // Small segments, so that there are seals and metadata changes.
-    NewTopic topic = new NewTopic("orders", 3, (short) 3).configs(Map.of("segment.bytes", "4096"));
+    // Small segments, so that there are seals, compaction passes and metadata changes.
+    NewTopic topic =
+        new NewTopic("orders", 3, (short) 3)
+            .configs(Map.of("segment.bytes", "4096", "cleanup.policy", "compact"));
     cluster.admin(1).createTopics(List.of(topic)).all().get();
     String bootstrap = cluster.bootstrap(1);
     List<String> withoutData = panelQueries();
@@ -144,7 +150,7 @@ final class MonitoringMultiJvmTest {
       consumer.subscribe(List.of("orders"));
       eventually(
           () -> {
-            producer.send(new ProducerRecord<>("orders", "x".repeat(2_000))).get();
+            producer.send(new ProducerRecord<>("orders", "key", "x".repeat(2_000))).get();
             consumer.poll(Duration.ofMillis(100));
             while (!withoutData.isEmpty() && hasData(prometheus, withoutData.getFirst())) {
               withoutData.removeFirst();
