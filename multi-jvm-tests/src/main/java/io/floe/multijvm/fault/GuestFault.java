@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// A node comes to the cluster, gets its share, and is drained and removed in the end. Proof: it
-/// wrote partitions or held copies of open segments meanwhile, and is not listed afterwards.
+/// held replicas meanwhile, and holds none afterwards.
 final class GuestFault implements Fault {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration SHARE_LIMIT = Duration.ofSeconds(30);
@@ -66,6 +66,7 @@ final class GuestFault implements Fault {
         });
   }
 
+  /// Counts replicas only: a sealed segment names its former writer for ever.
   private long heldByGuest() throws IOException, InterruptedException {
     NodeId node = new NodeId(guest);
     return Tool.retry(
@@ -79,9 +80,8 @@ final class GuestFault implements Fault {
                         log.segments().list(topic).segments().stream()
                             .filter(
                                 segment ->
-                                    segment.writer().equals(node)
-                                        || segment.live().stream()
-                                            .anyMatch(replica -> replica.node().equals(node)))
+                                    segment.replicas().stream()
+                                        .anyMatch(replica -> replica.node().equals(node)))
                             .count())
                 .sum());
   }
