@@ -121,6 +121,10 @@ public final class ClusterConnection implements AutoCloseable {
     return RemoteProducer.open(common, options);
   }
 
+  public LoadGenerator loadGenerator(String topic) {
+    return new LoadGenerator(common, admin, topic);
+  }
+
   /// The records that the options ask for, as they come. Order is kept within a partition.
   public RemoteRecords consume(ConsumeOptions options) {
     if (isSecured()) {
