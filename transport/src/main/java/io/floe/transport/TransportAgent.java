@@ -4,6 +4,7 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.RegistrationException;
+import io.floe.model.InlineTasks;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import java.io.IOException;
@@ -351,12 +352,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
       breakPlane(null);
       return 1;
     }
-    for (int lane : LANES_IN_ORDER) {
-      List<Inbound> ofLane = inbounds.get(lane);
-      for (int i = 0; i < ofLane.size(); i++) {
-        work += ofLane.get(i).poll(FRAGMENTS[lane]);
-      }
-    }
+    work += receive();
     long now = System.nanoTime();
     boolean isTick = now - tickedNanos >= TICK_NANOS;
     if (isTick) {
@@ -373,6 +369,24 @@ final class TransportAgent implements Agent, Inbound.Receiver {
       sample(on);
     }
     return work;
+  }
+
+  /// Also runs the writers and replicas that the messages woke.
+  private int receive() {
+    InlineTasks inline = InlineTasks.ofThisThread();
+    inline.collect();
+    try {
+      int work = 0;
+      for (int lane : LANES_IN_ORDER) {
+        List<Inbound> ofLane = inbounds.get(lane);
+        for (int i = 0; i < ofLane.size(); i++) {
+          work += ofLane.get(i).poll(FRAGMENTS[lane]);
+        }
+      }
+      return work;
+    } finally {
+      inline.run();
+    }
   }
 
   private void sample(MediaPlane on) {

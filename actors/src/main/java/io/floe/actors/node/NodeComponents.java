@@ -8,6 +8,7 @@ import io.floe.actors.compaction.CompactionServer;
 import io.floe.actors.compaction.CompactionSettings;
 import io.floe.actors.compaction.Compactor;
 import io.floe.actors.compaction.message.CompactionCalls;
+import io.floe.actors.dispatch.DataPathExecutor;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
@@ -159,8 +160,7 @@ final class NodeComponents {
     spawnWatched(MetadataProbe.create(freshness, metadataLog), "metadata-probe");
     ReplicaPartitions replicas = new ReplicaPartitions(shared, readable, freshness);
     partitions =
-        new Partitions(
-            shared, parts.directory(), replicas, freshness, this::spawnWatched, metadata);
+        new Partitions(shared, parts.directory(), replicas, freshness, this::spawnRouter, metadata);
     Replication.Writers writers = new LocalWriters(guardian);
     replication =
         new Replication(
@@ -328,6 +328,12 @@ final class NodeComponents {
 
   private <T> ActorRef<T> spawnWatched(Behavior<T> behavior, String name) {
     ActorRef<T> child = context.spawn(behavior, name);
+    context.watch(child);
+    return child;
+  }
+
+  private <T> ActorRef<T> spawnRouter(Behavior<T> behavior, String name) {
+    ActorRef<T> child = context.spawn(behavior, name, DataPathExecutor.DISPATCHER);
     context.watch(child);
     return child;
   }

@@ -1,5 +1,6 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.dispatch.DataPathExecutor;
 import io.floe.api.log.AppendResult;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
@@ -188,7 +189,8 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
         getContext()
             .spawn(
                 SegmentWriter.create(shared, served, core, isHot, settings, getContext().getSelf()),
-                "segment-" + core.segment().id());
+                "segment-" + core.segment().id(),
+                DataPathExecutor.DISPATCHER);
     getContext().watch(started);
     writer = started;
     authority.writerStarted(core.segment());

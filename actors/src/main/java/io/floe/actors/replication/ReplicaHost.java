@@ -1,5 +1,6 @@
 package io.floe.actors.replication;
 
+import io.floe.actors.dispatch.DataPathExecutor;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.consensus.node.NodeRules;
 import io.floe.consensus.node.ReplicaRouter;
@@ -235,7 +236,8 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
           getContext()
               .spawnAnonymous(
                   SegmentReplica.create(
-                      shared, getContext().getSelf(), segment, start, isSyncedLater, isWriterHere));
+                      shared, getContext().getSelf(), segment, start, isSyncedLater, isWriterHere),
+                  DataPathExecutor.DISPATCHER);
       getContext().watch(actor);
       actors.put(segment.id(), actor);
     }

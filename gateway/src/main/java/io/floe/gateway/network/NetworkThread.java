@@ -1,6 +1,7 @@
 package io.floe.gateway.network;
 
 import io.floe.api.security.Login;
+import io.floe.model.InlineTasks;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.channels.SocketChannel;
@@ -174,9 +175,7 @@ final class NetworkThread implements Runnable {
     // Whoever enqueued before it saw isAsleep did not wake the selector: look once more.
     selector.poll(woken.isEmpty() && adopted.isEmpty() ? timers.sleepMillis(SWEEP_MILLIS) : 0);
     isAsleep = false;
-    for (NetworkReceive receive : selector.completedReceives()) {
-      received(receive);
-    }
+    handleReceived();
     selector.clearCompletedReceives();
     for (NetworkSend send : selector.completedSends()) {
       Connection connection = connections.get(send.destinationId());
@@ -189,6 +188,19 @@ final class NetworkThread implements Runnable {
       forget(id);
     }
     sweep();
+  }
+
+  /// Also runs the writers that the requests woke, while their batches are in this core's cache.
+  private void handleReceived() {
+    InlineTasks inline = InlineTasks.ofThisThread();
+    inline.collect();
+    try {
+      for (NetworkReceive receive : selector.completedReceives()) {
+        received(receive);
+      }
+    } finally {
+      inline.run();
+    }
   }
 
   private boolean isFinished() {

@@ -85,7 +85,7 @@ public interface StorageIo extends AutoCloseable {
   /// Hands over completions.
   ///
   /// @param waitNanos 0 = only what is there; otherwise wait at most so long for the first one, or
-  ///   until [#wake]
+  ///   until [#wake]. The wait for a sync that is the only operation may last until it ends
   /// @return how many were handed over
   int reap(Completion completion, long waitNanos);
 

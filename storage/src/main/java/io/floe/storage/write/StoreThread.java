@@ -1,5 +1,6 @@
 package io.floe.storage.write;
 
+import io.floe.model.InlineTasks;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreStatistics;
 import io.floe.storage.format.TailJournal;
@@ -194,7 +195,7 @@ public final class StoreThread implements Runnable {
         transfers.submit(io.depth() - commit.inFlight(), failure);
         startOrContinueGroup();
         await();
-        commit.advance(failure != null, io.depth() - transfers.inFlight());
+        advanceGroup();
       }
       if (failure == null) {
         onCleanEnd.run();
@@ -245,6 +246,17 @@ public final class StoreThread implements Runnable {
     } else if (commit.isIdle()) {
       // Requests keep arriving after the failure, and each has a caller waiting.
       failWaiters();
+    }
+  }
+
+  /// Also runs the actors that a finished group woke.
+  private void advanceGroup() {
+    InlineTasks inline = InlineTasks.ofThisThread();
+    inline.collect();
+    try {
+      commit.advance(failure != null, io.depth() - transfers.inFlight());
+    } finally {
+      inline.run();
     }
   }
 

@@ -44,6 +44,8 @@ final class LibC {
           "fallocate",
           FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG),
           CAPTURE_ERRNO);
+  private static final MethodHandle FDATASYNC =
+      handle("fdatasync", FunctionDescriptor.of(JAVA_INT, JAVA_INT), CAPTURE_ERRNO);
   private static final MethodHandle READ =
       handle("read", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
   private static final MethodHandle WRITE =
@@ -106,6 +108,21 @@ final class LibC {
       MemorySegment state = arena.allocate(CALL_STATE);
       int descriptor = (int) EVENTFD.invokeExact(state, 0, Abi.EFD_CLOEXEC);
       return descriptor >= 0 ? descriptor : -(int) ERRNO.get(state, 0L);
+    } catch (Throwable e) {
+      throw unexpected(e);
+    }
+  }
+
+  /// Memory for the error number of [#fdatasync].
+  static MemorySegment callState() {
+    return Arena.ofAuto().allocate(CALL_STATE);
+  }
+
+  /// Source: fdatasync(2). Returns 0 or a negative error number. Never repeated: a second call may
+  /// report success for pages that the first one dropped.
+  static int fdatasync(int descriptor, MemorySegment state) {
+    try {
+      return (int) FDATASYNC.invokeExact(state, descriptor) == 0 ? 0 : -(int) ERRNO.get(state, 0L);
     } catch (Throwable e) {
       throw unexpected(e);
     }

@@ -13,6 +13,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Nothing reaches the kernel before [#reap]. Both queues have room for everything in flight, so a
 /// submission never blocks and no completion overflows.
+///
+/// The kernel gives every sync of a ring to a worker thread, which costs two wake-ups. A sync that
+/// is the only operation therefore runs as a plain system call in the [#reap] that waits for it.
 ///
 /// Files, buffers and the ring's descriptor are not registered with the kernel: the gain was below
 /// the noise of measuring, and registering would let only the owner open files and tie the store's
@@ -39,6 +43,7 @@ public final class UringIo implements StorageIo {
 
   private static final long BUSY_PAUSE_NANOS = 100_000;
 
+  private static final int NO_SLOT = -1;
   private static final int PROBE_ATTEMPTS = 20;
   private static final long PROBE_WAIT_NANOS = 100_000_000;
 
@@ -55,6 +60,11 @@ public final class UringIo implements StorageIo {
   private final @Nullable MemorySegment[] operationMemory;
   private final int[] freeSlots;
   private int freeCount;
+
+  /// The slot of a sync that is the only operation and is not in the ring yet.
+  private int loneSync = NO_SLOT;
+
+  private final MemorySegment callState = LibC.callState();
 
   private boolean isEnabled;
   private boolean isWakeArmed;
@@ -219,25 +229,43 @@ public final class UringIo implements StorageIo {
   public void write(StorageFile file, long position, MemorySegment source, long operation) {
     UringFile own = own(file);
     TransferRules.check(own, position, source);
-    submit(own, Abi.IORING_OP_WRITE, position, source, 0, operation);
+    submit(own, Abi.IORING_OP_WRITE, position, source, operation);
   }
 
   @Override
   public void read(StorageFile file, long position, MemorySegment target, long operation) {
     UringFile own = own(file);
     TransferRules.checkTarget(own, position, target);
-    submit(own, Abi.IORING_OP_READ, position, target, 0, operation);
+    submit(own, Abi.IORING_OP_READ, position, target, operation);
   }
 
   @Override
   public void sync(StorageFile file, long operation) {
-    int flags = Abi.IORING_FSYNC_DATASYNC;
-    submit(own(file), Abi.IORING_OP_FSYNC, 0, MemorySegment.NULL, flags, operation);
+    loneSync = take(own(file), MemorySegment.NULL, operation);
+    if (freeCount < depth - 1) {
+      pushLoneSync();
+    }
+  }
+
+  private void pushLoneSync() {
+    if (loneSync != NO_SLOT) {
+      int descriptor = Objects.requireNonNull(operationFiles[loneSync]).descriptor;
+      ring.push(Abi.IORING_OP_FSYNC, descriptor, 0, 0, 0, Abi.IORING_FSYNC_DATASYNC, loneSync);
+      loneSync = NO_SLOT;
+    }
   }
 
   private void submit(
-      UringFile file, int opcode, long position, MemorySegment memory, int flags, long operation) {
+      UringFile file, int opcode, long position, MemorySegment memory, long operation) {
+    int slot = take(file, memory, operation);
+    ring.push(
+        opcode, file.descriptor, position, memory.address(), (int) memory.byteSize(), 0, slot);
+  }
+
+  /// Gives an operation its slot.
+  private int take(UringFile file, MemorySegment memory, long operation) {
     begin();
+    pushLoneSync();
     if (freeCount == 0) {
       throw new IllegalStateException("depth " + depth + " is exhausted: reap first");
     }
@@ -246,8 +274,7 @@ public final class UringIo implements StorageIo {
     operations[slot] = operation;
     operationFiles[slot] = file;
     operationMemory[slot] = memory;
-    int length = (int) memory.byteSize();
-    ring.push(opcode, file.descriptor, position, memory.address(), length, flags, slot);
+    return slot;
   }
 
   @Override
@@ -258,6 +285,14 @@ public final class UringIo implements StorageIo {
   @Override
   public int reap(Completion completion, long waitNanos, int enough) {
     begin();
+    if (loneSync != NO_SLOT && waitNanos > 0) {
+      int slot = loneSync;
+      loneSync = NO_SLOT;
+      int descriptor = Objects.requireNonNull(operationFiles[slot]).descriptor;
+      complete(slot, LibC.fdatasync(descriptor, callState), completion);
+      return 1;
+    }
+    pushLoneSync();
     if (waitNanos <= 0) {
       while (ring.enter(0, 0) == -Errno.EINTR) {
         Thread.onSpinWait();
@@ -308,17 +343,21 @@ public final class UringIo implements StorageIo {
         isWoken = true;
         continue;
       }
-      UringFile file = operationFiles[slot];
-      operationFiles[slot] = null;
-      operationMemory[slot] = null;
-      freeSlots[freeCount++] = slot;
-      if (file != null) {
-        file.end();
-      }
       handedOver++;
-      completion.onComplete(operations[slot], result);
+      complete(slot, result, completion);
     }
     return handedOver;
+  }
+
+  private void complete(int slot, int result, Completion completion) {
+    UringFile file = operationFiles[slot];
+    operationFiles[slot] = null;
+    operationMemory[slot] = null;
+    freeSlots[freeCount++] = slot;
+    if (file != null) {
+      file.end();
+    }
+    completion.onComplete(operations[slot], result);
   }
 
   @Override
