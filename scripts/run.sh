@@ -36,7 +36,7 @@ run_java() {
     # keeps the young generation small, which saves a busy node hundreds of megabytes.
     start) options=(-XX:+ExitOnOutOfMemoryError -XX:MaxGCPauseMillis=20) ;;
     demo | bench) ;;
-    produce | consume) options=(-XX:+UseSerialGC) ;;
+    produce | consume | perf) options=(-XX:+UseSerialGC) ;;
     # Short-lived: what counts is the time to the first line.
     *) options=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
   esac

@@ -16,6 +16,7 @@ import io.floe.cli.output.ControlCharacters;
 import io.floe.cli.output.ExitCodes;
 import io.floe.cli.output.OutputClosedException;
 import io.floe.cli.output.Terminal;
+import io.floe.cli.perf.PerfCommand;
 import io.floe.cli.process.NodeProcessException;
 import io.floe.cli.records.ConsumeCommand;
 import io.floe.cli.records.ProduceCommand;
@@ -69,6 +70,7 @@ import picocli.CommandLine.Spec;
       QuotaCommand.class,
       ProduceCommand.class,
       ConsumeCommand.class,
+      PerfCommand.class,
       InspectCommand.class,
       DemoCommand.class,
       BenchCommand.class,

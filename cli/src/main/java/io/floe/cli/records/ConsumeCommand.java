@@ -7,6 +7,7 @@ import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.ConsumeFrom;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.NormalEnd;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import io.floe.model.transaction.Isolation;

@@ -11,6 +11,7 @@ import io.floe.cli.options.HelpOption;
 import io.floe.cli.options.Timeouts;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Json;
+import io.floe.cli.output.NormalEnd;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import java.io.FileDescriptor;

@@ -1,4 +1,4 @@
-package io.floe.cli.records;
+package io.floe.cli.output;
 
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// until [#close()], for a limited time.
 ///
 /// Thread-safety: one thread begins, sets and closes it.
-final class NormalEnd implements AutoCloseable {
+public final class NormalEnd implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private final CountDownLatch isOver = new CountDownLatch(1);
@@ -21,14 +21,14 @@ final class NormalEnd implements AutoCloseable {
 
   private NormalEnd() {}
 
-  static NormalEnd install() {
+  public static NormalEnd install() {
     NormalEnd end = new NormalEnd();
     Runtime.getRuntime().addShutdownHook(end.hook);
     return end;
   }
 
   /// @param stop makes the command come to its end soon; called from another thread
-  void stopBy(Runnable stop) {
+  public void stopBy(Runnable stop) {
     this.stop = stop;
   }
 
