@@ -1,7 +1,9 @@
 package io.floe.bench.command;
 
+import io.floe.adminclient.RemoteException;
 import io.floe.bench.BenchContext;
 import io.floe.bench.BenchException;
+import io.floe.bench.ChartOption;
 import io.floe.bench.Progress;
 import io.floe.bench.RunOptions;
 import io.floe.bench.disk.ScratchDirectory;
@@ -12,10 +14,13 @@ import io.floe.bench.node.CommitBenchmark;
 import io.floe.bench.node.CompactionBenchmark;
 import io.floe.bench.node.FailoverBenchmark;
 import io.floe.bench.node.GroupBenchmark;
+import io.floe.bench.node.LinksBenchmark;
 import io.floe.bench.node.MetadataBenchmark;
 import io.floe.bench.node.MetricsBenchmark;
-import io.floe.bench.node.NodeBenchmark;
+import io.floe.bench.node.PartitionsBenchmark;
 import io.floe.bench.node.SecurityBenchmark;
+import io.floe.bench.node.ServerBenchmark;
+import io.floe.bench.node.SoakBenchmark;
 import io.floe.bench.node.StartBenchmark;
 import io.floe.bench.node.StreamBenchmark;
 import io.floe.bench.node.TransactionBenchmark;
@@ -47,7 +52,7 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  floe bench engine",
-      "  floe bench node --help",
+      "  floe bench server --help",
       "",
       "Everyone is measured in the same run, in turns, with a flush probe of the disk",
       "beside each round; compare only within a run. docs/evidence/benchmarks.md says",
@@ -71,8 +76,12 @@ public final class BenchMain implements Runnable {
         new CommandLine(new BenchMain())
             .addSubcommand(new Engine())
             .addSubcommand(new Embedded())
-            .addSubcommand(new Node())
-            .addSubcommand(new Cluster())
+            .addSubcommand(new Server(1))
+            .addSubcommand("node", formerName(new Server(1)))
+            .addSubcommand("cluster", formerName(new Server(3)))
+            .addSubcommand(new Soak())
+            .addSubcommand(new Partitions())
+            .addSubcommand(new Links())
             .addSubcommand(new Start())
             .addSubcommand(new Metadata())
             .addSubcommand(new Groups())
@@ -91,9 +100,16 @@ public final class BenchMain implements Runnable {
     return line.execute(arguments);
   }
 
+  /// Scripts may still use the name, but the help does not list it.
+  private static CommandLine formerName(Subcommand command) {
+    CommandLine line = new CommandLine(command);
+    line.getCommandSpec().usageMessage().hidden(true);
+    return line;
+  }
+
   private static int reportFailure(Exception e, CommandLine line, CommandLine.ParseResult parsed) {
     line.getErr().println("floe bench: " + e.getMessage());
-    if (!(e instanceof BenchException)) {
+    if (!(e instanceof BenchException || e instanceof RemoteException)) {
       e.printStackTrace(line.getErr());
     }
     return 1;
@@ -119,7 +135,8 @@ public final class BenchMain implements Runnable {
   @Command(
       name = "embedded",
       mixinStandardHelpOptions = true,
-      description = "Walrus's published workloads, synced and not: Floe as a library, and RocksDB.")
+      description =
+          "Walrus's published workloads, synced and not: Floe as a library, RocksDB and Walrus.")
   static final class Embedded extends Subcommand {
     Embedded() {
       super("embedded", EmbeddedBenchmark::run);
@@ -127,24 +144,63 @@ public final class BenchMain implements Runnable {
   }
 
   @Command(
-      name = "node",
+      name = "server",
       mixinStandardHelpOptions = true,
-      description = "A whole node under Kafka's own clients: Floe and Kafka 4.3.")
-  static final class Node extends Subcommand {
-    Node() {
-      super("node", NodeBenchmark::run);
+      description = "Throughput, CPU and latency of the servers: Floe, Kafka 4.3 and the device.")
+  static final class Server extends Subcommand {
+    @Mixin ServerBenchmark.Options load;
+
+    Server(int nodes) {
+      this(new ServerBenchmark.Options(nodes));
+    }
+
+    private Server(ServerBenchmark.Options load) {
+      super("server", context -> ServerBenchmark.run(context, load));
+      this.load = load;
     }
   }
 
   @Command(
-      name = "cluster",
+      name = "soak",
       mixinStandardHelpOptions = true,
-      description =
-          "Three nodes, three replicas, under Kafka's own clients: Floe and Kafka 4.3, on one"
-              + " machine.")
-  static final class Cluster extends Subcommand {
-    Cluster() {
-      super("cluster", NodeBenchmark::runCluster);
+      description = "Ten minutes of bulk writes with retention on one node, second by second.")
+  static final class Soak extends Subcommand {
+    @Mixin ChartOption charts;
+
+    Soak() {
+      this(new ChartOption());
+    }
+
+    private Soak(ChartOption charts) {
+      super("soak", context -> SoakBenchmark.run(context, charts));
+      this.charts = charts;
+    }
+  }
+
+  @Command(
+      name = "partitions",
+      mixinStandardHelpOptions = true,
+      description = "Throughput, latency, memory and failover with up to 10,000 active partitions.")
+  static final class Partitions extends Subcommand {
+    @Mixin PartitionsBenchmark.Options counts;
+
+    Partitions() {
+      this(new PartitionsBenchmark.Options());
+    }
+
+    private Partitions(PartitionsBenchmark.Options counts) {
+      super("partitions", context -> PartitionsBenchmark.run(context, counts));
+      this.counts = counts;
+    }
+  }
+
+  @Command(
+      name = "links",
+      mixinStandardHelpOptions = true,
+      description = "How soon writes resume after all links between nodes were down. Needs root.")
+  static final class Links extends Subcommand {
+    Links() {
+      super("links", LinksBenchmark::run);
     }
   }
 

@@ -27,7 +27,7 @@ public final class FlushProbe {
   private final StorageIo io;
   private int failed;
 
-  private FlushProbe(StorageIo io) {
+  FlushProbe(StorageIo io) {
     this.io = io;
   }
 
@@ -42,7 +42,7 @@ public final class FlushProbe {
     }
   }
 
-  private static StorageIo open() {
+  static StorageIo open() {
     try {
       return UringIo.create(1);
     } catch (UringUnavailableException e) {
@@ -55,13 +55,13 @@ public final class FlushProbe {
     try {
       MemorySegment block = AlignedMemory.allocate(arena, BLOCK_BYTES);
       for (int i = 0; i < BLOCKS; i++) {
-        writeAndFlush(file, block, i);
+        writeAndFlush(file, block, (long) i * BLOCK_BYTES);
       }
       Histogram nanos = new Histogram(3);
       long beganNanos = System.nanoTime();
       long now = beganNanos;
       for (int i = 0; now - beganNanos < LENGTH.toNanos(); i++) {
-        writeAndFlush(file, block, i % BLOCKS);
+        writeAndFlush(file, block, (long) (i % BLOCKS) * BLOCK_BYTES);
         long after = System.nanoTime();
         nanos.recordValue(after - now);
         now = after;
@@ -72,8 +72,8 @@ public final class FlushProbe {
     }
   }
 
-  private void writeAndFlush(StorageFile file, MemorySegment block, int number) throws IOException {
-    io.write(file, (long) number * BLOCK_BYTES, block, 0);
+  void writeAndFlush(StorageFile file, MemorySegment bytes, long position) throws IOException {
+    io.write(file, position, bytes, 0);
     awaitOne();
     io.sync(file, 0);
     awaitOne();

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /// `floe bench embedded`: the workloads that Walrus publishes numbers of, which are 10 threads with
 /// records of 500 to 1,024 B, one at a time and 2,000 at a time. What is synced is compared with
@@ -33,6 +34,8 @@ public final class EmbeddedBenchmark {
   private final BenchContext context;
   private final RoundLog log = new RoundLog();
   private final List<byte[]> records = records();
+
+  private @Nullable WalrusPeer walrus;
 
   private EmbeddedBenchmark(BenchContext context) {
     this.context = context;
@@ -60,7 +63,9 @@ public final class EmbeddedBenchmark {
     Contender.Window window = Contender.Window.ofSeconds(isQuick ? 0.2 : LEAD_SECONDS, seconds);
     List<Library> libraries = new ArrayList<>();
     try {
-      context.progress().step("opening everyone");
+      context.progress().step("building Walrus");
+      walrus = WalrusPeer.build(context).orElse(null);
+      context.progress().step(walrus == null ? "Walrus is skipped: no Cargo" : "opening everyone");
       openAll(libraries);
       for (int batch : BATCHES) {
         for (Library library : libraries) {
@@ -100,6 +105,9 @@ public final class EmbeddedBenchmark {
     log.add(workload, "flush probe", "p50 µs", probe.p50Micros());
     log.add(workload, "flush probe", "p99 µs", probe.p99Micros());
     OtherLoad others = OtherLoad.begin();
+    if (round % 2 == 0) {
+      measureWalrus(batch, window);
+    }
     for (Library library : order) {
       context.progress().step("round %d: %s, %s".formatted(round + 1, library.name(), workload));
       Contender.Result result = append(library, batch, window);
@@ -107,7 +115,34 @@ public final class EmbeddedBenchmark {
       log.add(workload, library.name(), "p50 µs", result.micros(50));
       log.add(workload, library.name(), "p99 µs", result.micros(99));
     }
+    if (round % 2 == 1) {
+      measureWalrus(batch, window);
+    }
     log.add(workload, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
+  }
+
+  private void measureWalrus(int batch, Contender.Window window)
+      throws IOException, InterruptedException {
+    if (walrus != null) {
+      for (String name : List.of(WalrusPeer.SYNCED, WalrusPeer.WRITTEN)) {
+        context.progress().step(name + ", " + title(batch));
+        log.add(
+            title(batch),
+            name,
+            "records/s",
+            walrus.appendsPerSecond(name, WRITERS, batch, window) * batch);
+        PageCache.writeBack(context.scratch().path());
+      }
+    }
+  }
+
+  /// Only single appends have a target.
+  private Ratio overWalrus(int batch, Library floe, String mode, double target) {
+    return Ratio.of(
+        log.get(title(batch), floe.name(), "records/s"),
+        log.get(title(batch), mode, "records/s"),
+        batch == 1 ? Direction.AT_LEAST : Direction.NONE,
+        batch == 1 ? target : 0);
   }
 
   private Contender.Result append(Library library, int batch, Contender.Window window)
@@ -139,6 +174,10 @@ public final class EmbeddedBenchmark {
   private Report report(List<Library> libraries, int seconds) {
     List<Ratio> ratios = new ArrayList<>();
     for (int batch : BATCHES) {
+      if (walrus != null) {
+        ratios.add(overWalrus(batch, libraries.get(0), WalrusPeer.SYNCED, 3));
+        ratios.add(overWalrus(batch, libraries.get(2), WalrusPeer.WRITTEN, 1));
+      }
       for (int floe = 0; floe + 1 < libraries.size(); floe += 2) {
         String subject = libraries.get(floe).name();
         String base = libraries.get(floe + 1).name();
@@ -156,9 +195,14 @@ public final class EmbeddedBenchmark {
         !context.options().isQuick(),
         context.machine(),
         Map.of(
-            "measuredSeconds", Integer.toString(seconds),
-            "floe", "default settings, a topic for each thread",
-            "rocksdb", "a WriteBatch for each append, recycled and filled logs, 512 MiB memtable"),
+            "measuredSeconds",
+            Integer.toString(seconds),
+            "floe",
+            "default settings, a topic for each thread",
+            "walrus",
+            walrus == null ? "skipped, because Cargo is missing" : "walrus-rust 0.2.0",
+            "rocksdb",
+            "a WriteBatch for each append, recycled and filled logs, 512 MiB memtable"),
         log.series(),
         ratios,
         List.of());

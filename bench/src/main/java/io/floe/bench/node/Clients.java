@@ -40,9 +40,6 @@ final class Clients {
   record Produced(
       double recordsPerSecond, double mibPerSecond, double p50Millis, double p99Millis) {}
 
-  /// @param mibPerSecond of values
-  record Consumed(double recordsPerSecond, double mibPerSecond) {}
-
   /// @param leftSeconds from the leaving of some until the others had their partitions
   /// @param joinedAtRestSeconds from the start of as many others in a group at rest until all had
   ///   their shares
@@ -60,23 +57,8 @@ final class Clients {
   /// @param cpuSeconds of the reader's process, for a GiB of values
   record Streamed(double mibPerSecond, double cpuSeconds) {}
 
-  record Latency(long records, double p50Millis, double p99Millis, double p999Millis) {}
-
-  /// p99 of appends to one topic, alone and beside a busy one.
-  record Neighbours(double aloneMillis, double besideMillis) {}
-
   /// Kafka's ProducerPerformance, as fast as it goes. The first tenth is its warm-up.
   Produced produce(Target target, String topic, int recordBytes, long records)
-      throws IOException, InterruptedException {
-    return produce(target, topic, recordBytes, records, records / 10, -1);
-  }
-
-  /// The same at a limited rate.
-  ///
-  /// @param records with those of the warm-up
-  /// @param perSecond records; -1: as fast as it goes
-  Produced produce(
-      Target target, String topic, int recordBytes, long records, long warmUpRecords, int perSecond)
       throws IOException, InterruptedException {
     List<String> output =
         tool(
@@ -86,11 +68,11 @@ final class Clients {
             records,
             List.of(
                 "--warmup-records",
-                Long.toString(warmUpRecords),
+                Long.toString(records / 10),
                 "--record-size",
                 Integer.toString(recordBytes),
                 "--throughput",
-                Integer.toString(perSecond),
+                "-1",
                 "--command-property",
                 "acks=all",
                 "linger.ms=5",
@@ -112,58 +94,6 @@ final class Clients {
       }
     }
     throw new BenchException("ProducerPerformance printed no summary: " + output);
-  }
-
-  /// Reads a whole topic by [ConsumeDriver].
-  Consumed consume(Target target, String topic, int partitions)
-      throws IOException, InterruptedException {
-    String[] result =
-        drive(
-            ConsumeDriver.class,
-            ConsumeDriver.RESULT,
-            target,
-            List.of(target.server().bootstrap(), topic, Integer.toString(partitions)));
-    double seconds = Long.parseLong(result[2]) / 1e9;
-    return new Consumed(
-        Long.parseLong(result[0]) / seconds, Long.parseLong(result[1]) / MIB / seconds);
-  }
-
-  /// One record at a time by [LatencyDriver].
-  Latency latency(Target target, String topic, double warmUpSeconds, double seconds)
-      throws IOException, InterruptedException {
-    String[] result =
-        drive(
-            LatencyDriver.class,
-            LatencyDriver.RESULT,
-            target,
-            List.of(
-                target.server().bootstrap(),
-                topic,
-                Double.toString(warmUpSeconds),
-                Double.toString(seconds)));
-    return new Latency(
-        Long.parseLong(result[0]),
-        Long.parseLong(result[1]) / 1e6,
-        Long.parseLong(result[2]) / 1e6,
-        Long.parseLong(result[3]) / 1e6);
-  }
-
-  /// What a busy topic costs the latency of a quiet one, by [NeighbourDriver].
-  Neighbours neighbours(
-      Target target, String quiet, String busy, double warmUpSeconds, double seconds)
-      throws IOException, InterruptedException {
-    String[] result =
-        drive(
-            NeighbourDriver.class,
-            NeighbourDriver.RESULT,
-            target,
-            List.of(
-                target.server().bootstrap(),
-                quiet,
-                busy,
-                Double.toString(warmUpSeconds),
-                Double.toString(seconds)));
-    return new Neighbours(Long.parseLong(result[0]) / 1e6, Long.parseLong(result[1]) / 1e6);
   }
 
   /// A group forms, shrinks, grows and shrinks again, by [RebalanceDriver].
@@ -203,31 +133,6 @@ final class Clients {
     double cpuSeconds = ProcessFigures.cpu(pid).minus(before).toNanos() / 1e9;
     double mib = Long.parseLong(result[0]) / MIB;
     return new FannedOut(mib / (Long.parseLong(result[1]) / 1e9), cpuSeconds / (mib / 1024));
-  }
-
-  /// Kafka's ConsumerPerformance reads a whole topic. Joining its group is not counted.
-  Consumed consumerPerformance(Target target, String topic, long records)
-      throws IOException, InterruptedException {
-    List<String> output =
-        tool(
-            "org.apache.kafka.tools.ConsumerPerformance",
-            target,
-            topic,
-            records,
-            List.of("--timeout", "30000", "--hide-header"));
-    return consumerSummary(output, records);
-  }
-
-  /// What the tool printed: begin, end, MB, MB/s, records, records/s, ms to join, ms of reading,
-  /// MB/s and records/s of reading.
-  static Consumed consumerSummary(List<String> output, long records) {
-    for (String line : output) {
-      String[] fields = line.split(", ", -1);
-      if (fields.length == 10 && Long.parseLong(fields[4]) >= records) {
-        return new Consumed(Double.parseDouble(fields[9]), Double.parseDouble(fields[8]));
-      }
-    }
-    throw new BenchException("ConsumerPerformance did not read all records: " + output);
   }
 
   /// Reads a topic by a driver that ends with [Streams#measure].

@@ -55,13 +55,13 @@ public final class CommitBenchmark {
 
   private void measure(int nodes) throws IOException, InterruptedException {
     context.progress().step("starting Floe and Kafka, " + cluster(nodes));
-    String flags = context.options().nodeFlags(NodeBenchmark.FLOE_FLAGS);
+    String flags = context.options().nodeFlags(FloeServer.FLAGS);
     try (FloeServer floe =
             FloeServer.start(
                 context.home(), context.scratch().directory("floe-" + nodes), flags, nodes);
         KafkaServer kafka =
             KafkaServer.start(
-                context.scratch().directory("kafka-" + nodes), NodeBenchmark.HEAP_FLAGS, nodes);
+                context.scratch().directory("kafka-" + nodes), KafkaServer.HEAP_FLAGS, nodes);
         Committers ofFloe = new Committers(floe, TOPIC, CONSUMERS.getLast());
         Committers ofKafka = new Committers(kafka, TOPIC, CONSUMERS.getLast())) {
       warmUp(floe, ofFloe, nodes);

@@ -79,7 +79,7 @@ final class CompactionLatency {
             FloeServer.start(
                 context.home(),
                 context.scratch().directory("latency"),
-                context.options().nodeFlags(NodeBenchmark.FLOE_FLAGS),
+                context.options().nodeFlags(FloeServer.FLAGS),
                 1,
                 List.of("--set", "floe.compaction.delete-delay=0s"));
         ClusterConnection connection = ClusterConnection.connect(floe.bootstrap());

@@ -114,13 +114,13 @@ public final class FailoverBenchmark {
 
   private Report run() throws IOException, InterruptedException {
     context.progress().step("starting Floe and Kafka");
-    String flags = context.options().nodeFlags(NodeBenchmark.FLOE_FLAGS);
+    String flags = context.options().nodeFlags(FloeServer.FLAGS);
     ClusterOptions options = ClusterOptions.of(NODES).withJavaOptions(flags.split(" ", -1));
     try (TestCluster floe =
             new TestCluster(Networks.loopback(), context.scratch().directory("floe"), options);
         KafkaServer kafka =
             KafkaServer.start(
-                context.scratch().directory("kafka"), NodeBenchmark.HEAP_FLAGS, NODES)) {
+                context.scratch().directory("kafka"), KafkaServer.HEAP_FLAGS, NODES)) {
       floe.form(NODES);
       String addresses = floe.ids().stream().map(floe::kafka).collect(Collectors.joining(","));
       List<Cluster> clusters = List.of(new FloeCluster(floe, addresses), new KafkaCluster(kafka));

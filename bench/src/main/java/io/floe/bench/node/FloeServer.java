@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 /// Floe as a user starts it, by the launcher: one node, or several as one cluster.
 final class FloeServer implements Server {
   static final String NAME = "Floe";
+  static final String FLAGS = "-Xms1g -Xmx1g -XX:+UseG1GC";
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final int STOP_SECONDS = 15;
 
@@ -128,6 +129,11 @@ final class FloeServer implements Server {
   @Override
   public long pid() {
     return processes.getFirst().pid();
+  }
+
+  @Override
+  public List<Long> pids() {
+    return processes.stream().map(NodeProcess::pid).toList();
   }
 
   @Override

@@ -82,11 +82,11 @@ public final class GroupBenchmark {
 
   private Report run() throws IOException, InterruptedException {
     context.progress().step("starting Floe and Kafka");
-    String flags = context.options().nodeFlags(NodeBenchmark.FLOE_FLAGS);
+    String flags = context.options().nodeFlags(FloeServer.FLAGS);
     try (FloeServer floe =
             FloeServer.start(context.home(), context.scratch().directory("floe"), flags);
         KafkaServer kafka =
-            KafkaServer.start(context.scratch().directory("kafka"), NodeBenchmark.HEAP_FLAGS)) {
+            KafkaServer.start(context.scratch().directory("kafka"), KafkaServer.HEAP_FLAGS)) {
       List<Target> targets =
           List.of(new Target(FLOE, floe, Map.of()), new Target(KAFKA, kafka, Map.of()));
       for (Target target : targets) {

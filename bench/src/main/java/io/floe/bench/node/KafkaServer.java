@@ -24,6 +24,7 @@ import org.apache.kafka.common.Uuid;
 /// its own scripts use.
 final class KafkaServer implements Server {
   static final String NAME = "Kafka";
+  static final List<String> HEAP_FLAGS = List.of("-Xms1g", "-Xmx1g");
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final Duration FORMAT_LIMIT = Duration.ofSeconds(60);
   private static final int STOP_SECONDS = 30;
@@ -241,6 +242,11 @@ final class KafkaServer implements Server {
   @Override
   public long pid() {
     return processes.getFirst().pid();
+  }
+
+  @Override
+  public List<Long> pids() {
+    return processes.stream().map(JavaProcess::pid).toList();
   }
 
   @Override

@@ -99,7 +99,7 @@ public final class MetadataBenchmark {
   private void round(int round, int kills) throws IOException, InterruptedException {
     context.progress().step("round " + round + ": forming");
     ClusterOptions options = ClusterOptions.of(NODES);
-    String flags = context.options().nodeFlags(NodeBenchmark.FLOE_FLAGS);
+    String flags = context.options().nodeFlags(FloeServer.FLAGS);
     try (TestCluster cluster =
         new TestCluster(
             Networks.loopback(),

@@ -86,7 +86,7 @@ public final class MetricsBenchmark {
         context.machine(),
         Map.of(
             "node",
-            "flags " + NodeBenchmark.FLOE_FLAGS,
+            "flags " + FloeServer.FLAGS,
             "scrapes",
             "with gzip, as Prometheus asks; one a second, without warm-up"),
         log.series(),
@@ -103,7 +103,7 @@ public final class MetricsBenchmark {
     return FloeServer.start(
         context.home(),
         context.scratch().directory(name),
-        context.options().nodeFlags(NodeBenchmark.FLOE_FLAGS),
+        context.options().nodeFlags(FloeServer.FLAGS),
         1,
         List.of("--http", http));
   }

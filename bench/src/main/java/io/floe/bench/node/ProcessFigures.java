@@ -35,12 +35,12 @@ record ProcessFigures(double rssMiB, double heapMiB, double idleCpuPercent) {
         .orElseThrow(() -> new IllegalStateException("process " + pid + " is gone"));
   }
 
-  private static double rssMiB(long pid) throws IOException {
+  static double rssMiB(long pid) throws IOException {
     Path status = Path.of("/proc", Long.toString(pid), "status");
     return Files.isReadable(status) ? first(RSS, Files.readString(status)) / 1024 : Double.NaN;
   }
 
-  private static double heapMiB(long pid) throws IOException, InterruptedException {
+  static double heapMiB(long pid) throws IOException, InterruptedException {
     jcmd(pid, "GC.run");
     return first(HEAP_USED, jcmd(pid, "GC.heap_info")) / 1024;
   }

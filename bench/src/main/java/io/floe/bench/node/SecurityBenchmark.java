@@ -118,7 +118,7 @@ public final class SecurityBenchmark {
                 "floe.gateway.listeners.application.security.principal=" + APPLICATION);
         KafkaServer kafka =
             KafkaServer.startWithTls(
-                context.scratch().directory("kafka"), NodeBenchmark.HEAP_FLAGS, kafkaTls, both)) {
+                context.scratch().directory("kafka"), KafkaServer.HEAP_FLAGS, kafkaTls, both)) {
       createAcls(enforcing);
       List<Contender> contenders =
           List.of(
@@ -142,7 +142,7 @@ public final class SecurityBenchmark {
     return FloeServer.start(
         context.home(),
         context.scratch().directory(name),
-        context.options().nodeFlags(NodeBenchmark.FLOE_FLAGS),
+        context.options().nodeFlags(FloeServer.FLAGS),
         1,
         Stream.concat(Stream.of("--http=off"), Stream.of(settings).map(each -> "--set=" + each))
             .toList());
@@ -277,7 +277,7 @@ public final class SecurityBenchmark {
         context.machine(),
         Map.of(
             "node",
-            "flags " + NodeBenchmark.FLOE_FLAGS,
+            "flags " + FloeServer.FLAGS,
             "TLS",
             "the JDK's defaults on both servers, without client certificates",
             "ACLs",

@@ -1,6 +1,7 @@
 package io.floe.bench.node;
 
 import java.time.Duration;
+import java.util.List;
 
 /// A node in a process of its own that Kafka clients can talk to.
 ///
@@ -11,6 +12,9 @@ interface Server extends AutoCloseable {
   String bootstrap();
 
   long pid();
+
+  /// Of all its nodes.
+  List<Long> pids();
 
   /// From exec until it answers clients.
   Duration startTime();

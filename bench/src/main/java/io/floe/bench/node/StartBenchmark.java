@@ -50,8 +50,8 @@ public final class StartBenchmark {
     Starter floe =
         directory ->
             FloeServer.start(
-                context.home(), directory, context.options().nodeFlags(NodeBenchmark.FLOE_FLAGS));
-    Starter kafka = directory -> KafkaServer.start(directory, NodeBenchmark.HEAP_FLAGS);
+                context.home(), directory, context.options().nodeFlags(FloeServer.FLAGS));
+    Starter kafka = directory -> KafkaServer.start(directory, KafkaServer.HEAP_FLAGS);
     context.progress().step("a start of each that does not count");
     measure(floe, "floe-first", false, false);
     measure(kafka, "kafka-first", false, false);
@@ -76,7 +76,7 @@ public final class StartBenchmark {
         context.machine(),
         Map.of(
             "floe",
-            "exec of ./floe start to its READY line, flags " + NodeBenchmark.FLOE_FLAGS,
+            "exec of ./floe start to its READY line, flags " + FloeServer.FLAGS,
             "kafka",
             "exec of java on a formatted directory to the first answer",
             "test kit",
@@ -91,7 +91,7 @@ public final class StartBenchmark {
 
   private void measureWithoutHttp(String name) throws IOException, InterruptedException {
     context.progress().step("start " + name);
-    String flags = context.options().nodeFlags(NodeBenchmark.FLOE_FLAGS);
+    String flags = context.options().nodeFlags(FloeServer.FLAGS);
     try (Server server =
         FloeServer.start(
             context.home(), context.scratch().directory(name), flags + " -Dfloe.http.listen=off")) {

@@ -85,7 +85,7 @@ public final class StreamBenchmark {
   private FloeServer start(Path directory) throws InterruptedException {
     context.progress().step("starting Floe");
     return FloeServer.start(
-        context.home(), directory, context.options().nodeFlags(NodeBenchmark.FLOE_FLAGS));
+        context.home(), directory, context.options().nodeFlags(FloeServer.FLAGS));
   }
 
   private void fill(FloeServer floe) throws IOException, InterruptedException {

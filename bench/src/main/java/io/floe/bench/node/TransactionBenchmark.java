@@ -57,12 +57,11 @@ public final class TransactionBenchmark {
 
   private void measure() throws IOException, InterruptedException {
     context.progress().step("starting Floe and Kafka");
-    String flags = context.options().nodeFlags(NodeBenchmark.FLOE_FLAGS);
+    String flags = context.options().nodeFlags(FloeServer.FLAGS);
     try (FloeServer floe =
             FloeServer.start(context.home(), context.scratch().directory("floe"), flags, NODES);
         KafkaServer kafka =
-            KafkaServer.start(
-                context.scratch().directory("kafka"), NodeBenchmark.HEAP_FLAGS, NODES);
+            KafkaServer.start(context.scratch().directory("kafka"), KafkaServer.HEAP_FLAGS, NODES);
         TransactionLoad onFloe = new TransactionLoad(floe, PRODUCERS.getLast());
         TransactionLoad onKafka = new TransactionLoad(kafka, PRODUCERS.getLast())) {
       warmUp(floe, onFloe);

@@ -21,17 +21,6 @@ final class ClientsTest {
   }
 
   @Test
-  void takesTheRatesOfReadingFromConsumerPerformance() {
-    List<String> output =
-        List.of(
-            "2026-12-22 11:00:00:000, 2026-12-22 11:00:05:000, 195.3125, 39.0625, 200000, 40000.0000, 3400, 1600, 122.0703, 125000.0000");
-    assertThat(Clients.consumerSummary(output, 200_000))
-        .isEqualTo(new Clients.Consumed(125_000, 122.0703));
-    assertThatThrownBy(() -> Clients.consumerSummary(output, 200_001))
-        .isInstanceOf(BenchException.class);
-  }
-
-  @Test
   void refusesOutputWithoutASummary() {
     assertThatThrownBy(() -> Clients.summary(List.of("Killed")))
         .isInstanceOf(BenchException.class)

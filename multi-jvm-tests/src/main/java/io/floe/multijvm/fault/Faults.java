@@ -123,6 +123,12 @@ public final class Faults {
         new TreeSet<>(List.of(one, other)));
   }
 
+  /// No node hears another.
+  public Fault cutAll() {
+    TreeSet<Integer> all = new TreeSet<>(cluster.ids());
+    return LossFault.cut(cluster.network(), "cut all", links(all), all);
+  }
+
   private Fault lossy() {
     TreeSet<Integer> all = new TreeSet<>(cluster.ids());
     return LossFault.lossy(cluster.network(), links(all), all);

@@ -1,0 +1,117 @@
+package io.floe.bench.node;
+
+import io.floe.adminclient.ClusterConnection;
+import io.floe.adminclient.LoadGenerator;
+import io.floe.adminclient.LoadResult;
+import io.floe.adminclient.ProduceLoad;
+import io.floe.adminclient.RemoteException;
+import io.floe.bench.disk.PageCache;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/// A [Target] under the load generator, with a topic for each workload.
+///
+/// Thread-safety: none.
+final class LoadedTarget implements AutoCloseable {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final int FETCH_BYTES = 1 << 20;
+
+  /// For a server to delete a topic's files.
+  private static final Duration DELETION = Duration.ofMillis(500);
+
+  private final Target target;
+  private final Path disk;
+  private final ClusterConnection connection;
+  private final Map<ServerWorkload, String> topics = new EnumMap<>(ServerWorkload.class);
+  private int created;
+
+  /// One measurement.
+  record Step(LoadResult result, CpuTime server) {
+    double cpuMicrosPerRecord() {
+      return (double) server.all().toNanos() / 1e3 / (double) result.records();
+    }
+  }
+
+  LoadedTarget(Target target, Path disk) {
+    this.target = target;
+    this.disk = disk;
+    connection = ClusterConnection.connect(target.server().bootstrap());
+  }
+
+  String name() {
+    return target.name();
+  }
+
+  CpuTime cpuTime() throws IOException {
+    return CpuTime.of(target.server().pids());
+  }
+
+  /// @param recordsPerSecond 0 for as many as the server takes
+  Step produce(ServerWorkload workload, long recordsPerSecond, Duration duration)
+      throws IOException, InterruptedException {
+    LoadGenerator generator = generator(workload);
+    ProduceLoad load = workload.load.atRate(recordsPerSecond);
+    return measure(() -> generator.produce(load, duration, _ -> {}));
+  }
+
+  /// Reads all that the workload's topic has.
+  Step consume(ServerWorkload workload) throws IOException, InterruptedException {
+    LoadGenerator generator = generator(workload);
+    return measure(() -> generator.consume(workload.partitions, FETCH_BYTES, LIMIT, _ -> {}));
+  }
+
+  private Step measure(Supplier<LoadResult> run) throws IOException, InterruptedException {
+    CpuTime before = cpuTime();
+    Step step = new Step(run.get(), cpuTime().since(before));
+    PageCache.writeBack(disk);
+    return step;
+  }
+
+  private LoadGenerator generator(ServerWorkload workload)
+      throws IOException, InterruptedException {
+    String topic = topics.get(workload);
+    if (topic == null) {
+      topic = workload.title() + "-" + target.topicConfig().size() + "-" + created++;
+      target.createTopic(topic, workload.partitions);
+      topics.put(workload, topic);
+      awaitTopic(connection, topic, workload.load);
+      PageCache.writeBack(disk);
+    }
+    return connection.loadGenerator(topic);
+  }
+
+  /// Waits until every node knows a new topic, and each of its partitions has taken a batch.
+  static void awaitTopic(ClusterConnection connection, String topic, ProduceLoad load)
+      throws InterruptedException {
+    // Kafka answers a creation before its other brokers have heard of the topic.
+    for (long end = System.nanoTime() + LIMIT.toNanos(); ; Thread.sleep(100)) {
+      try {
+        connection.loadGenerator(topic).produceToEveryPartition(load, LIMIT);
+        return;
+      } catch (RemoteException e) {
+        if (e.kind() != RemoteException.Kind.UNKNOWN_TOPIC || System.nanoTime() - end > 0) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /// Frees the disk after a step of a large workload.
+  void cleanUp(ServerWorkload workload) throws IOException, InterruptedException {
+    String topic = workload.isLarge() ? topics.remove(workload) : null;
+    if (topic != null) {
+      target.deleteTopic(topic);
+      Thread.sleep(DELETION);
+      PageCache.writeBack(disk);
+    }
+  }
+
+  @Override
+  public void close() {
+    connection.close();
+  }
+}

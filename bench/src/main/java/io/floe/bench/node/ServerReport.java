@@ -1,0 +1,121 @@
+package io.floe.bench.node;
+
+import io.floe.adminclient.LoadResult;
+import io.floe.bench.ChartOption;
+import io.floe.bench.report.Chart;
+import io.floe.bench.report.Ratio;
+import io.floe.bench.report.Ratio.Direction;
+import io.floe.bench.report.RoundLog;
+import io.floe.bench.report.Series;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The figures of `floe bench server`, their ratios and their charts.
+///
+/// Thread-safety: none.
+final class ServerReport {
+  static final String FLOE = "Floe, synced";
+  static final String KAFKA = "Kafka, not synced";
+  static final String KAFKA_SYNCED = "Kafka, synced";
+  static final String DEVICE = "device alone";
+  static final String RATE = "records/s";
+  static final String P50 = "p50 ms";
+  static final String READ = "catch-up read";
+  static final String READ_AGAIN = "second read";
+
+  private static final String P99 = "p99 ms";
+  private static final String P999 = "p99.9 ms";
+  private static final String CPU = "server CPU µs a record";
+  private static final double LONE_OVER_DEVICE_MAX = 2.5;
+
+  final RoundLog log = new RoundLog();
+
+  private final int nodes;
+
+  ServerReport(int nodes) {
+    this.nodes = nodes;
+  }
+
+  static String atHalfRate(ServerWorkload workload) {
+    return workload.title() + " at half of Kafka's rate";
+  }
+
+  void add(String workload, String contender, LoadedTarget.Step step) {
+    LoadResult result = step.result();
+    log.add(workload, contender, RATE, result.recordsPerSecond());
+    log.add(workload, contender, CPU, step.cpuMicrosPerRecord());
+    log.add(workload, contender, P50, result.latencyMillis(50));
+    log.add(workload, contender, P99, result.latencyMillis(99));
+    log.add(workload, contender, P999, result.latencyMillis(99.9));
+    log.add(workload, contender, "JIT % of server CPU", step.server().compilingPercent());
+    long errors = result.errors().values().stream().mapToLong(Long::longValue).sum();
+    log.add(workload, contender, "errors", (double) errors);
+  }
+
+  /// @param paced the workloads that also ran at a fixed rate
+  List<Ratio> ratios(List<ServerWorkload> workloads, List<ServerWorkload> paced) {
+    List<Ratio> ratios = new ArrayList<>();
+    for (ServerWorkload workload : workloads) {
+      double target = workload.target(nodes);
+      ratios.add(ratio(workload.title(), RATE, KAFKA, Direction.AT_LEAST, target));
+      ratios.add(ratio(workload.title(), RATE, KAFKA_SYNCED, Direction.NONE, 0));
+    }
+    if (workloads.contains(ServerWorkload.BULK)) {
+      ratios.add(ratio(ServerWorkload.BULK.title(), RATE, DEVICE, Direction.NONE, 0));
+      ratios.add(ratio(READ, RATE, KAFKA, Direction.AT_LEAST, 1));
+      ratios.add(ratio(READ_AGAIN, RATE, KAFKA, Direction.NONE, 0));
+    }
+    if (workloads.contains(ServerWorkload.LONE)) {
+      double target = nodes == 1 ? LONE_OVER_DEVICE_MAX : 0;
+      ratios.add(ratio(ServerWorkload.LONE.title(), P50, DEVICE, Direction.AT_MOST, target));
+    }
+    for (ServerWorkload workload : paced) {
+      for (String quantity : List.of(P99, P999)) {
+        ratios.add(
+            ratio(atHalfRate(workload), quantity, KAFKA, Direction.AT_MOST, nodes == 1 ? 0 : 1));
+      }
+    }
+    return ratios;
+  }
+
+  private Ratio ratio(
+      String workload, String quantity, String base, Direction good, double target) {
+    return Ratio.of(
+        log.get(workload, FLOE, quantity),
+        log.get(workload, base, quantity),
+        target == 0 ? Direction.NONE : good,
+        target);
+  }
+
+  void draw(ChartOption charts, List<ServerWorkload> workloads, List<ServerWorkload> paced)
+      throws IOException {
+    List<List<Series>> rates = new ArrayList<>();
+    workloads.forEach(workload -> rates.add(panel(workload.title(), RATE)));
+    if (workloads.contains(ServerWorkload.BULK)) {
+      rates.addAll(List.of(panel(READ, RATE), panel(READ_AGAIN, RATE)));
+    }
+    String cluster = nodes == 1 ? "One node" : nodes + " nodes";
+    charts.write("throughput-" + nodes, Chart.bars(cluster + ": higher is better", rates));
+    List<List<Series>> latencies = new ArrayList<>();
+    for (ServerWorkload workload : paced) {
+      latencies.addAll(
+          List.of(panel(atHalfRate(workload), P99), panel(atHalfRate(workload), P999)));
+    }
+    if (workloads.contains(ServerWorkload.LONE)) {
+      String lone = ServerWorkload.LONE.title();
+      latencies.addAll(List.of(panel(lone, P50), panel(lone, P99)));
+    }
+    if (!latencies.isEmpty()) {
+      charts.write("latency-" + nodes, Chart.bars(cluster + ": lower is better", latencies));
+    }
+  }
+
+  private List<Series> panel(String workload, String quantity) {
+    List<Series> all = log.series();
+    return List.of(FLOE, KAFKA, KAFKA_SYNCED, DEVICE).stream()
+        .flatMap(contender -> all.stream().filter(each -> each.contender().equals(contender)))
+        .filter(each -> each.workload().equals(workload) && each.quantity().equals(quantity))
+        .toList();
+  }
+}
