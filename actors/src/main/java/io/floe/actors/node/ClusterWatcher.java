@@ -50,6 +50,7 @@ final class ClusterWatcher {
     this.self = self;
     cluster = Cluster.get(context.getSystem());
     MovedPeers.watch(context.getSystem());
+    RestoredLinks.watch(context.getSystem());
     members = new ClusterMembers(cluster.selfMember().uniqueAddress());
     cluster
         .subscriptions()

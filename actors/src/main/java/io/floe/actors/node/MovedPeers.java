@@ -1,6 +1,5 @@
 package io.floe.actors.node;
 
-import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -11,26 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.remote.RemoteActorRefProvider;
-import org.apache.pekko.remote.artery.ArteryTransport;
-import org.apache.pekko.remote.artery.Association;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.jdk.javaapi.CollectionConverters;
 
 /// Closes Pekko's connections to a node whose name now resolves to another IP address.
 ///
 /// A machine that vanishes resets no connection. Pekko keeps writing to it until TCP gives up,
 /// which takes about 15 minutes, even after a new process has connected under the same name; that
-/// process gets no answers meanwhile. Pekko has no setting or public call for this, so the class
-/// uses the private method with which Pekko stops the streams of a quarantined node. They restart
-/// with the next message. That discards unacknowledged system messages, of which Floe sends none:
-/// it watches no remote actor.
+/// process gets no answers meanwhile.
 ///
 /// Thread-safety: one check at a time, on the blocking dispatcher. Source: ADR 22.
 final class MovedPeers {
@@ -39,19 +30,17 @@ final class MovedPeers {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private final Cluster cluster;
-  private final ArteryTransport transport;
+  private final PekkoConnections connections;
   private final Map<Address, List<InetAddress>> resolved = new HashMap<>();
 
-  private MovedPeers(Cluster cluster, ArteryTransport transport) {
+  private MovedPeers(Cluster cluster, PekkoConnections connections) {
     this.cluster = cluster;
-    this.transport = transport;
+    this.connections = connections;
   }
 
   /// Checks until the actor system ends.
   static void watch(ActorSystem<?> system) {
-    var provider =
-        (RemoteActorRefProvider) ((ExtendedActorSystem) system.classicSystem()).provider();
-    MovedPeers peers = new MovedPeers(Cluster.get(system), (ArteryTransport) provider.transport());
+    MovedPeers peers = new MovedPeers(Cluster.get(system), new PekkoConnections(system));
     system
         .scheduler()
         .scheduleWithFixedDelay(
@@ -63,7 +52,7 @@ final class MovedPeers {
 
   /// Looks up each name once, and again while its node is not a reachable member.
   private void check() {
-    Set<Address> peers = CollectionConverters.asJava(transport.remoteAddresses());
+    Set<Address> peers = connections.peers();
     resolved.keySet().retainAll(peers);
     Set<Address> reachable = reachableMembers();
     for (Address peer : peers) {
@@ -94,18 +83,7 @@ final class MovedPeers {
           .addKeyValue("from", before)
           .addKeyValue("to", now)
           .log("a node has moved; reconnecting");
-      try {
-        abortStreams().invoke(transport.association(peer));
-      } catch (ReflectiveOperationException | RuntimeException e) {
-        LOG.atWarn().setCause(e).log("the connections to {} stay open until TCP times out", peer);
-      }
+      connections.close(peer);
     }
-  }
-
-  /// `MovedPeersTest` fails if a new version of Pekko lacks it.
-  static Method abortStreams() throws NoSuchMethodException {
-    Method method = Association.class.getDeclaredMethod("abortQuarantined");
-    method.setAccessible(true);
-    return method;
   }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /// `NewAddressMultiJvmTest` shows the effect; this one notices an upgrade of Pekko in every build.
-final class MovedPeersTest {
+final class PekkoConnectionsTest {
   @Test
   void pekkoStillHasThePrivateMethodThatStopsAnAssociationsStreams() throws Exception {
-    assertThat(MovedPeers.abortStreams().getReturnType()).isEqualTo(void.class);
+    assertThat(PekkoConnections.abortStreams().getReturnType()).isEqualTo(void.class);
   }
 }
