@@ -76,6 +76,7 @@ public final class EmbeddedLog implements AutoCloseable {
   private final Map<String, EmbeddedTopic> topics = new TreeMap<>();
   private final ReentrantLock lock = new ReentrantLock();
   private final BatchBuilder events = new BatchBuilder(Compression.NONE, CATALOG_BATCH_BYTES);
+  private final @Nullable AppendJournal journal;
   private Lane catalogLane;
 
   /// At least twice what is known: else each change would write all of a large catalog again. 0
@@ -103,6 +104,7 @@ public final class EmbeddedLog implements AutoCloseable {
     for (RecoveredSegment old : oldCatalogs) {
       replay(old);
     }
+    found = JournalReplay.run(store, found);
     nextSegment = catalog.nextSegment();
     for (SegmentId id : store.segments()) {
       nextSegment = Math.max(nextSegment, id.value() + 1);
@@ -137,6 +139,7 @@ public final class EmbeddedLog implements AutoCloseable {
       seal(left.spec().id(), left.endOffset());
     }
     deleteUnlisted();
+    journal = settings.sync() == Sync.WRITTEN ? AppendJournal.tryCreate(store.directory()) : null;
   }
 
   /// On a full disk the old catalog goes on: records can be read, and deleted. It does not know
@@ -314,18 +317,32 @@ public final class EmbeddedLog implements AutoCloseable {
   @Override
   public void close() {
     List<EmbeddedTopic> open;
+    boolean isFirst;
     lock.lock();
     try {
+      isFirst = !isClosed;
       isClosed = true;
       open = List.copyOf(topics.values());
     } finally {
       lock.unlock();
     }
     try {
-      open.forEach(EmbeddedTopic::close);
+      closeAll(open);
+      // Only after every flush has succeeded, and while the directory is still locked.
+      if (isFirst && journal != null) {
+        AppendJournal.delete(store.directory());
+      }
     } finally {
+      if (journal != null) {
+        journal.close();
+      }
       store.close();
     }
+  }
+
+  /// Ends every topic before the first flush, which may fail.
+  private static void closeAll(List<EmbeddedTopic> open) {
+    open.stream().map(EmbeddedTopic::close).toList().forEach(Lane::await);
   }
 
   // ---- for topics
@@ -350,7 +367,8 @@ public final class EmbeddedLog implements AutoCloseable {
       boolean isSyncedLater = settings.sync() == Sync.WRITTEN && !topic.equals(CATALOG);
       return new Lane(
           store,
-          new SegmentSpec(id, new PartitionId(topic, 0), baseOffset, epoch, false, isSyncedLater));
+          new SegmentSpec(id, new PartitionId(topic, 0), baseOffset, epoch, false, isSyncedLater),
+          isSyncedLater ? journal : null);
     } finally {
       lock.unlock();
     }

@@ -195,7 +195,7 @@ public final class EmbeddedTopic {
   public long endOffset() {
     lock.lock();
     try {
-      return open == null ? nextOffset() : open.durableEnd();
+      return open == null ? nextOffset() : open.acknowledgedEnd();
     } finally {
       lock.unlock();
     }
@@ -204,6 +204,7 @@ public final class EmbeddedTopic {
   /// What the records that are kept take on the disk, with all that belongs to them. Asks the file
   /// system.
   public long sizeBytes() {
+    awaitReadable(Long.MAX_VALUE);
     List<Long> segments;
     lock.lock();
     try {
@@ -229,6 +230,7 @@ public final class EmbeddedTopic {
       throw new IllegalArgumentException(
           "offset " + offset + ", maxRecords " + maxRecords + ", maxBytes " + maxBytes);
     }
+    awaitReadable(offset);
     Catalog.Sealed place = locate(offset);
     try {
       return place == null
@@ -241,6 +243,23 @@ public final class EmbeddedTopic {
       }
       throw e;
     }
+  }
+
+  /// Waits until the store has the records that were acknowledged from the append journal, if the
+  /// offset lies in their segment or after it.
+  private void awaitReadable(long offset) {
+    CompletableFuture<Void> readable;
+    lock.lock();
+    try {
+      if (open == null || offset < open.spec().baseOffset()) {
+        return;
+      }
+      readable = open.readable();
+    } finally {
+      lock.unlock();
+    }
+    // A store that has failed still serves the records that it has.
+    readable.exceptionally(_ -> null).join();
   }
 
   private Catalog.@Nullable Sealed locate(long offset) {
@@ -314,6 +333,9 @@ public final class EmbeddedTopic {
       // The last segment on the disk stays: it says where the next record goes. An open one is not
       // there before its first record is; when the disk is full, that never comes.
       lane = open;
+      if (lane != null) {
+        Lane.await(lane.readable());
+      }
       int kept = lane != null && lane.durableEnd() > lane.spec().baseOffset() ? 0 : 1;
       List<Catalog.Sealed> gone =
           chain.stream()
@@ -359,14 +381,15 @@ public final class EmbeddedTopic {
     return segments;
   }
 
-  void close() {
+  /// Takes no more appends. The result is complete when those that were taken are synced.
+  CompletableFuture<Void> close() {
     lock.lock();
     try {
       isEnded = true;
       // Whoever waits for each sync has heard of a failure.
-      if (open != null && log.settings().sync() != Sync.EACH) {
-        Lane.await(open.flushed());
-      }
+      return open != null && log.settings().sync() != Sync.EACH
+          ? open.flushed()
+          : CompletableFuture.completedFuture(null);
     } finally {
       lock.unlock();
     }

@@ -30,18 +30,22 @@ final class Lane implements DurabilityListener {
   private record Waiting(long endOffset, CompletableFuture<Void> durable) {}
 
   private final OpenSegment segment;
+  private final @Nullable JournaledBatches journaled;
   private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
   private volatile long durableEnd;
   private volatile @Nullable Thread roomWaiter;
   private volatile @Nullable EmbeddedException failure;
 
-  Lane(SegmentStore store, SegmentSpec spec) {
+  /// @param journal null if appends wait for the store
+  Lane(SegmentStore store, SegmentSpec spec, @Nullable AppendJournal journal) {
+    journaled = journal == null ? null : new JournaledBatches(journal, spec);
     durableEnd = spec.baseOffset();
     segment = store.open(spec, NO_PRODUCERS, this);
   }
 
   /// Goes on with a segment that the store found.
   Lane(SegmentStore store, SegmentId found) throws StoreException {
+    journaled = null;
     segment = store.resume(found, this);
     durableEnd = segment.durableEnd();
   }
@@ -57,6 +61,11 @@ final class Lane implements DurabilityListener {
   CompletableFuture<Void> append(ByteBuffer batch, int records) {
     awaitRoom(batch.remaining());
     long end = segment.endOffset() + records;
+    if (journaled != null && journaled.tryAdd(batch, segment.endOffset(), end, durableEnd)) {
+      segment.append(batch, segment.endOffset());
+      // A future of its own, because the caller may change it.
+      return CompletableFuture.completedFuture(null);
+    }
     Waiting mine = new Waiting(end, new CompletableFuture<>());
     waiting.add(mine);
     segment.append(batch, segment.endOffset());
@@ -121,6 +130,17 @@ final class Lane implements DurabilityListener {
     return durableEnd;
   }
 
+  /// The end of what appends have reported as durable, which the journal may put ahead of the
+  /// store.
+  long acknowledgedEnd() {
+    return journaled == null ? durableEnd : Math.max(durableEnd, journaled.endOffset());
+  }
+
+  /// Complete when the store can read everything that is acknowledged. Holding the owner's lock.
+  CompletableFuture<Void> readable() {
+    return acknowledgedEnd() > durableEnd ? durable() : CompletableFuture.completedFuture(null);
+  }
+
   long sizeBytes() {
     return segment.sizeBytes();
   }
@@ -151,6 +171,9 @@ final class Lane implements DurabilityListener {
   public void onDurable(long endOffset) {
     if (endOffset > durableEnd) {
       durableEnd = endOffset;
+    }
+    if (journaled != null) {
+      journaled.written(endOffset);
     }
     for (Waiting first = waiting.peek();
         first != null && first.endOffset <= endOffset;

@@ -95,6 +95,10 @@ public final class TailCache {
   }
 
   private int indexOf(long position) {
+    // Appends and commits want the end, and a search would touch chunks that left the CPU's cache.
+    if (!chunks.isEmpty() && position >= chunks.getLast().position()) {
+      return position < chunks.getLast().endPosition() ? chunks.size() - 1 : -1;
+    }
     int low = 0;
     int high = chunks.size() - 1;
     while (low <= high) {
