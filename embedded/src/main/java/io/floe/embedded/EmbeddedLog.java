@@ -90,6 +90,7 @@ public final class EmbeddedLog implements AutoCloseable {
   private EmbeddedLog(SegmentStore store, EmbeddedSettings settings) throws StoreException {
     this.store = store;
     this.settings = settings;
+    store.journalSmallAppends();
     List<RecoveredSegment> found =
         store.recovered().stream()
             .sorted(Comparator.comparing(segment -> segment.spec().id()))

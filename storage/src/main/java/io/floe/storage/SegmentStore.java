@@ -30,6 +30,10 @@ public interface SegmentStore extends AutoCloseable {
   /// Nobody asks for [#recovered()] any more: their producer tables leave memory.
   default void forgetRecovered() {}
 
+  /// From now on small appends become durable in the tail journal, and reach their files later in
+  /// larger writes. Releases without feature level 5 cannot open such a journal.
+  void journalSmallAppends();
+
   /// Begins a segment. Cheap: nothing is created before the first append.
   ///
   /// @param producerStateAtBase durable with the segment before its first batch is

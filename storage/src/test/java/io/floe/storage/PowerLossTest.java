@@ -61,6 +61,17 @@ class PowerLossTest {
         later);
   }
 
+  /// In a fifth of the histories the store writes only what the first release could read.
+  static boolean journalsAppends(long seed) {
+    return seed % 5 != 0;
+  }
+
+  /// Mostly small, some of several blocks, and a few that are written before their group.
+  static int batchBytes(Random random) {
+    int kind = random.nextInt(10);
+    return kind == 0 ? 33_000 + random.nextInt(9_000) : random.nextInt(kind < 3 ? 9_000 : 700);
+  }
+
   private static final int HISTORIES = Integer.getInteger("floe.test.histories", 60);
 
   /// Histories that must pass. The search for a planted bug stops at the first one that fails.
@@ -212,7 +223,11 @@ class PowerLossTest {
     }
 
     private SegmentStore open(StorageIo io) throws StoreException {
-      return SegmentStores.open(settings(), tuning(seed), () -> disk.apply(io));
+      SegmentStore store = SegmentStores.open(settings(), tuning(seed), () -> disk.apply(io));
+      if (journalsAppends(seed)) {
+        store.journalSmallAppends();
+      }
+      return store;
     }
 
     private FaultyIo faulty() {
@@ -345,7 +360,7 @@ class PowerLossTest {
                   .thenRun(() -> victim.isDeleteDone = true));
         }
         default -> {
-          int size = random.nextInt(5) == 0 ? random.nextInt(9_000) : random.nextInt(700);
+          int size = batchBytes(random);
           ByteBuffer batch = TestLog.batch(size, random.nextLong(), 5);
           long base = log.append(batch);
           model.batches.add(TestLog.stamped(batch, base));

@@ -148,7 +148,7 @@ class ReplicaPowerLossTest {
       long next = spec.baseOffset();
       while (true) {
         if (number == batches.size()) {
-          int size = random.nextInt(5) == 0 ? random.nextInt(9_000) : random.nextInt(700);
+          int size = PowerLossTest.batchBytes(random);
           ByteBuffer batch =
               random.nextBoolean()
                   ? TestLog.batch(size, random.nextLong(), 5)
@@ -250,7 +250,12 @@ class ReplicaPowerLossTest {
     }
 
     private SegmentStore open(StorageIo io) throws StoreException {
-      return SegmentStores.open(settings(), PowerLossTest.tuning(seed), () -> disk.apply(io));
+      SegmentStore store =
+          SegmentStores.open(settings(), PowerLossTest.tuning(seed), () -> disk.apply(io));
+      if (PowerLossTest.journalsAppends(seed)) {
+        store.journalSmallAppends();
+      }
+      return store;
     }
 
     private FaultyIo faulty() {

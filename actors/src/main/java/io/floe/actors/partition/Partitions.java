@@ -8,6 +8,7 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
@@ -53,7 +54,7 @@ public final class Partitions {
     this.freshness = freshness;
     this.spawner = spawner;
     this.metadata = metadata;
-    noteTransactions();
+    noteFeatures();
     metadata.topics().forEach(topic -> start(topic, 0));
   }
 
@@ -65,7 +66,7 @@ public final class Partitions {
   public void applied(AppliedEntry entry) {
     MetadataState before = metadata;
     metadata = entry.state();
-    noteTransactions();
+    noteFeatures();
     for (MetadataEvent event : entry.events()) {
       switch (event) {
         case MetadataEvent.TopicCreated created -> start(topic(created.id()), 0);
@@ -97,7 +98,10 @@ public final class Partitions {
     freshness.applied(metadata);
   }
 
-  private void noteTransactions() {
+  private void noteFeatures() {
+    if (metadata.featureLevel().isAtLeast(FeatureLevel.COMPACTION)) {
+      shared.store().journalSmallAppends();
+    }
     if (metadata.topic(TopicId.TRANSACTION_STATE) != null) {
       shared.footers().outcomes().transactionsEnabled();
     }

@@ -263,6 +263,9 @@ final class FakeStore implements SegmentStore {
   }
 
   @Override
+  public void journalSmallAppends() {}
+
+  @Override
   public List<RecoveredSegment> recovered() {
     return List.of();
   }

@@ -34,7 +34,8 @@ public enum FeatureLevel {
       "The metadata log and its snapshots use format version 9.",
       "Topics whose cleanup.policy has compact are compacted, which removes records.",
       "A topic's max.compaction.lag.ms may not be below its min.compaction.lag.ms.",
-      "A lost replica of a segment is replaced before a healthy one is moved.");
+      "A lost replica of a segment is replaced before a healthy one is moved.",
+      "Small appends are synced in the store's journal, and reach their segment files later.");
 
   /// The highest level that this release supports.
   public static final FeatureLevel HIGHEST = COMPACTION;

@@ -225,6 +225,11 @@ final class FileSegmentStore implements SegmentStore {
   }
 
   @Override
+  public void journalSmallAppends() {
+    thread.journalSmallAppends();
+  }
+
+  @Override
   public void forgetRecovered() {
     recovered = List.of();
   }

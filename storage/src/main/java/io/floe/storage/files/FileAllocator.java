@@ -48,6 +48,11 @@ public final class FileAllocator implements MaintenanceThread.Duty {
 
   private static final int BATCH_MAX = 256;
 
+  /// One write of zeros at a time delays commits least, but cannot keep up when many files grow.
+  private static final int FILES_PER_ZERO_WRITE = 16;
+
+  private static final int ZERO_WRITES_MAX = 8;
+
   private final StoreLayout layout;
   private final StoreTuning tuning;
   private final StoreThread thread;
@@ -63,6 +68,7 @@ public final class FileAllocator implements MaintenanceThread.Duty {
   private final Set<Path> knownDirectories = new HashSet<>();
   private long lastRetryNanos = System.nanoTime();
   private long fullSinceNanos = System.nanoTime() - FULL_NANOS;
+  private int zeroWritesInFlight = 1;
   private volatile @Nullable String shortage;
 
   public FileAllocator(
@@ -179,6 +185,7 @@ public final class FileAllocator implements MaintenanceThread.Duty {
 
   /// Prepares many segments at once, so that their writes and syncs overlap.
   private void prepareBatch(List<SegmentTail> batch) throws StoreException, IOException {
+    zeroWritesInFlight = Math.clamp(batch.size() / FILES_PER_ZERO_WRITE, 1, ZERO_WRITES_MAX);
     List<Preparation> preparations = new ArrayList<>();
     Set<Path> directories = new LinkedHashSet<>();
     StoreException journalProblem = journal.grow(batch.size());
@@ -320,7 +327,7 @@ public final class FileAllocator implements MaintenanceThread.Duty {
     StorageFile file = tail.file();
     long from = tail.allocatedBytes();
     long needed = Math.max(from, AlignedMemory.roundUp(tail.wantedBytes(), Disk.BLOCK_BYTES));
-    boolean areGroupsLarge = tail.meanGroupBytes() >= tuning.allocateGroupBytes();
+    boolean areGroupsLarge = tail.meanWriteBytes() >= tuning.allocateGroupBytes();
     long least = areGroupsLarge ? FIRST_HOT_BYTES : 0;
     long step =
         AlignedMemory.roundUp(
@@ -368,7 +375,7 @@ public final class FileAllocator implements MaintenanceThread.Duty {
   /// Cuts the zeros off again if the disk fills: the next startup may need that space.
   private void growOrCut(StorageFile file, long from, long to) throws StoreException, IOException {
     try {
-      disk.prewrite(file, from, to);
+      disk.prewrite(file, from, to, zeroWritesInFlight);
     } catch (StoreException e) {
       if (e.category() == StoreException.Category.NO_SPACE) {
         Disk.truncate(file.path(), from);

@@ -2,6 +2,7 @@ package io.floe.storage.format;
 
 import io.floe.storage.StoreException;
 import io.floe.storage.io.AlignedMemory;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -23,7 +24,30 @@ public final class ByteWindow {
   }
 
   /// Bytes that are known better than the file knows them: an image from the tail journal.
-  public record Overlay(long position, @SuppressWarnings("ArrayRecordComponent") byte[] bytes) {}
+  public record Overlay(long position, @SuppressWarnings("ArrayRecordComponent") byte[] bytes) {
+    /// The images of a segment's records. Those that continue each other become one.
+    public static List<Overlay> of(List<TailRecord> records) {
+      List<Overlay> overlays = new ArrayList<>();
+      ByteArrayOutputStream run = new ByteArrayOutputStream();
+      long end = 0;
+      for (TailRecord record : records) {
+        if (!record.isAppended() || record.fromPosition() != end) {
+          addRun(overlays, run, end);
+        }
+        run.writeBytes(record.image());
+        end = record.position();
+      }
+      addRun(overlays, run, end);
+      return overlays;
+    }
+
+    private static void addRun(List<Overlay> overlays, ByteArrayOutputStream run, long end) {
+      if (run.size() > 0) {
+        overlays.add(new Overlay(end - run.size(), run.toByteArray()));
+        run.reset();
+      }
+    }
+  }
 
   private final Source source;
   private final List<Overlay> overlays;
@@ -61,21 +85,17 @@ public final class ByteWindow {
   }
 
   private void lay(Overlay overlay) {
-    // An overlay lies in one block, so it is in the window as a whole or not at all.
-    if (overlay.position < start || overlay.position >= start + memory.byteSize()) {
+    long from = Math.max(overlay.position, start);
+    long to = Math.min(overlay.position + overlay.bytes.length, start + memory.byteSize());
+    if (from >= to || from > start + length) {
       return;
     }
-    int at = (int) (overlay.position - start);
-    if (at + overlay.bytes.length > memory.byteSize()) {
-      return;
-    }
-    boolean isSame = at + overlay.bytes.length <= length;
-    for (int i = 0; i < overlay.bytes.length && isSame; i++) {
-      isSame = bytes.get(at + i) == overlay.bytes[i];
-    }
-    if (!isSame && at <= length) {
-      bytes.put(at, overlay.bytes);
-      length = Math.max(length, at + overlay.bytes.length);
+    int at = at(from);
+    ByteBuffer part =
+        ByteBuffer.wrap(overlay.bytes, (int) (from - overlay.position), (int) (to - from));
+    if (to > start + length || !bytes.slice(at, part.remaining()).equals(part)) {
+      bytes.put(at, part, part.position(), part.remaining());
+      length = Math.max(length, at(to));
       if (!restored.contains(overlay)) {
         restored.add(overlay);
       }

@@ -57,6 +57,7 @@ public final class TailJournalReader {
   private int currentFile;
   private boolean isAmbiguous;
   private boolean isDamaged;
+  private boolean hasAppendedRecords;
   private boolean firstFrameIsWhole;
 
   private TailJournalReader(StoreLayout layout, long incarnation, ByteBuffer[] files) {
@@ -77,9 +78,9 @@ public final class TailJournalReader {
     return reader;
   }
 
-  /// The newest records of a segment, oldest first: the last one and the one before it, whose image
-  /// it may need; of one that is synced later also the last one that was synced, for the same
-  /// reason.
+  /// The records of a segment whose images it may need, oldest first: the last one, and those
+  /// before it back to one of kind END. A segment that is synced later also has its last synced
+  /// record.
   public List<TailRecord> records(long segment) {
     return records.getOrDefault(segment, List.of());
   }
@@ -116,6 +117,11 @@ public final class TailJournalReader {
   /// Whether records of groups that were durable cannot be read.
   public boolean isDamaged() {
     return isDamaged;
+  }
+
+  /// Whether a lost frame may have held acknowledged appends of which their files have nothing.
+  public boolean mayHaveLostAppends() {
+    return isDamaged && hasAppendedRecords;
   }
 
   /// Positions of garbage blocks in one of the files.
@@ -355,6 +361,22 @@ public final class TailJournalReader {
     }
   }
 
+  /// Keeps what [#records] returns.
+  private static void add(List<TailRecord> known, TailRecord record) {
+    if (record.spec().isSyncedLater()) {
+      known.add(record);
+      if (known.size() > 3) {
+        known.remove(known.get(1).end() > record.fromEnd() ? 1 : 0);
+      }
+      return;
+    }
+    if (!known.isEmpty() && !known.getLast().isAppended()) {
+      // That record's group is complete, so the file has everything before its image.
+      known.subList(0, known.size() - 1).clear();
+    }
+    known.add(record);
+  }
+
   private void take(int file, Frame frame) throws StoreException {
     lastGroup = Math.max(lastGroup, frame.group);
     ByteBuffer payload = ByteBuffer.wrap(frame.payload);
@@ -365,15 +387,12 @@ public final class TailJournalReader {
         payload.position(payload.position() + TailRecord.RELEASED_BYTES);
         released.add(segment);
         records.remove(segment);
-      } else if (kind == TailRecord.KIND_END) {
+      } else if (kind == TailRecord.KIND_END || kind == TailRecord.KIND_APPENDED) {
         TailRecord record = TailRecord.get(payload, frame.group);
         List<TailRecord> known =
             records.computeIfAbsent(record.spec().id().value(), id -> new ArrayList<>(4));
-        known.add(record);
-        boolean isSyncedLater = record.spec().isSyncedLater();
-        if (known.size() > (isSyncedLater ? 3 : 2)) {
-          known.remove(isSyncedLater && known.get(1).end() > record.fromEnd() ? 1 : 0);
-        }
+        add(known, record);
+        hasAppendedRecords |= record.isAppended();
       } else {
         throw StoreException.unsupported(
             layout.journal(file), TailJournal.VERSION.undefined("record kind " + kind));

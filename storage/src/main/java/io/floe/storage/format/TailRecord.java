@@ -19,11 +19,16 @@ import java.nio.ByteBuffer;
 ///   +-----------+----------+--------+---------
 /// ```
 ///
+/// A record of kind APPENDED has the same layout, but its image is the bytes of its group, from
+/// `from position` to `position`. The data file may have none of them. Such records continue the
+/// image of the last record of kind END.
+///
 /// A record of kind RELEASED has the first 16 bytes only, the segment's id in the last 8: from now
 /// on the journal speaks no longer of that segment, because a footer does or because it is deleted.
 ///
 /// @param group the group under whose sync it was written
 /// @param isCarried written again at a switch of files: the end was durable before
+/// @param isAppended whether its kind is APPENDED
 /// @param fromEnd durable end before the group; the group holds [fromEnd, end)
 /// @param image bytes from the start of the last block to `position`, empty when the block is full
 ///   or when the block is not to be written again before another image of it was
@@ -31,6 +36,7 @@ public record TailRecord(
     SegmentSpec spec,
     long group,
     boolean isCarried,
+    boolean isAppended,
     long fromEnd,
     long fromPosition,
     long fromDigest,
@@ -43,10 +49,14 @@ public record TailRecord(
 
   static final byte KIND_END = 1;
   static final byte KIND_RELEASED = 2;
+  static final byte KIND_APPENDED = 3;
 
   private static final byte FLAG_CARRIED = 1;
 
-  /// Largest record: an image is smaller than a block.
+  /// The largest image of a record of kind APPENDED.
+  public static final int APPENDED_BYTES_MAX = Short.MAX_VALUE;
+
+  /// Largest record of kind END: an image is smaller than a block.
   public static final int BYTES_MAX = HEADER_BYTES + TailJournal.BLOCK_BYTES - 1;
 
   /// Writes a record whose image lies in native memory.
@@ -70,13 +80,29 @@ public record TailRecord(
     target.position(target.position() + (int) image.byteSize());
   }
 
+  /// Writes a record of kind APPENDED up to its image, which the caller adds.
+  public static void putAppendedHeader(
+      ByteBuffer target,
+      SegmentSpec spec,
+      long fromEnd,
+      long fromPosition,
+      long fromDigest,
+      long end,
+      long position,
+      long digest) {
+    target.put(KIND_APPENDED).put((byte) 0).putShort((short) (position - fromPosition)).putInt(0);
+    SegmentDescriptor.putSpec(target, spec);
+    target.putLong(fromEnd).putLong(fromPosition).putLong(fromDigest);
+    target.putLong(end).putLong(position).putLong(digest);
+  }
+
   public static void putReleased(ByteBuffer target, long segment) {
     target.put(KIND_RELEASED).put((byte) 0).putShort((short) 0).putInt(0).putLong(segment);
   }
 
   /// The record after its kind was peeked at.
   public static TailRecord get(ByteBuffer source, long group) {
-    source.get();
+    boolean isAppended = source.get() == KIND_APPENDED;
     boolean isCarried = (source.get() & FLAG_CARRIED) != 0;
     byte[] image = new byte[source.getShort()];
     source.getInt();
@@ -89,6 +115,16 @@ public record TailRecord(
     long digest = source.getLong();
     source.get(image);
     return new TailRecord(
-        spec, group, isCarried, fromEnd, fromPosition, fromDigest, end, position, digest, image);
+        spec,
+        group,
+        isCarried,
+        isAppended,
+        fromEnd,
+        fromPosition,
+        fromDigest,
+        end,
+        position,
+        digest,
+        image);
   }
 }

@@ -69,8 +69,7 @@ public final class StoredSegment {
       @Nullable SparseIndex index,
       List<OffsetRange> damaged) {}
 
-  /// How far the file has it. What is durable behind that lies in the tail journal and in memory,
-  /// less than a block.
+  /// How far the file has it. What is durable behind that lies in the tail journal and in memory.
   public record Written(long endOffset, long endPosition) {}
 
   public synchronized Written written() {

@@ -61,8 +61,8 @@ public final class TailCache {
     return pinned;
   }
 
-  /// Offers chunks to the pool that became full and durable.
-  public synchronized void becameDurable(long fromPosition, long toPosition) {
+  /// Offers chunks to the pool that became full, durable and written.
+  public synchronized void becameWritten(long fromPosition, long toPosition) {
     for (int i = chunks.size() - 1; i >= 0; i--) {
       TailChunk chunk = chunks.get(i);
       if (chunk.endPosition() <= fromPosition) {

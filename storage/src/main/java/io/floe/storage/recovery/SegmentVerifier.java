@@ -205,7 +205,7 @@ final class SegmentVerifier {
           true,
           List.of());
     }
-    SparseIndex known = last == null ? null : known(last);
+    SparseIndex known = last == null ? null : known(records);
     if (known != null) {
       try (OpenLog log = new OpenLog(disk, readAheads, layout.log(id))) {
         Verification verification = new Verification(descriptor, records, log, known);
@@ -224,7 +224,8 @@ final class SegmentVerifier {
 
   /// The checkpoint's index of the blocks before the last group, or null to read everything. A
   /// damaged journal may lack the segment's end, and a damaged segment needs every index entry.
-  private @Nullable SparseIndex known(TailRecord last) {
+  private @Nullable SparseIndex known(List<TailRecord> records) {
+    TailRecord last = records.getLast();
     SegmentId id = last.spec().id();
     SparseIndex index = checkpoint.index(id.value());
     StoreMarks.Marks marked = oldMarks.bySegment().get(id);
@@ -234,8 +235,13 @@ final class SegmentVerifier {
         || (marked != null && !marked.damaged().isEmpty())) {
       return null;
     }
-    SparseIndex before =
-        index.below(AlignedMemory.roundDown(last.fromPosition(), Disk.BLOCK_BYTES));
+    // Bytes that only the journal has are restored only if they are read.
+    long firstJournaled =
+        records.stream()
+            .filter(TailRecord::isAppended)
+            .mapToLong(TailRecord::fromPosition)
+            .reduce(last.fromPosition(), Math::min);
+    SparseIndex before = index.below(AlignedMemory.roundDown(firstJournaled, Disk.BLOCK_BYTES));
     return before.size() == 0 ? null : before;
   }
 
@@ -355,18 +361,13 @@ final class SegmentVerifier {
       this.descriptor = descriptor;
       this.spec = descriptor.spec();
       this.last = records.isEmpty() ? null : records.getLast();
-      List<ByteWindow.Overlay> overlays = new ArrayList<>();
-      for (TailRecord record : records) {
-        if (record.image().length > 0) {
-          overlays.add(
-              new ByteWindow.Overlay(record.position() - record.image().length, record.image()));
-        }
-      }
       this.fileBytes = Files.size(log.file.path());
       long from =
           known.size() == 0 ? 0 : AlignedMemory.roundDown(lastKnown().position(), Disk.BLOCK_BYTES);
       long to = Math.max(from, wantedEnd());
-      this.window = new ByteWindow(log.source(from, to), windowBytes(to - from), overlays);
+      this.window =
+          new ByteWindow(
+              log.source(from, to), windowBytes(to - from), ByteWindow.Overlay.of(records));
       this.scan =
           new SegmentScan(window, last == null ? 0 : last.position(), spec, indexIntervalBytes);
     }
@@ -413,7 +414,9 @@ final class SegmentVerifier {
         }
       }
       if (isUnsyncedLost()) {
-        doubtWhatFollows(end);
+        doubtWhatFollows(end, "the machine crashed with unsynced records");
+      } else if (journal.mayHaveLostAppends()) {
+        doubtWhatFollows(end, "the tail journal is damaged");
       }
       return new Verdict(
           spec,
@@ -456,13 +459,13 @@ final class SegmentVerifier {
 
     /// Records past the journal's last one may have been acknowledged, but only a bounded number:
     /// the store syncs before it acknowledges more.
-    private void doubtWhatFollows(long end) {
+    private void doubtWhatFollows(long end, String cause) {
       long recorded = Math.max(end, last == null ? end : last.end());
       inDoubt = new OffsetRange(end, recorded + SegmentTail.UNSYNCED_RECORDS_MAX);
       LOG.atWarn()
           .addKeyValue("segment", spec.id())
           .addKeyValue("offset", end)
-          .log("the machine crashed with unsynced records; the end of the segment is in doubt");
+          .log("{}; the end of the segment is in doubt", cause);
     }
 
     /// Scans everything before the last recorded group. An invalid batch there is damage.

@@ -23,7 +23,6 @@ import io.floe.storage.write.RecoveredTail;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -412,13 +411,15 @@ public final class StoreRecovery {
     LOG.atDebug()
         .addKeyValue("path", file.path())
         .addKeyValue("position", image.position())
-        .log("last block restored from the tail journal");
-    MemorySegment block = AlignedMemory.allocate(Arena.ofAuto(), Disk.BLOCK_BYTES);
-    // The bytes after the image do not matter, so a read error is ignored.
-    disk.readAround(file, image.position(), block);
-    ByteBuffer bytes = block.asByteBuffer();
-    bytes.put(0, image.bytes());
-    disk.write(file, image.position(), block);
+        .log("bytes restored from the tail journal");
+    long from = AlignedMemory.roundDown(image.position(), Disk.BLOCK_BYTES);
+    long to = AlignedMemory.roundUp(image.position() + image.bytes().length, Disk.BLOCK_BYTES);
+    MemorySegment blocks = AlignedMemory.allocate(Arena.ofAuto(), to - from);
+    // The bytes after the image do not matter, so a read error is ignored. An image begins inside a
+    // block only after a lost frame, whose bytes are damage already.
+    disk.readAround(file, from, blocks);
+    blocks.asByteBuffer().put((int) (image.position() - from), image.bytes());
+    disk.write(file, from, blocks);
   }
 
   /// Batches that a crash cut off may still lie past the end. If their offsets were reused and a

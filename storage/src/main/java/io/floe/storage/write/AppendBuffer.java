@@ -221,18 +221,39 @@ final class AppendBuffer {
   }
 
   /// Adds the bytes in [from, to) to a commit group, one write for each chunk.
-  void addWrites(GroupCommit commit, StorageFile file, long from, long to) {
+  void addWrites(GroupIo io, StorageFile file, long from, long to) {
     long at = from;
     while (at < to) {
-      TailChunk chunk = cache.chunkAt(at);
-      if (chunk == null) {
-        throw new IllegalStateException(
-            "segment " + spec.id() + " has no memory for position " + at);
-      }
-      long end = Math.min(to, chunk.endPosition());
-      commit.addSegmentWrite(file, at, chunk.memory.asSlice(at - chunk.position(), end - at));
-      at = end;
+      MemorySegment piece = piece(at, to);
+      io.addSegmentWrite(file, at, piece);
+      at += piece.byteSize();
     }
+  }
+
+  /// Puts the bytes in [from, to) into a buffer.
+  void copyTo(ByteBuffer target, long from, long to) {
+    long at = from;
+    while (at < to) {
+      TailChunk chunk = unwrittenChunkAt(at);
+      int sizeBytes = (int) (Math.min(to, chunk.endPosition()) - at);
+      target.put(target.position(), chunk.bytes, (int) (at - chunk.position()), sizeBytes);
+      target.position(target.position() + sizeBytes);
+      at += sizeBytes;
+    }
+  }
+
+  /// As much of [from, to) as lies in one chunk.
+  MemorySegment piece(long from, long to) {
+    TailChunk chunk = unwrittenChunkAt(from);
+    return chunk.memory.asSlice(from - chunk.position(), Math.min(to, chunk.endPosition()) - from);
+  }
+
+  private TailChunk unwrittenChunkAt(long at) {
+    TailChunk chunk = cache.chunkAt(at);
+    if (chunk == null) {
+      throw new IllegalStateException("segment " + spec.id() + " has no memory for position " + at);
+    }
+    return chunk;
   }
 
   /// Continues the index of a resumed segment.

@@ -9,11 +9,24 @@ import java.nio.ByteBuffer;
 /// How far a segment is durable, synced and written, and what the running commit group adds.
 ///
 /// *Durable* means synced or, for a segment that is synced later, written. The durable bytes past
-/// the written position are less than a block and exist only in memory and in the tail journal.
+/// the written position exist only in memory and in the tail journal.
 ///
 /// Thread-safety: the store thread changes it under the lock of the owning [SegmentTail] and may
 /// read it without. Other threads need that lock, except for [#durableOffset()].
 final class CommitState {
+  /// The most that a file lags behind. Writes of this size cost little more than their bytes.
+  private static final int UNWRITTEN_BYTES_MAX = 256 << 10;
+
+  /// How a group makes its bytes durable.
+  private enum Route {
+    /// In the data file.
+    FILE,
+    /// In the journal's image of the last block, which has every byte that the file lacks.
+    LAST_BLOCK,
+    /// In a journal record that continues the previous ones.
+    JOURNAL
+  }
+
   private volatile long durableOffset;
   private long durablePosition;
   private long durableDigest;
@@ -24,7 +37,10 @@ final class CommitState {
   private long groupOffset;
   private long groupPosition;
   private long groupDigest;
-  private boolean isInJournalOnly;
+  private Route route = Route.FILE;
+
+  /// The end of the blocks that [EarlyWrites] has submitted.
+  private long earlyPosition;
 
   CommitState(SegmentEnd start) {
     durableOffset = start.offset();
@@ -68,7 +84,7 @@ final class CommitState {
 
   /// Whether the current or last group leaves its bytes to the journal instead of the data file.
   boolean isInJournalOnly() {
-    return isInJournalOnly;
+    return route != Route.FILE;
   }
 
   /// Whether exactly the bytes up to `position` are in the data file and synced.
@@ -85,19 +101,81 @@ final class CommitState {
   ///
   /// @param mayDeferWrite whether to skip the data file if the journal's image of the last block
   ///   holds every byte that the file lacks
-  void beginGroup(AppendBuffer buffer, boolean mayDeferWrite) {
+  /// @param journaledBytesMax with `mayDeferWrite`, how many new bytes the journal may take instead
+  void beginGroup(AppendBuffer buffer, boolean mayDeferWrite, long journaledBytesMax) {
     groupPosition = buffer.position();
     groupOffset = buffer.endOffset();
     groupDigest = buffer.digest();
     isInGroup = true;
-    isInJournalOnly =
-        mayDeferWrite
-            && groupPosition % Disk.BLOCK_BYTES != 0
-            && AlignedMemory.roundDown(groupPosition, Disk.BLOCK_BYTES) <= writtenPosition;
+    route = mayDeferWrite ? deferredRoute(journaledBytesMax) : Route.FILE;
+  }
+
+  private Route deferredRoute(long journaledBytesMax) {
+    if (groupPosition - durablePosition
+            <= Math.min(journaledBytesMax, TailRecord.APPENDED_BYTES_MAX)
+        && groupPosition - writtenPosition <= UNWRITTEN_BYTES_MAX
+        && earlyPosition <= writtenPosition) {
+      return Route.JOURNAL;
+    }
+    return lacksOnlyLastBlock(groupPosition) ? Route.LAST_BLOCK : Route.FILE;
+  }
+
+  private boolean lacksOnlyLastBlock(long position) {
+    return position % Disk.BLOCK_BYTES != 0
+        && AlignedMemory.roundDown(position, Disk.BLOCK_BYTES) <= writtenPosition;
+  }
+
+  /// Whether the file lacks durable bytes that a carried record would not have.
+  boolean needsWriteBack() {
+    return writtenPosition < AlignedMemory.roundDown(durablePosition, Disk.BLOCK_BYTES);
+  }
+
+  /// The file has all durable bytes, synced.
+  void endWriteBack() {
+    writtenPosition = durablePosition;
+  }
+
+  /// The position up to which the data file is written and synced.
+  long syncedInFile() {
+    return Math.min(synced.position(), writtenPosition);
+  }
+
+  /// The block at which the next write begins.
+  long nextWritePosition() {
+    return Math.max(earlyPosition, AlignedMemory.roundDown(writtenPosition, Disk.BLOCK_BYTES));
+  }
+
+  /// The block at which the next early write begins, while a group is being synced.
+  long nextEarlyPosition() {
+    long afterGroup = isInGroup && route == Route.FILE ? groupPosition : 0;
+    return Math.max(nextWritePosition(), AlignedMemory.roundDown(afterGroup, Disk.BLOCK_BYTES));
+  }
+
+  void writtenEarly(long position) {
+    earlyPosition = position;
+  }
+
+  int recordBytes() {
+    long imageBytes =
+        route == Route.JOURNAL ? groupPosition - durablePosition : groupPosition % Disk.BLOCK_BYTES;
+    return TailRecord.HEADER_BYTES + (int) imageBytes;
   }
 
   /// Puts the group's journal record, which names the synced end beside the new one.
-  void putRecord(ByteBuffer target, SegmentSpec spec, MemorySegment lastBlock) {
+  void putRecord(ByteBuffer target, SegmentSpec spec, AppendBuffer buffer) {
+    if (route == Route.JOURNAL) {
+      TailRecord.putAppendedHeader(
+          target,
+          spec,
+          durableOffset,
+          durablePosition,
+          durableDigest,
+          groupOffset,
+          groupPosition,
+          groupDigest);
+      buffer.copyTo(target, durablePosition, groupPosition);
+      return;
+    }
     // A group that only wakes the segment has no new data, so nothing in it can be in doubt.
     boolean isCarried = groupPosition == durablePosition;
     TailRecord.put(
@@ -110,7 +188,7 @@ final class CommitState {
         groupOffset,
         groupPosition,
         groupDigest,
-        lastBlock);
+        buffer.lastBlock(groupPosition));
   }
 
   /// Puts a journal record that repeats the durable end.
@@ -133,7 +211,7 @@ final class CommitState {
     durablePosition = groupPosition;
     durableDigest = groupDigest;
     durableOffset = groupOffset;
-    if (!isInJournalOnly) {
+    if (route == Route.FILE) {
       writtenPosition = groupPosition;
     }
     isInGroup = false;

@@ -2,10 +2,11 @@ package io.floe.storage.write;
 
 import io.floe.storage.StoreException;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -13,11 +14,11 @@ import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 
 /// The work that commit groups have put off, and the callers who wait for it.
 ///
-/// A group may skip the sync of segments that are synced later (ADR 0013), and the write of a last
-/// block that the tail journal holds (ADR 0014). Either becomes due after a delay, when the store
-/// closes, or on [#request].
+/// A group may skip the sync of segments that are synced later (ADR 0013), and the write of bytes
+/// that the tail journal holds (ADRs 0014 and 0039). Either becomes due after a delay, when the
+/// store closes, or on [#request].
 ///
-/// Thread-safety: [#request] any thread; the rest the store thread.
+/// Thread-safety: [#request] and [#journalAppends] any thread; the rest the store thread.
 final class DeferredSync {
   /// The longest that written bytes wait for their sync to begin.
   static final long SYNC_DELAY_NANOS = 1_000_000_000L;
@@ -34,10 +35,10 @@ final class DeferredSync {
   private final Set<SegmentTail> unsynced = new LinkedHashSet<>();
   private long unsyncedSinceNanos;
 
-  /// Segments whose last block is only in the journal, oldest first.
-  private final Set<SegmentTail> unwritten = new LinkedHashSet<>();
+  /// Segments with bytes that only the journal has, and since when; oldest first.
+  private final SequencedMap<SegmentTail, Long> unwritten = new LinkedHashMap<>();
 
-  private long unwrittenSinceNanos;
+  private volatile boolean mayJournalAppends;
   private long writeDelayNanos;
 
   /// Sets how long a last block may stay in the journal; 0 writes it with its group.
@@ -47,6 +48,15 @@ final class DeferredSync {
 
   boolean mayDeferWrites() {
     return writeDelayNanos > 0;
+  }
+
+  void journalAppends() {
+    mayJournalAppends = true;
+  }
+
+  /// Whether the journal may hold more of a segment than its last block.
+  boolean mayJournalAppends() {
+    return mayJournalAppends;
   }
 
   /// Completes `done` when everything that is durable now is also written and synced.
@@ -69,24 +79,26 @@ final class DeferredSync {
     return !unwritten.isEmpty()
         && (isStopping
             || !requests.isEmpty()
-            || System.nanoTime() - unwrittenSinceNanos >= writeDelayNanos);
+            || System.nanoTime() - oldestUnwrittenNanos() >= writeDelayNanos);
+  }
+
+  private long oldestUnwrittenNanos() {
+    return unwritten.firstEntry().getValue();
   }
 
   /// The time until a sync or a write is due, at most `maxNanos`.
   long nanosUntilDue(long maxNanos) {
     long now = System.nanoTime();
     long toSync = unsynced.isEmpty() ? maxNanos : unsyncedSinceNanos + SYNC_DELAY_NANOS - now;
-    long toWrite = unwritten.isEmpty() ? maxNanos : unwrittenSinceNanos + writeDelayNanos - now;
+    long toWrite = unwritten.isEmpty() ? maxNanos : oldestUnwrittenNanos() + writeDelayNanos - now;
     return Math.clamp(Math.min(toSync, toWrite), 0, maxNanos);
   }
 
   /// Queues the oldest unwritten segments for the next group.
   void queueWrites(Queue<SegmentTail> dirty, boolean isStopping) {
     int left = isStopping || !requests.isEmpty() ? Integer.MAX_VALUE : WRITES_PER_GROUP_MAX;
-    Iterator<SegmentTail> oldest = unwritten.iterator();
-    while (left > 0 && oldest.hasNext()) {
-      SegmentTail tail = oldest.next();
-      oldest.remove();
+    while (left > 0 && isWriteDue(isStopping)) {
+      SegmentTail tail = unwritten.pollFirstEntry().getKey();
       if (tail.requestWrite()) {
         dirty.offer(tail);
       }
@@ -94,15 +106,19 @@ final class DeferredSync {
     }
   }
 
+  /// Moves the segments of which the journal has more than a last block into `target`. The caller
+  /// writes them back.
+  void takeJournaled(Set<SegmentTail> target) {
+    unwritten.keySet().stream().filter(SegmentTail::needsWriteBack).forEach(target::add);
+    target.forEach(unwritten::remove);
+  }
+
   /// Records whether the group that just ended deferred this segment's write.
   void trackWrite(SegmentTail tail) {
     if (!tail.isInJournalOnly()) {
       unwritten.remove(tail);
-    } else {
-      if (unwritten.isEmpty()) {
-        unwrittenSinceNanos = System.nanoTime();
-      }
-      unwritten.add(tail);
+    } else if (!unwritten.containsKey(tail)) {
+      unwritten.put(tail, System.nanoTime());
     }
   }
 

@@ -16,7 +16,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
@@ -86,11 +88,21 @@ public final class Disk {
 
   /// Writes zeros over [from, to), both multiples of the block, and does not sync.
   public void prewrite(StorageFile file, long from, long to) throws StoreException {
-    long position = from;
-    while (position < to) {
-      MemorySegment piece = zeros(Math.min(PIECE_BYTES, to - position));
-      write(file, position, piece);
-      position += piece.byteSize();
+    prewrite(file, from, to, 1);
+  }
+
+  /// As above, with several pieces in flight. None is in flight when it returns or throws.
+  public void prewrite(StorageFile file, long from, long to, int inFlight) throws StoreException {
+    for (long position = from; position < to; ) {
+      List<Pending> writes = new ArrayList<>();
+      for (; position < to && writes.size() < inFlight; position += PIECE_BYTES) {
+        MemorySegment piece = zeros(Math.min(PIECE_BYTES, to - position));
+        writes.add(new Pending(file, piece.byteSize(), startWrite(file, position, piece)));
+      }
+      writes.forEach(write -> write.done.exceptionally(_ -> 0).join());
+      for (Pending write : writes) {
+        check("write", file, write.sizeBytes, await(write.done));
+      }
     }
   }
 

@@ -9,7 +9,9 @@ import io.floe.storage.io.StorageFile;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -26,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 ///    sync does not cover ([StorageFile#flushDomain()]).
 /// 4. *Publish*, once all syncs have completed, each segment's new end to its listener.
 ///
-/// A group may put off some writes, or its sync: see [DeferredSync].
+/// A group may put off some writes, or its sync: see [DeferredSync]. It may also find large appends
+/// written already: see [EarlyWrites].
 ///
 /// Groups never overlap. When a frame is written, every earlier group is written, and synced up to
 /// the last sync. Recovery relies on this: only the last group, and after a machine crash the
@@ -41,21 +44,28 @@ final class GroupCommit {
   private static final long GATHER_NANOS_MAX = 100_000;
   private static final long GATHER_SHARE = 4;
 
+  /// The part of a journal file that the small appends of one frame may take.
+  private static final long JOURNALED_SHARE = 4;
+
+  /// What the running writes and syncs are for.
+  private enum Purpose {
+    GROUP,
+    /// The files catch up with earlier groups, and the journal gets no frame.
+    EARLIER_GROUPS
+  }
+
   private enum Phase {
     IDLE,
     WRITING,
     SYNCING
   }
 
-  private record Write(StorageFile file, long position, MemorySegment source) {}
-
   private record Release(long segment, CompletableFuture<Void> done) {}
 
-  private final ResubmittingTransfers device;
+  private final GroupIo io;
+  private final EarlyWrites early;
   private final DeferredSync deferred;
-  private final Consumer<StoreException> failStore;
   private final long inflightBytesMax;
-  private final WriteStaging staging = new WriteStaging();
 
   private final ManyToOneConcurrentLinkedQueue<SegmentTail> dirty =
       new ManyToOneConcurrentLinkedQueue<>();
@@ -73,16 +83,12 @@ final class GroupCommit {
   private Phase phase = Phase.IDLE;
   private final List<SegmentTail> group = new ArrayList<>();
   private final List<Release> groupReleases = new ArrayList<>();
-  private final List<Write> groupWrites = new ArrayList<>();
-  private final List<StorageFile> groupFiles = new ArrayList<>();
+  private final Set<SegmentTail> writtenBack = new LinkedHashSet<>();
   private long groupRecordBytes;
   private boolean isGroupSynced;
 
-  /// Whether the running sync is for earlier groups only.
-  private boolean isSettling;
-
-  private int submitted;
-  private int inFlight;
+  private Purpose purpose = Purpose.GROUP;
+  private boolean hasLargeAppend;
   private long frameBytes;
   private long groupStartNanos;
   private long syncStartNanos;
@@ -94,16 +100,20 @@ final class GroupCommit {
       DeferredSync deferred,
       long inflightBytesMax,
       Consumer<StoreException> failStore) {
-    this.device = device;
+    this.io = new GroupIo(device, failStore);
+    this.early = new EarlyWrites(device, failStore);
     this.deferred = deferred;
     this.inflightBytesMax = inflightBytesMax;
-    this.failStore = failStore;
   }
 
   // Any thread.
 
   void offer(SegmentTail tail) {
     dirty.offer(tail);
+  }
+
+  void offerLarge(SegmentTail tail) {
+    early.offer(tail);
   }
 
   void offerRelease(long segment, CompletableFuture<Void> done) {
@@ -151,7 +161,33 @@ final class GroupCommit {
   }
 
   int inFlight() {
-    return inFlight;
+    return io.inFlight() + early.inFlight();
+  }
+
+  /// Whether large appends should wake the thread, because they can be written now. It is expected
+  /// only after a group that had one, so small appends keep the cheapest way of waiting.
+  boolean expectsEarlyWrites() {
+    return hasLargeAppend && mayWriteEarly();
+  }
+
+  boolean hasEarlyWrites() {
+    return mayWriteEarly() && early.hasOffers();
+  }
+
+  private boolean mayWriteEarly() {
+    return phase == Phase.SYNCING && purpose == Purpose.GROUP;
+  }
+
+  /// Whether no operation of the current phase is in flight.
+  boolean isPhaseComplete() {
+    return io.inFlight() == 0;
+  }
+
+  /// How many completions are worth waking up for.
+  int completionsWanted() {
+    return expectsEarlyWrites()
+        ? 1
+        : Math.max(1, phase == Phase.WRITING ? inFlight() : io.inFlight());
   }
 
   /// Whether there is something to commit or to sync now.
@@ -179,7 +215,7 @@ final class GroupCommit {
     }
     if (!isDrained() && (!dirty.isEmpty() || !releases.isEmpty())) {
       gather();
-      drain();
+      drain(journal);
     }
     if (!isDrained()) {
       if (deferred.isSyncDue(isStopping)) {
@@ -188,8 +224,11 @@ final class GroupCommit {
       return;
     }
     if (!journal.fits(groupRecordBytes)) {
-      if (!deferred.unsynced().isEmpty()) {
-        // The next file carries only last blocks, so blocks that unsynced writes may tear go first.
+      // The next file carries only last blocks. Everything before them must be synced in its file.
+      deferred.takeJournaled(writtenBack);
+      // Those that are due for a write have left the deferred ones.
+      group.stream().filter(SegmentTail::needsWriteBack).forEach(writtenBack::add);
+      if (!deferred.unsynced().isEmpty() || !writtenBack.isEmpty()) {
         startSettling(journal);
         return;
       }
@@ -213,7 +252,7 @@ final class GroupCommit {
     StorageFile journalFile = journal.activeFile();
     for (SegmentTail each : group) {
       each.putRecord(records);
-      each.addWrites(this);
+      each.addWrites(io);
       if (isGroupSynced && !deferred.unsynced().contains(each)) {
         addSync(each, journalFile);
       }
@@ -223,8 +262,8 @@ final class GroupCommit {
     }
     MemorySegment frame = journal.seal();
     frameBytes = frame.byteSize();
-    addWrite(journalFile, journal.framePosition(), frame);
-    submitted = 0;
+    io.addWrite(journalFile, journal.framePosition(), frame);
+    purpose = Purpose.GROUP;
     phase = Phase.WRITING;
   }
 
@@ -238,23 +277,31 @@ final class GroupCommit {
     }
   }
 
-  private void drain() {
+  private void drain(TailJournal journal) {
     groupStartNanos = System.nanoTime();
     groupRecordBytes = 0;
+    hasLargeAppend = early.endOffers();
     SegmentTail tail;
     while ((tail = dirty.poll()) != null) {
       group.add(tail);
     }
     // After the queue is drained: from here on appends queue a segment again, for the next group.
-    group.removeIf(each -> !each.beginGroup(deferred.mayDeferWrites()));
-    for (SegmentTail each : group) {
-      groupRecordBytes += each.recordBytes();
-    }
+    long journaledMax =
+        deferred.mayJournalAppends() ? journal.capacityBytes() / JOURNALED_SHARE : 0;
+    group.removeIf(each -> !begin(each, journaledMax));
     Release release;
     while ((release = releases.poll()) != null) {
       groupReleases.add(release);
       groupRecordBytes += TailRecord.RELEASED_BYTES;
     }
+  }
+
+  private boolean begin(SegmentTail tail, long journaledBytesMax) {
+    if (!tail.beginGroup(deferred.mayDeferWrites(), journaledBytesMax - groupRecordBytes)) {
+      return false;
+    }
+    groupRecordBytes += tail.recordBytes();
+    return true;
   }
 
   /// The first frame of a journal file replaces all earlier frames, and a release replaces a
@@ -273,7 +320,7 @@ final class GroupCommit {
 
   private void addSync(SegmentTail tail, StorageFile journalFile) {
     if (tail.mustSyncApartFrom(journalFile)) {
-      groupFiles.add(tail.file());
+      io.addSync(tail.file());
     }
   }
 
@@ -282,89 +329,61 @@ final class GroupCommit {
     for (SegmentTail each : deferred.unsynced()) {
       addSync(each, journalFile);
     }
-    groupFiles.add(journalFile);
+    io.addSync(journalFile);
     deferred.beginSync();
   }
 
   private void startSettling(TailJournal journal) {
-    isSettling = true;
+    purpose = Purpose.EARLIER_GROUPS;
+    for (SegmentTail each : writtenBack) {
+      each.addWriteBack(io, journal.activeFile());
+    }
     beginSync(journal.activeFile());
-    startSyncing();
+    phase = Phase.WRITING;
+    if (writtenBack.isEmpty()) {
+      startSyncing();
+    }
   }
 
   private void startSyncing() {
-    submitted = 0;
+    io.startSyncing();
     phase = Phase.SYNCING;
     syncStartNanos = System.nanoTime();
   }
 
-  /// Adds a segment's bytes to the group.
-  ///
-  /// @param position at a block boundary
-  /// @param bytes may end inside a block that the writer goes on filling
-  void addSegmentWrite(StorageFile file, long position, MemorySegment bytes) {
-    long inPlaceBytes = bytes.byteSize() - staging.bytesToCopy(bytes.byteSize());
-    if (inPlaceBytes > 0) {
-      addWrite(file, position, bytes.asSlice(0, inPlaceBytes));
-    }
-    if (inPlaceBytes < bytes.byteSize()) {
-      addWrite(file, position + inPlaceBytes, staging.copyOf(bytes.asSlice(inPlaceBytes)));
-    }
-  }
-
-  private void addWrite(StorageFile file, long position, MemorySegment source) {
-    groupWrites.add(new Write(file, position, source));
-  }
-
   /// Submits the operations of the current phase until `inFlightMax` of them run.
   void submit(int inFlightMax) {
-    if (phase == Phase.WRITING) {
-      while (submitted < groupWrites.size() && inFlight < inFlightMax) {
-        Write write = groupWrites.get(submitted);
-        device.write(write.file, write.position, write.source, OPERATION_FLAG | submitted);
-        submitted++;
-        inFlight++;
-      }
-    } else if (phase == Phase.SYNCING) {
-      while (submitted < groupFiles.size() && inFlight < inFlightMax) {
-        device.sync(groupFiles.get(submitted), OPERATION_FLAG | submitted);
-        submitted++;
-        inFlight++;
-      }
+    io.submit(inFlightMax - early.inFlight());
+    if (mayWriteEarly()) {
+      // Half of the queue stays free for syncs.
+      early.submit(inFlightMax / 2 - io.inFlight());
     }
   }
 
   void onComplete(long operation, int result) {
-    inFlight--;
-    int number = (int) operation;
-    if (phase == Phase.SYNCING) {
-      if (result < 0) {
-        failStore.accept(StoreThread.fatal("sync", groupFiles.get(number), 0, result));
-      }
-      return;
-    }
-    Write write = groupWrites.get(number);
-    if (result != write.source.byteSize()) {
-      failStore.accept(StoreThread.fatal("write", write.file, write.position, result));
+    if ((operation & EarlyWrites.OPERATION_FLAG) != 0) {
+      early.onComplete(operation, result);
+    } else {
+      io.onComplete(operation, result);
     }
   }
 
   /// Enters the next phase if every operation of this one has completed.
   void advance(boolean hasFailed, int inFlightMax) {
-    if (phase == Phase.IDLE || inFlight > 0) {
+    if (phase == Phase.IDLE || io.inFlight() > 0) {
       return;
     }
     if (hasFailed) {
       reset();
-    } else if (phase == Phase.WRITING && submitted == groupWrites.size()) {
-      if (isGroupSynced) {
+    } else if (phase == Phase.WRITING && io.isComplete() && early.inFlight() == 0) {
+      if (isGroupSynced || purpose == Purpose.EARLIER_GROUPS) {
         startSyncing();
         submit(inFlightMax);
       } else {
         finishGroup();
       }
-    } else if (phase == Phase.SYNCING && submitted == groupFiles.size()) {
-      if (isSettling) {
+    } else if (phase == Phase.SYNCING && io.isComplete()) {
+      if (purpose == Purpose.EARLIER_GROUPS) {
         finishSettling();
       } else {
         finishGroup();
@@ -381,9 +400,10 @@ final class GroupCommit {
   }
 
   private void finishSettling() {
-    isSettling = false;
+    writtenBack.forEach(SegmentTail::endWriteBack);
+    writtenBack.clear();
     endSync();
-    groupFiles.clear();
+    io.reset();
     phase = Phase.IDLE;
   }
 
@@ -423,9 +443,8 @@ final class GroupCommit {
 
   private void reset() {
     group.clear();
-    groupWrites.clear();
-    staging.reset();
-    groupFiles.clear();
+    writtenBack.clear();
+    io.reset();
     phase = Phase.IDLE;
   }
 

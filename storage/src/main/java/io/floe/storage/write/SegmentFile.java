@@ -28,7 +28,7 @@ public final class SegmentFile {
 
   private long allocatedBytes;
   private long wantedBytes;
-  private long groupsSinceGrowth;
+  private long writesSinceGrowth;
   private long grownAtPosition;
   private boolean isPreparing;
   private boolean hasNoSpace;
@@ -89,11 +89,11 @@ public final class SegmentFile {
   /// @param newUnwrittenFrom where its never-written blocks begin; past the end if there are none
   void grown(long sizeBytes, long newUnwrittenFrom, CommitState commits) {
     if (newUnwrittenFrom < sizeBytes) {
-      boolean isPassed = unwrittenTo <= commits.syncedPosition();
+      boolean isPassed = unwrittenTo <= commits.syncedInFile();
       unwrittenFrom = isPassed ? newUnwrittenFrom : Math.min(unwrittenFrom, newUnwrittenFrom);
       unwrittenTo = sizeBytes;
     }
-    groupsSinceGrowth = 0;
+    writesSinceGrowth = 0;
     grownAtPosition = commits.durablePosition();
     allocatedBytes = sizeBytes;
     hasNoSpace = false;
@@ -112,25 +112,26 @@ public final class SegmentFile {
     unwrittenTo = sizeBytes;
   }
 
-  void countGroup() {
-    groupsSinceGrowth++;
+  void countWrite() {
+    writesSinceGrowth++;
   }
 
-  /// The mean size of the commit groups since the file last grew.
-  long meanGroupBytes(long durablePosition) {
-    return (durablePosition - grownAtPosition) / Math.max(1, groupsSinceGrowth);
+  /// The mean size of the writes since the file last grew.
+  long meanWriteBytes(long durablePosition) {
+    return (durablePosition - grownAtPosition) / Math.max(1, writesSinceGrowth);
   }
 
   /// Decides whether the next sync must include this file because a sync of the journal does not
   /// cover its writes.
   ///
   /// @param domain this file's [StorageFile#flushDomain()]
-  boolean planSync(@Nullable String domain, StorageFile journal, CommitState commits) {
-    long syncedHere = Math.min(commits.syncedPosition(), commits.writtenPosition());
+  /// @param syncedHere up to where the file is synced
+  /// @param writtenTo where its writes end; 0 if it gets none
+  boolean planSync(@Nullable String domain, StorageFile journal, long syncedHere, long writtenTo) {
     isSyncedByGroup =
-        !commits.isInJournalOnly()
+        writtenTo > 0
             && (!isSynced
-                || (commits.groupPosition() > unwrittenFrom
+                || (writtenTo > unwrittenFrom
                     && AlignedMemory.roundUp(syncedHere, Disk.BLOCK_BYTES) < unwrittenTo)
                 || domain == null
                 || !domain.equals(journal.flushDomain()));

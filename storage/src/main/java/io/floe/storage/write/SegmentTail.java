@@ -297,6 +297,9 @@ public final class SegmentTail implements OpenSegment, Journaled {
     if (mustQueue) {
       thread.markDirty(this);
     }
+    if (sizeBytes > TailRecord.APPENDED_BYTES_MAX) {
+      thread.markLarge(this);
+    }
   }
 
   // Any thread.
@@ -408,7 +411,8 @@ public final class SegmentTail implements OpenSegment, Journaled {
   /// Takes what is appended into a commit group. Returns false if there is nothing to commit.
   ///
   /// @param mayDeferWrite whether the store lets a last block stay in the journal for a while
-  synchronized boolean beginGroup(boolean mayDeferWrite) {
+  /// @param journaledBytesMax how many new bytes may stay there too
+  synchronized boolean beginGroup(boolean mayDeferWrite, long journaledBytesMax) {
     if (commits.isInGroup()) {
       throw new IllegalStateException("segment " + spec.id() + " is already in a commit group");
     }
@@ -428,7 +432,8 @@ public final class SegmentTail implements OpenSegment, Journaled {
             && !mustWrite
             && state == State.WARM
             && fence == null
-            && !spec.isSyncedLater());
+            && !spec.isSyncedLater(),
+        journaledBytesMax);
     return true;
   }
 
@@ -457,15 +462,16 @@ public final class SegmentTail implements OpenSegment, Journaled {
 
   /// See [SegmentFile#planSync].
   synchronized boolean mustSyncApartFrom(StorageFile journal) {
-    return file.planSync(file().flushDomain(), journal, commits);
+    long to = commits.isInJournalOnly() ? 0 : commits.groupPosition();
+    return file.planSync(file().flushDomain(), journal, commits.syncedInFile(), to);
   }
 
   int recordBytes() {
-    return TailRecord.HEADER_BYTES + (int) (commits.groupPosition() % Disk.BLOCK_BYTES);
+    return commits.recordBytes();
   }
 
   void putRecord(ByteBuffer target) {
-    commits.putRecord(target, spec, buffer.lastBlock(commits.groupPosition()));
+    commits.putRecord(target, spec, buffer);
   }
 
   @Override
@@ -485,15 +491,46 @@ public final class SegmentTail implements OpenSegment, Journaled {
     }
   }
 
-  void addWrites(GroupCommit commit) {
-    long written = commits.writtenPosition();
-    if (!commits.isInJournalOnly() && commits.groupPosition() != written) {
-      buffer.addWrites(
-          commit,
-          file(),
-          AlignedMemory.roundDown(written, Disk.BLOCK_BYTES),
-          commits.groupPosition());
+  void addWrites(GroupIo io) {
+    if (!commits.isInJournalOnly() && commits.groupPosition() != commits.writtenPosition()) {
+      buffer.addWrites(io, file(), commits.nextWritePosition(), commits.groupPosition());
     }
+  }
+
+  /// The next full blocks that the file lacks, or null. The caller must write them.
+  synchronized @Nullable FileWrite nextEarlyWrite() {
+    long from = commits.nextEarlyPosition();
+    long to = AlignedMemory.roundDown(buffer.position(), Disk.BLOCK_BYTES);
+    if (state != State.WARM || spec.isSyncedLater() || !isQueued || from >= to) {
+      return null;
+    }
+    MemorySegment blocks = buffer.piece(from, to);
+    commits.writtenEarly(from + blocks.byteSize());
+    return new FileWrite(file(), from, blocks);
+  }
+
+  boolean needsWriteBack() {
+    return commits.needsWriteBack();
+  }
+
+  /// Adds the writes and the sync that give the file the durable bytes that only the journal has.
+  synchronized void addWriteBack(GroupIo io, StorageFile journal) {
+    long to = commits.durablePosition();
+    buffer.addWrites(io, file(), commits.nextWritePosition(), to);
+    if (file.planSync(file().flushDomain(), journal, commits.syncedInFile(), to)) {
+      io.addSync(file());
+    }
+  }
+
+  void endWriteBack() {
+    long before = commits.writtenPosition();
+    synchronized (this) {
+      commits.endWriteBack();
+      stored.extend(commits.durableOffset(), commits.durablePosition(), true);
+      file.countWrite();
+      file.becameSynced();
+    }
+    stored.cache.becameWritten(before, commits.writtenPosition());
   }
 
   /// Everything durable is now synced.
@@ -508,6 +545,7 @@ public final class SegmentTail implements OpenSegment, Journaled {
   long endGroup(boolean isSynced) {
     long offset = commits.groupOffset();
     long position = commits.groupPosition();
+    long writtenBefore = commits.writtenPosition();
     long before;
     boolean isAwake;
     synchronized (this) {
@@ -518,7 +556,9 @@ public final class SegmentTail implements OpenSegment, Journaled {
       }
       // Under the lock: a seal that closes the tail right after must see this end.
       stored.extend(offset, position, !commits.isInJournalOnly());
-      file.countGroup();
+      if (!commits.isInJournalOnly()) {
+        file.countWrite();
+      }
       if (isSynced) {
         becameSynced();
       }
@@ -529,8 +569,10 @@ public final class SegmentTail implements OpenSegment, Journaled {
       }
       lastUseNanos = System.nanoTime();
     }
+    if (commits.writtenPosition() > writtenBefore) {
+      stored.cache.becameWritten(writtenBefore, commits.writtenPosition());
+    }
     if (position > before) {
-      stored.cache.becameDurable(before, position);
       if (doubtEnd > 0 && offset >= doubtEnd) {
         doubtEnd = 0;
         onDoubtRewritten.run();
@@ -570,8 +612,8 @@ public final class SegmentTail implements OpenSegment, Journaled {
     return file.wantedBytes();
   }
 
-  public synchronized long meanGroupBytes() {
-    return file.meanGroupBytes(commits.durablePosition());
+  public synchronized long meanWriteBytes() {
+    return file.meanWriteBytes(commits.durablePosition());
   }
 
   public synchronized long lastUseNanos() {

@@ -42,6 +42,7 @@ public final class StoreThread implements Runnable {
 
   private volatile boolean isParked;
   private volatile boolean isParkedIdle;
+  private volatile boolean isParkedSyncing;
   private volatile boolean isStopping;
   private volatile @Nullable StoreException failure;
 
@@ -94,6 +95,21 @@ public final class StoreThread implements Runnable {
       isParkedIdle = false;
       io.wake();
     }
+  }
+
+  /// Offers a segment's newest blocks to [EarlyWrites].
+  void markLarge(SegmentTail tail) {
+    commit.offerLarge(tail);
+    VarHandle.fullFence();
+    if (isParkedSyncing) {
+      isParkedSyncing = false;
+      io.wake();
+    }
+  }
+
+  /// See [io.floe.storage.SegmentStore#journalSmallAppends].
+  public void journalSmallAppends() {
+    deferred.journalAppends();
   }
 
   /// Counts appended bytes as in flight.
@@ -262,14 +278,24 @@ public final class StoreThread implements Runnable {
 
   private void await() {
     boolean mayStart = commit.canStart() && failure == null;
+    if (commit.expectsEarlyWrites() && failure == null) {
+      // Hands the syncs to the kernel. Waiting for a lone one could not be interrupted.
+      device.reap(0, 1);
+      if (commit.isPhaseComplete()) {
+        return;
+      }
+      isParkedSyncing = true;
+    }
     isParkedIdle = mayStart;
     isParked = true;
     boolean hasWork =
         !tasks.isEmpty()
             || (transfers.hasQueued() && transfers.inFlight() == 0)
             || (mayStart && commit.hasWork(isStopping))
+            || (failure == null && commit.hasEarlyWrites())
             || isDone();
-    device.reap(hasWork ? 0 : waitNanos(), Math.max(1, commit.inFlight()));
+    device.reap(hasWork ? 0 : waitNanos(), commit.completionsWanted());
+    isParkedSyncing = false;
     isParked = false;
     isParkedIdle = false;
   }

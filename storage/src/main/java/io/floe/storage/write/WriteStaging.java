@@ -18,7 +18,7 @@ final class WriteStaging {
   /// Up to this size, copying the full blocks before the last one is cheaper than a second write.
   private static final int MERGED_BYTES_MAX = 64 << 10;
 
-  private static final int MERGED_TOTAL_BYTES_MAX = 4 << 20;
+  private static final int MERGED_TOTAL_BYTES_MAX = 16 << 20;
   private static final int SLAB_BYTES = 256 << 10;
 
   private final List<MemorySegment> slabs = new ArrayList<>();

@@ -40,7 +40,7 @@ class ChunkPoolTest {
     TailCache cache = new TailCache(pool);
     for (long position = POSITION; position < 2 * POSITION; position += LARGEST_BYTES) {
       assertThat(cache.chunkToWrite(position, 3_000).sizeBytes()).isEqualTo(LARGEST_BYTES);
-      cache.becameDurable(position, position + LARGEST_BYTES);
+      cache.becameWritten(position, position + LARGEST_BYTES);
     }
     assertThat(pool.usedBytes()).isEqualTo(BUDGET_BYTES);
   }
@@ -51,7 +51,7 @@ class ChunkPoolTest {
       TailCache cache = new TailCache(pool);
       for (long position = POSITION; position < 2 * POSITION; position += LARGEST_BYTES) {
         cache.chunkToWrite(position, 3_000);
-        cache.becameDurable(position, position + LARGEST_BYTES);
+        cache.becameWritten(position, position + LARGEST_BYTES);
       }
       cache.clear();
     }
@@ -63,7 +63,7 @@ class ChunkPoolTest {
     TailCache large = new TailCache(pool);
     for (long position = POSITION; position < 2 * POSITION; position += LARGEST_BYTES) {
       large.chunkToWrite(position, 3_000);
-      large.becameDurable(position, position + LARGEST_BYTES);
+      large.becameWritten(position, position + LARGEST_BYTES);
     }
     large.clear();
     List<TailCache> small = new ArrayList<>();

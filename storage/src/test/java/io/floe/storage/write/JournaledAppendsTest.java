@@ -1,0 +1,191 @@
+package io.floe.storage.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.model.LogSlice;
+import io.floe.model.SegmentId;
+import io.floe.storage.MemoryDirectory;
+import io.floe.storage.RecoveredSegment;
+import io.floe.storage.SegmentStore;
+import io.floe.storage.StoreException;
+import io.floe.storage.StoreSettings;
+import io.floe.storage.StoreTuning;
+import io.floe.storage.TestLog;
+import io.floe.storage.TestLogging;
+import io.floe.storage.engine.SegmentStores;
+import io.floe.storage.format.StoreLayout;
+import io.floe.storage.format.TailJournal;
+import io.floe.storage.io.StorageIo;
+import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.disk.FaultyIo;
+import io.floe.testsupport.disk.PowerLoss;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Small appends are durable in the tail journal, and reach their files later in larger writes.
+@Timeout(120)
+class JournaledAppendsTest {
+  private static final long NEVER = 3_600_000_000_000L;
+  private static final SegmentId ID = new SegmentId(1);
+  private static final int BATCH_BYTES = 3_000;
+
+  @TempDir(factory = MemoryDirectory.class)
+  Path directory;
+
+  private final List<ByteBuffer> appended = new ArrayList<>();
+
+  @BeforeAll
+  static void quiet() {
+    TestLogging.quiet();
+  }
+
+  /// With a tail cache that evicts whatever it may.
+  private SegmentStore open(StorageIo io, long checkpointBytes) throws StoreException {
+    return SegmentStores.open(
+        new StoreSettings(
+            directory.resolve("store"),
+            StoreSettings.Io.FILE_CHANNEL,
+            1 << 20,
+            4 << 10,
+            64,
+            512,
+            1 << 20,
+            0),
+        new StoreTuning(1 << 20, NEVER, 16, NEVER, 64 << 10, checkpointBytes, 1, NEVER),
+        () -> io);
+  }
+
+  private FaultyIo faulty() {
+    FaultyIo io = FaultyIo.around(FileChannelIo.create(16), directory.resolve("attic"), 1);
+    io.shareSyncs();
+    return io;
+  }
+
+  private void append(TestLog log, int batches) throws InterruptedException {
+    for (int i = 0; i < batches; i++) {
+      ByteBuffer batch = TestLog.batch(BATCH_BYTES, appended.size(), 1);
+      appended.add(TestLog.stamped(batch, log.append(batch)));
+      log.awaitDurable();
+    }
+  }
+
+  private static long writtenOffset(TestLog log) {
+    return ((SegmentTail) log.segment()).stored().written().endOffset();
+  }
+
+  private void assertReadable(SegmentStore store) throws Exception {
+    for (int offset = 0; offset < appended.size(); offset++) {
+      try (LogSlice slice = store.reads().read(ID, offset, offset + 1, 1)) {
+        assertThat(slice.asBuffer()).as("offset " + offset).isEqualTo(appended.get(offset));
+      }
+    }
+  }
+
+  private void assertRecovered() throws Exception {
+    try (SegmentStore store = open(FileChannelIo.create(16), Long.MAX_VALUE)) {
+      RecoveredSegment found = store.recovered().getFirst();
+      assertThat(found.endOffset()).isEqualTo(appended.size());
+      assertThat(found.damaged()).isEmpty();
+      assertReadable(store);
+    }
+  }
+
+  @Test
+  void theFileIsWrittenOnlyWhenItLacksAQuarterOfAMebibyte() throws Exception {
+    try (SegmentStore store = open(faulty(), Long.MAX_VALUE)) {
+      store.journalSmallAppends();
+      TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
+
+      append(log, 80);
+      assertThat(writtenOffset(log)).isZero();
+      assertReadable(store);
+
+      append(log, 10);
+      assertThat(writtenOffset(log)).isEqualTo((256 << 10) / appended.getFirst().limit() + 1);
+      assertReadable(store);
+    }
+  }
+
+  @Test
+  void aStoreThatWasNotToldKeepsOnlyLastBlocksInTheJournal() throws Exception {
+    try (SegmentStore store = open(faulty(), Long.MAX_VALUE)) {
+      TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
+      append(log, 20);
+      assertThat(writtenOffset(log)).isGreaterThanOrEqualTo(19);
+    }
+  }
+
+  /// Each append takes one block of the journal, whose files have 256.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 50, 87, 255, 257, 258, 300, 600})
+  void theyOutliveAPowerLossBeforeAndAfterASwitchOfJournalFiles(int batches) throws Exception {
+    FaultyIo io = faulty();
+    try (SegmentStore store = open(io, Long.MAX_VALUE)) {
+      store.journalSmallAppends();
+      append(TestLog.open(store, TestLog.spec(1, 0, false)), batches);
+      io.cutPower();
+    }
+    io.applyPowerLoss(PowerLoss.everythingUnsynced());
+
+    assertRecovered();
+    // The first recovery has put them into the file.
+    assertRecovered();
+  }
+
+  @Test
+  void aCheckpointDoesNotHideThemFromRecovery() throws Exception {
+    FaultyIo io = faulty();
+    Path checkpoint = new StoreLayout(directory.resolve("store")).checkpoint();
+    try (SegmentStore store = open(io, 20L * BATCH_BYTES)) {
+      store.journalSmallAppends();
+      TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
+      append(log, 30);
+      while (!Files.exists(checkpoint)) {
+        Thread.sleep(10);
+      }
+      append(log, 10);
+      assertThat(writtenOffset(log)).isZero();
+      io.cutPower();
+    }
+
+    assertRecovered();
+  }
+
+  @Test
+  void theLossOfTheirFrameIsReportedAsDamage() throws Exception {
+    FaultyIo io = faulty();
+    try (SegmentStore store = open(io, Long.MAX_VALUE)) {
+      store.journalSmallAppends();
+      append(TestLog.open(store, TestLog.spec(1, 0, false)), 10);
+      io.cutPower();
+    }
+    for (int file = 0; file < 2; file++) {
+      Path journal = new StoreLayout(directory.resolve("store")).journal(file);
+      byte[] bytes = Files.readAllBytes(journal);
+      bytes[4 * TailJournal.BLOCK_BYTES + 500] ^= 1;
+      Files.write(journal, bytes);
+    }
+
+    try (SegmentStore store = open(FileChannelIo.create(16), Long.MAX_VALUE)) {
+      RecoveredSegment found = store.recovered().getFirst();
+      assertThat(found.endOffset()).isEqualTo(10);
+      assertThat(found.inDoubt().from())
+          .as("a later append may have been in that frame")
+          .isEqualTo(10);
+      assertThat(found.inDoubt().isEmpty()).isFalse();
+      assertThat(found.damaged()).singleElement().matches(range -> range.to() == range.from() + 1);
+      try (LogSlice slice = store.reads().read(ID, 9, 10, 1)) {
+        assertThat(slice.asBuffer()).isEqualTo(appended.getLast());
+      }
+    }
+  }
+}
