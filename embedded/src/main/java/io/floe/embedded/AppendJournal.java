@@ -133,6 +133,7 @@ final class AppendJournal implements AutoCloseable {
       int sizeBytes = BatchHeader.sizeBytes(slab, at);
       if (sizeBytes < BatchHeader.SIZE_BYTES
           || sizeBytes > slab.limit() - at
+          || BatchHeader.magic(slab, at) != BatchHeader.MAGIC_V2
           || slab.getLong(at - Long.BYTES) != check(salt, segment, slab, at)
           || BatchHeader.crc(slab, at) != BatchHeader.computeCrc(slab, at, sizeBytes)) {
         return;

@@ -155,7 +155,8 @@ class WalrusRegressionTest {
     try (EmbeddedLog log = EmbeddedLog.open(dir)) {
       EmbeddedTopic hurt = log.topic("a");
       for (int i = 0; i < 20; i++) {
-        hurt.append(new byte[5_000]);
+        // Too large for the journal, from which recovery would restore it.
+        hurt.append(new byte[40_000]);
       }
       assertThatThrownBy(() -> hurt.appendBatch(List.of()))
           .isInstanceOf(IllegalArgumentException.class);
@@ -165,7 +166,7 @@ class WalrusRegressionTest {
     }
     Path largest;
     try (Stream<Path> files = Files.walk(dir)) {
-      // The data of topic a: nothing else comes near its 100,000 bytes, but for z's 2,001 records.
+      // The data of topic a: nothing else comes near its 800,000 bytes, but for z's 2,001 records.
       largest =
           files
               .filter(file -> file.toString().endsWith(".log"))

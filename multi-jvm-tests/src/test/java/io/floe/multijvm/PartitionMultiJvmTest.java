@@ -115,6 +115,25 @@ final class PartitionMultiJvmTest {
     assertThat(cluster.deaths()).isNull();
   }
 
+  /// TCP's backoff would keep the old connections silent for about as long again.
+  @Test
+  void nodesReconnectWhenAllLinksReturn() throws Exception {
+    TestCluster cluster = fixture.withPartitions(ClusterOptions.of(3));
+    cluster.form(3);
+    await(() -> allAreUpForAll(cluster));
+    Fault outage = new Faults(cluster).cutAll();
+    outage.inject();
+    Thread.sleep(Duration.ofSeconds(7));
+    Proof proof = outage.end();
+    assertThat(proof.isBitten()).as(proof.evidence()).isTrue();
+
+    await(() -> Files.readString(cluster.log(1)).contains("a node answers again; reconnecting"));
+    try (NodeView view = new NodeView(cluster.kafka(1), CALL)) {
+      await(() -> view.create("after", 1, 3, null) == Errors.TOPIC_ALREADY_EXISTS);
+    }
+    assertThat(cluster.deaths()).isNull();
+  }
+
   /// Whom the first seed cannot ask may have a cluster without it: it must not begin its own.
   @Test
   void theFirstSeedIsAFullMemberAgainAfterItWasCutOffForLong() throws Exception {

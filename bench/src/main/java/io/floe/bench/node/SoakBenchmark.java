@@ -4,6 +4,7 @@ import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.LoadGenerator;
 import io.floe.adminclient.LoadResult;
 import io.floe.bench.BenchContext;
+import io.floe.bench.BenchException;
 import io.floe.bench.ChartOption;
 import io.floe.bench.report.Chart;
 import io.floe.bench.report.Limit;
@@ -40,6 +41,9 @@ public final class SoakBenchmark {
 
   public static Report run(BenchContext context, ChartOption charts)
       throws IOException, InterruptedException {
+    if (context.options().hasRounds()) {
+      throw new BenchException("--rounds: soak is one run; set its length with --seconds");
+    }
     charts.prepare();
     return new SoakBenchmark(context).run(charts);
   }
@@ -77,7 +81,7 @@ public final class SoakBenchmark {
                 .toList()));
     return new Report(
         "soak",
-        context.command(),
+        "soak --seconds " + context.options().seconds(SECONDS),
         !isQuick,
         context.machine(),
         Map.of("load", bulk.load.toString(), "retention.bytes", RETENTION_BYTES, "floe", FLAGS),

@@ -18,6 +18,8 @@ import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeConfig;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
+import io.floe.adminclient.LoadGenerator;
+import io.floe.adminclient.ProduceLoad;
 import io.floe.adminclient.ProduceOptions;
 import io.floe.adminclient.Profile;
 import io.floe.adminclient.RemoteProducer;
@@ -32,6 +34,7 @@ import io.floe.server.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
@@ -175,6 +178,16 @@ final class ProfilesOnANodeTest {
     assertThat(profile(oauth).security())
         .extracting(security -> security.authorization())
         .isEqualTo("Bearer " + token.serialize());
+  }
+
+  @Test
+  void theLoadGeneratorUsesTheProfile() {
+    admin.topics().create("load", 2, 1, Map.of());
+    LoadGenerator generator = admin.loadGenerator("load");
+    Duration limit = Duration.ofMinutes(1);
+    generator.produceToEveryPartition(new ProduceLoad(1024, 100, 2, 1, 1), limit);
+
+    assertThat(generator.consume(1, 1 << 20, limit, _ -> {}).records()).isGreaterThanOrEqualTo(200);
   }
 
   @Test

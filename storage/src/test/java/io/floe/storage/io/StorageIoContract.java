@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -99,6 +100,20 @@ public abstract class StorageIoContract {
     Completions ended = new Completions().await(io, numbers.length);
     assertThat(ended.results.keySet())
         .containsExactlyInAnyOrder(Arrays.stream(numbers).boxed().toArray(Long[]::new));
+  }
+
+  @Test
+  void aLoneSyncEndsWhenItIsOnlyPolledOrGetsCompany() throws IOException {
+    StorageFile file = create("lone");
+    io.sync(file, 1);
+    Completions ended = new Completions();
+    while (ended.results.isEmpty()) {
+      io.reap(ended, NO_WAIT);
+    }
+    io.sync(file, 2);
+    io.write(file, 0, filled(BLOCK, 7), 3);
+
+    assertThat(ended.await(io, 3).results).isEqualTo(Map.of(1L, 0, 2L, 0, 3L, BLOCK));
   }
 
   @Test

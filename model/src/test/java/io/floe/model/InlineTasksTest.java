@@ -1,0 +1,95 @@
+package io.floe.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import org.junit.jupiter.api.Test;
+
+final class InlineTasksTest {
+  private final InlineTasks inline = InlineTasks.ofThisThread();
+  private final List<Runnable> pool = new ArrayList<>();
+  private final List<String> ran = new ArrayList<>();
+
+  private boolean offer(Runnable task) {
+    return InlineTasks.tryTake(task, pool::add);
+  }
+
+  private static void useUpTheBudget() {
+    for (long began = System.nanoTime(); System.nanoTime() - began <= InlineTasks.BUDGET_NANOS; ) {
+      Thread.onSpinWait();
+    }
+  }
+
+  @Test
+  void takesTasksOnlyOnItsThreadWhileItCollects() {
+    assertThat(offer(() -> ran.add("before"))).isFalse();
+    inline.collect();
+    assertThat(offer(() -> ran.add("taken"))).isTrue();
+    assertThat(CompletableFuture.supplyAsync(() -> offer(() -> {}), Thread.ofPlatform()::start))
+        .succeedsWithin(Duration.ofMinutes(1))
+        .isEqualTo(false);
+    assertThat(ran).isEmpty();
+    inline.run();
+
+    assertThat(ran).containsExactly("taken");
+    assertThat(offer(() -> ran.add("after"))).isFalse();
+  }
+
+  @Test
+  void tasksKeepTheirOrderWhereverTheyRun() {
+    inline.collect();
+    offer(
+        () -> {
+          offer(() -> ran.add("caused"));
+          ran.add("first");
+        });
+    offer(() -> ran.add("second"));
+    inline.run();
+    pool.forEach(Runnable::run);
+
+    assertThat(ran).containsExactly("first", "second", "caused");
+  }
+
+  @Test
+  void whatExceedsTheBudgetGoesToItsExecutor() {
+    inline.collect();
+    offer(InlineTasksTest::useUpTheBudget);
+    offer(() -> ran.add("late"));
+    inline.run();
+
+    assertThat(ran).isEmpty();
+    assertThat(pool).hasSize(1);
+  }
+
+  @Test
+  void aTaskStillRunsIfItsExecutorHasShutDown() {
+    inline.collect();
+    offer(InlineTasksTest::useUpTheBudget);
+    InlineTasks.tryTake(
+        () -> ran.add("late"),
+        _ -> {
+          throw new RejectedExecutionException();
+        });
+    inline.run();
+
+    assertThat(ran).containsExactly("late");
+  }
+
+  @Test
+  void aFailureIsThrownInTheExecutorAndNotInTheLoop() {
+    Error failure = new StackOverflowError();
+    inline.collect();
+    offer(
+        () -> {
+          throw failure;
+        });
+    inline.run();
+
+    assertThatThrownBy(pool.getFirst()::run).isSameAs(failure);
+  }
+}
