@@ -361,9 +361,11 @@ public final class SegmentReader implements SegmentReads {
           StoreException.Category.UNREADABLE,
           "the disk could not read " + segment.path + " behind position " + from);
     }
-    return segment.isChecked(from, to)
-        ? fileSlice(segment, from, to, nextOffset)
-        : checkedSlice(segment, from, offset, to, written.endPosition());
+    if (segment.isChecked(from, to)) {
+      return fileSlice(segment, from, to, nextOffset);
+    }
+    LogSlice direct = DirectSlice.tryRead(segment, from, offset, to);
+    return direct != null ? direct : checkedSlice(segment, from, offset, to, written.endPosition());
   }
 
   private static LogSlice checkedSlice(

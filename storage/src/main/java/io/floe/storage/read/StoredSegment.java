@@ -54,6 +54,7 @@ public final class StoredSegment {
 
   private long unreadableTo;
   private long unreadableSinceNanos;
+  private long readTo;
 
   public StoredSegment(SegmentId id, Path path, TailCache cache) {
     this.id = id;
@@ -115,6 +116,13 @@ public final class StoredSegment {
       checkedTo = to;
       checkedSinceNanos = System.nanoTime();
     }
+  }
+
+  /// Notes a read of the file, and returns whether it lies beyond all that were noted before.
+  synchronized boolean isFirstRead(long from, long to) {
+    boolean isFirst = from >= readTo;
+    readTo = Math.max(readTo, to);
+    return isFirst;
   }
 
   private boolean isCheckFresh() {

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /// Looked up by name because the compiler warns of every mention of it and, since JDK 25, lets
 /// nobody suppress the warning, which our build makes an error. The class is part of the supported
 /// module `jdk.unsupported`.
-final class DirectOption {
+public final class DirectOption {
   /// Null on a JDK that lacks it: files are then not direct.
-  static final @Nullable OpenOption DIRECT = find();
+  public static final @Nullable OpenOption DIRECT = find();
 
   private DirectOption() {}
 
