@@ -164,7 +164,8 @@ final class FetchPlan implements LoadPlan {
             ByteBuffer batches = fetched.buffer();
             int last = -1;
             for (int at = 0; isWhole(batches, at); at += BatchHeader.sizeBytes(batches, at)) {
-              records += BatchHeader.isControl(batches, at) ? 0 : BatchHeader.recordCount(batches, at);
+              records +=
+                  BatchHeader.isControl(batches, at) ? 0 : BatchHeader.recordCount(batches, at);
               sizeBytes += BatchHeader.sizeBytes(batches, at);
               last = at;
             }

@@ -27,7 +27,8 @@ final class LoadMeter {
     }
 
     LoadResult until(long nowNanos) {
-      return new LoadResult((double) (nowNanos - beganNanos) / 1e9, records, bytes, latency, errors);
+      return new LoadResult(
+          (double) (nowNanos - beganNanos) / 1e9, records, bytes, latency, errors);
     }
   }
 

@@ -23,7 +23,7 @@ public record LoadResult(
     return (double) bytes / (1 << 20) / seconds;
   }
 
-  /// @param percentile from 0 to 100
+  /// The latency of requests at a percentile from 0 to 100.
   public double latencyMillis(double percentile) {
     return (double) latencyNanos.getValueAtPercentile(percentile) / 1e6;
   }

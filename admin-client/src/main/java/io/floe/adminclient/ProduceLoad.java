@@ -4,7 +4,7 @@ package io.floe.adminclient;
 ///
 /// @param recordBytes of each value; records have no key
 /// @param partitionsPerRequest a request has one batch for each of so many partitions, or for all
-///     that its node leads if those are fewer
+///   that its node leads if those are fewer
 /// @param connections to each leader
 /// @param inFlight unanswered requests on each connection
 /// @param recordsPerSecond 0 sends a request whenever one is answered

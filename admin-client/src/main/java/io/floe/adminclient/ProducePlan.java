@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends a [ProduceLoad]. Each connection goes round its leader's partitions.
 ///
-/// At a fixed rate, each connection has its own schedule, and a latency counts from when the request
-/// was due. A server that stalls therefore cannot hide it by holding back later requests.
+/// At a fixed rate, each connection has its own schedule, and a latency counts from when the
+/// request was due. A server that stalls therefore cannot hide it by holding back later requests.
 final class ProducePlan implements LoadPlan {
   private static final short INIT_VERSION = 1;
 
@@ -71,7 +71,8 @@ final class ProducePlan implements LoadPlan {
     producers = clients.stream().map(Producer.class::cast).toList();
     for (int i = 0; i < producers.size(); i++) {
       Producer producer = producers.get(i);
-      double spacingNanos = 1e9 * producer.batches * load.batchRecords() / (double) load.recordsPerSecond();
+      double spacingNanos =
+          1e9 * producer.batches * load.batchRecords() / (double) load.recordsPerSecond();
       producer.intervalNanos = Math.round(spacingNanos * producers.size());
       producer.dueNanos = nowNanos - lateNanos + Math.round(spacingNanos * i);
     }

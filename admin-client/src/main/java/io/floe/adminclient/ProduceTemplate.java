@@ -47,12 +47,14 @@ final class ProduceTemplate {
     firstBatch = request.capacity() - batches * (PREFIX_BYTES + batchBytes) + PREFIX_BYTES;
   }
 
-  /// A batch of text from a small vocabulary, which the codecs shrink to between a half and a fifth.
+  /// A batch of text from a small vocabulary, which the codecs shrink to between a half and a
+  /// fifth.
   static ByteBuffer batchOf(ProduceLoad load) {
     SplittableRandom random = new SplittableRandom(0);
     byte[] vocabulary = new byte[WORDS * WORD_BYTES];
     for (int i = 0; i < vocabulary.length; i++) {
-      vocabulary[i] = (byte) (i % WORD_BYTES == WORD_BYTES - 1 ? ' ' : random.nextInt('a', 'z' + 1));
+      vocabulary[i] =
+          (byte) (i % WORD_BYTES == WORD_BYTES - 1 ? ' ' : random.nextInt('a', 'z' + 1));
     }
     BatchBuilder builder =
         new BatchBuilder(Compression.valueOf(load.compression().name()), 1 << 20).begin(0);
@@ -70,7 +72,8 @@ final class ProduceTemplate {
   /// Addresses one batch of the request.
   ///
   /// @param producerId [BatchHeader#NO_PRODUCER_ID] for a batch without a sequence
-  void address(int batch, int partition, long nowMillis, long producerId, short epoch, int sequence) {
+  void address(
+      int batch, int partition, long nowMillis, long producerId, short epoch, int sequence) {
     int at = firstBatch + batch * (PREFIX_BYTES + batchBytes);
     request.clear().putInt(at - PREFIX_BYTES, partition);
     if (producerId != BatchHeader.NO_PRODUCER_ID) {

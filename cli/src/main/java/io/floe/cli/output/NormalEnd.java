@@ -27,7 +27,7 @@ public final class NormalEnd implements AutoCloseable {
     return end;
   }
 
-  /// @param stop makes the command come to its end soon; called from another thread
+  /// Sets what makes the command end soon. It is called from another thread.
   public void stopBy(Runnable stop) {
     this.stop = stop;
   }
