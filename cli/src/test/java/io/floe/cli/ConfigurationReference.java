@@ -43,6 +43,8 @@ final class ConfigurationReference {
     for (String module : MODULES) {
       read(Files.readAllLines(checkout.resolve(module + "/src/main/resources/reference.conf")));
     }
+    // What Floe sets for Pekko is not for users to change.
+    sections.keySet().removeIf(name -> name.startsWith("pekko."));
   }
 
   private void read(List<String> lines) {
