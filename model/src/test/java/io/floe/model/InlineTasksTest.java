@@ -11,7 +11,6 @@ import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
 final class InlineTasksTest {
-  private final InlineTasks inline = InlineTasks.ofThisThread();
   private final List<Runnable> pool = new ArrayList<>();
   private final List<String> ran = new ArrayList<>();
 
@@ -28,13 +27,13 @@ final class InlineTasksTest {
   @Test
   void takesTasksOnlyOnItsThreadWhileItCollects() {
     assertThat(offer(() -> ran.add("before"))).isFalse();
-    inline.collect();
+    InlineTasks.ofThisThread().collect();
     assertThat(offer(() -> ran.add("taken"))).isTrue();
     assertThat(CompletableFuture.supplyAsync(() -> offer(() -> {}), Thread.ofPlatform()::start))
         .succeedsWithin(Duration.ofMinutes(1))
         .isEqualTo(false);
     assertThat(ran).isEmpty();
-    inline.run();
+    InlineTasks.ofThisThread().run();
 
     assertThat(ran).containsExactly("taken");
     assertThat(offer(() -> ran.add("after"))).isFalse();
@@ -42,14 +41,14 @@ final class InlineTasksTest {
 
   @Test
   void tasksKeepTheirOrderWhereverTheyRun() {
-    inline.collect();
+    InlineTasks.ofThisThread().collect();
     offer(
         () -> {
           offer(() -> ran.add("caused"));
           ran.add("first");
         });
     offer(() -> ran.add("second"));
-    inline.run();
+    InlineTasks.ofThisThread().run();
     pool.forEach(Runnable::run);
 
     assertThat(ran).containsExactly("first", "second", "caused");
@@ -57,10 +56,10 @@ final class InlineTasksTest {
 
   @Test
   void whatExceedsTheBudgetGoesToItsExecutor() {
-    inline.collect();
+    InlineTasks.ofThisThread().collect();
     offer(InlineTasksTest::useUpTheBudget);
     offer(() -> ran.add("late"));
-    inline.run();
+    InlineTasks.ofThisThread().run();
 
     assertThat(ran).isEmpty();
     assertThat(pool).hasSize(1);
@@ -68,14 +67,14 @@ final class InlineTasksTest {
 
   @Test
   void aTaskStillRunsIfItsExecutorHasShutDown() {
-    inline.collect();
+    InlineTasks.ofThisThread().collect();
     offer(InlineTasksTest::useUpTheBudget);
     InlineTasks.tryTake(
         () -> ran.add("late"),
         _ -> {
           throw new RejectedExecutionException();
         });
-    inline.run();
+    InlineTasks.ofThisThread().run();
 
     assertThat(ran).containsExactly("late");
   }
@@ -83,12 +82,12 @@ final class InlineTasksTest {
   @Test
   void aFailureIsThrownInTheExecutorAndNotInTheLoop() {
     Error failure = new StackOverflowError();
-    inline.collect();
+    InlineTasks.ofThisThread().collect();
     offer(
         () -> {
           throw failure;
         });
-    inline.run();
+    InlineTasks.ofThisThread().run();
 
     assertThatThrownBy(pool.getFirst()::run).isSameAs(failure);
   }
