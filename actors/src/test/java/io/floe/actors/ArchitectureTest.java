@@ -29,6 +29,8 @@ class ArchitectureTest {
         .doNotHaveSimpleName("FloeNode") // asked again and again
         .and()
         .doNotHaveSimpleName("MovedPeers") // polls every second
+        .and()
+        .doNotHaveSimpleName("RestoredLinks") // polls too
         .should()
         .callMethod(Cluster.class, "state")
         .check(CLASSES);

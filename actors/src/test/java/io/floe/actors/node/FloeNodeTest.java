@@ -391,17 +391,19 @@ class FloeNodeTest {
 
   @Test
   void servesWhatLiesBehindDamageAndTakesAppends() throws Exception {
+    // Too large for the journal, from which recovery would restore it.
+    String value = "x".repeat(40_000);
     try (FloeNode node = start()) {
       createTopic(node, "t", 1, Map.of());
       PartitionLog partition = partition(node, "t", 0);
       for (int i = 0; i < 30; i++) {
-        acked(append(partition, TestBatches.of(7, i, "x".repeat(1_000) + i)));
+        acked(append(partition, TestBatches.of(7, i, value + i)));
       }
     }
     try (RandomAccessFile log = new RandomAccessFile(files(".log").getFirst().toFile(), "rw")) {
-      log.seek(10_300);
+      log.seek(400_000);
       int old = log.read();
-      log.seek(10_300);
+      log.seek(400_000);
       log.write(old ^ 0x10);
     }
     for (int life = 0; life < 2; life++) {
@@ -416,9 +418,7 @@ class FloeNodeTest {
         assertThat(recordsOf(partition, next)).hasSize((int) (30 + life - next));
         assertThat(acked(append(partition, TestBatches.of(7, 30 + life, "goes on"))))
             .isEqualTo(30 + life);
-        assertThat(
-                append(partition, TestBatches.of(7, 29, "x".repeat(1_000) + 29))
-                    .get(60, TimeUnit.SECONDS))
+        assertThat(append(partition, TestBatches.of(7, 29, value + 29)).get(60, TimeUnit.SECONDS))
             .isEqualTo(new AppendResult.Acked(29, 0, true));
       }
     }
