@@ -71,8 +71,8 @@ final class FetchPlan implements LoadPlan {
   }
 
   @Override
-  public List<Client> connect(List<Integer> partitions, Leader leader) throws IOException {
-    List<Client> clients = new ArrayList<>();
+  public List<LoadClient> connect(List<Integer> partitions, LoadLeader leader) throws IOException {
+    List<LoadClient> clients = new ArrayList<>();
     int count = Math.min(connections, partitions.size());
     for (int i = 0; i < count; i++) {
       int from = i * partitions.size() / count;
@@ -83,21 +83,21 @@ final class FetchPlan implements LoadPlan {
   }
 
   @Override
-  public void begin(List<Client> clients, long nowNanos) {
+  public void begin(List<LoadClient> clients, long nowNanos) {
     if (isOutOfRange) {
       isOutOfRange = false;
       earliest.get().forEach(this::advance);
     }
   }
 
-  private final class Fetcher implements Client {
-    private final Leader leader;
+  private final class Fetcher implements LoadClient {
+    private final LoadLeader leader;
     private final LoadChannel channel;
     private final Deque<Integer> partitions;
     private boolean isWaiting;
     private long sentNanos;
 
-    Fetcher(Leader leader, List<Integer> partitions) throws IOException {
+    Fetcher(LoadLeader leader, List<Integer> partitions) throws IOException {
       this.leader = leader;
       this.partitions = new ArrayDeque<>(partitions);
       channel = leader.open();

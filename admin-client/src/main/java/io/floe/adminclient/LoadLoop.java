@@ -1,6 +1,5 @@
 package io.floe.adminclient;
 
-import io.floe.adminclient.LoadPlan.Client;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -40,7 +39,7 @@ final class LoadLoop implements AutoCloseable {
   private final Selector selector = Selector.open();
   private final Thread alarm = Thread.ofPlatform().daemon().name("alarm").start(this::wakeWhenDue);
   private final List<LoadChannel> channels = new ArrayList<>();
-  private final List<Client> clients = new ArrayList<>();
+  private final List<LoadClient> clients = new ArrayList<>();
   private final Consumer<SelectionKey> onReady = this::onReady;
   private LoadMeter meter = new LoadMeter(System.nanoTime(), _ -> {});
 
@@ -101,7 +100,7 @@ final class LoadLoop implements AutoCloseable {
   private long sendDue(long now) {
     long waitNanos = Long.MAX_VALUE;
     for (int i = clients.size() - 1; i >= 0; i--) {
-      Client client = clients.get(i);
+      LoadClient client = clients.get(i);
       try {
         waitNanos = Math.min(waitNanos, client.send(now));
       } catch (IOException e) {
@@ -140,7 +139,7 @@ final class LoadLoop implements AutoCloseable {
   }
 
   private void onReady(SelectionKey key) {
-    if (!(key.attachment() instanceof Client client)) {
+    if (!(key.attachment() instanceof LoadClient client)) {
       // The connection of a leader whose other connections failed.
       key.cancel();
       return;
@@ -165,7 +164,7 @@ final class LoadLoop implements AutoCloseable {
     }
   }
 
-  private void lost(Client client, IOException cause) {
+  private void lost(LoadClient client, IOException cause) {
     clients.remove(client);
     client.channel().close();
     disconnected(cause);
@@ -221,7 +220,7 @@ final class LoadLoop implements AutoCloseable {
     selector.close();
   }
 
-  private final class Leader implements LoadPlan.Leader {
+  private final class Leader implements LoadLeader {
     private final Node node;
 
     Leader(Node node) {

@@ -47,9 +47,9 @@ final class ProducePlan implements LoadPlan {
   }
 
   @Override
-  public List<Client> connect(List<Integer> partitions, Leader leader) throws IOException {
+  public List<LoadClient> connect(List<Integer> partitions, LoadLeader leader) throws IOException {
     int[] indexes = partitions.stream().mapToInt(Integer::intValue).toArray();
-    List<Client> clients = new ArrayList<>();
+    List<LoadClient> clients = new ArrayList<>();
     for (int i = 0; i < load.connections(); i++) {
       int first = (int) ((long) i * indexes.length / load.connections());
       Producer producer = new Producer(leader, indexes, first);
@@ -63,7 +63,7 @@ final class ProducePlan implements LoadPlan {
 
   /// The new connections take over the backlog of the old ones, and send in turn.
   @Override
-  public void begin(List<Client> clients, long nowNanos) {
+  public void begin(List<LoadClient> clients, long nowNanos) {
     long lateNanos = producers.stream().mapToLong(old -> nowNanos - old.dueNanos).max().orElse(0);
     if (clients.isEmpty() || load.recordsPerSecond() == 0) {
       return;
@@ -78,8 +78,8 @@ final class ProducePlan implements LoadPlan {
     }
   }
 
-  private final class Producer implements Client {
-    private final Leader leader;
+  private final class Producer implements LoadClient {
+    private final LoadLeader leader;
     private final LoadChannel channel;
     private final int[] partitions;
     private final int[] sequences;
@@ -97,7 +97,7 @@ final class ProducePlan implements LoadPlan {
     private long intervalNanos;
     private long dueNanos;
 
-    Producer(Leader leader, int[] partitions, int first) throws IOException {
+    Producer(LoadLeader leader, int[] partitions, int first) throws IOException {
       this.leader = leader;
       this.partitions = partitions;
       channel = leader.open();
