@@ -12,6 +12,13 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "perf",
     description = "Measure the throughput and latency of a running cluster, Floe's or Kafka's.",
+    footer = {
+      "",
+      "Examples:",
+      "  floe topic create load-test --partitions 6",
+      "  floe perf produce load-test",
+      "  floe perf consume load-test",
+    },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {PerfProduceCommand.class, PerfConsumeCommand.class})
 public final class PerfCommand implements Runnable {

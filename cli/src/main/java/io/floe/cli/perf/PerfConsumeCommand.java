@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
       "Example:",
       "  floe perf consume load-test",
       "",
-      "The command joins no group and decodes no records, so a real consumer is slower.",
-      "Sizes are those of the stored batches, after compression.",
+      "The command joins no group and decodes no records, so a real consumer is",
+      "slower. Sizes are those of the stored batches, after compression.",
     })
 final class PerfConsumeCommand implements Runnable {
   private static final int FETCH_BYTES_MAX = 32 << 20;

@@ -26,13 +26,14 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  floe perf produce load-test",
-      "  floe perf produce load-test --batch-records 1 --connections 64 --in-flight 1",
-      "  floe perf produce load-test --rate 50000 --duration 5m --histogram latency.hgrm",
+      "  floe perf produce load-test --batch-records 1 --connections 64",
+      "  floe perf produce load-test --rate 50000 --histogram latency.hgrm",
       "",
       "The records stay in the topic, so use one that is made for the test. Without",
-      "--rate, a request is sent whenever one is answered, which finds the highest rate.",
-      "With --rate, latency counts from when a request was due. Failed batches are",
-      "counted and not sent again; the command exits with 1 if none was acknowledged.",
+      "--rate, a request is sent whenever one is answered, which finds the highest",
+      "rate. With --rate, latency counts from when a request was due. Failed batches",
+      "are counted and not sent again; the command exits with 1 if none was",
+      "acknowledged.",
     })
 final class PerfProduceCommand implements Runnable {
   private static final int REQUEST_BYTES_MAX = 32 << 20;
