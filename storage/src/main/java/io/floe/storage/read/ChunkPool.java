@@ -57,11 +57,12 @@ public final class ChunkPool {
     TailChunk chunk;
     synchronized (this) {
       // A chunk that is not full cannot be evicted: large ones for thousands of segments that are
-      // appended to would take gigabytes. A quarter of the rest leaves room for the others.
+      // appended to would take gigabytes. They get at most half of the budget, or full chunks would
+      // be evicted before followers and consumers have read them. Each takes a quarter of the rest.
       long pinnedBytes = usedBytes - evictableBytes;
       while (sizeClass > 0
           && SIZES[sizeClass - 1] >= neededBytes
-          && pinnedBytes + 4L * SIZES[sizeClass] > budgetBytes) {
+          && pinnedBytes + 4L * SIZES[sizeClass] > budgetBytes / 2) {
         sizeClass--;
       }
       chunk = free[sizeClass].pollLast();

@@ -18,7 +18,7 @@ class ChunkPoolTest {
   private final ChunkPool pool = new ChunkPool(BUDGET_BYTES);
 
   @Test
-  void manySegmentsThatAreAppendedToKeepTheBudget() {
+  void manySegmentsThatAreAppendedToTakeHalfOfTheBudget() {
     List<TailCache> caches = new ArrayList<>();
     int segments = 500;
     for (int i = 0; i < segments; i++) {
@@ -28,7 +28,8 @@ class ChunkPoolTest {
     }
     // No segment can do with less than a block.
     assertThat(pool.usedBytes())
-        .isBetween(BUDGET_BYTES / 2L, BUDGET_BYTES + (long) segments * Disk.BLOCK_BYTES);
+        .as("half is left for chunks that followers have yet to read")
+        .isBetween(BUDGET_BYTES / 4L, BUDGET_BYTES / 2 + (long) segments * Disk.BLOCK_BYTES);
     caches.forEach(TailCache::clear);
     assertThat(pool.usedBytes()).isZero();
     assertThat(new TailCache(pool).chunkToWrite(POSITION, 3_000).sizeBytes())
