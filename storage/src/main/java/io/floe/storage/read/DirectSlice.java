@@ -53,7 +53,7 @@ final class DirectSlice implements LogSlice {
     long length = AlignedMemory.roundUp(to, BLOCK_BYTES) - start;
     if (to - from < BYTES_MIN
         || length > BUFFER_BYTES
-        || !segment.isFirstRead(from, to)
+        || !segment.isFirstRead(Math.toIntExact(from / BYTES_MIN), Math.toIntExact(to / BYTES_MIN))
         || !AVAILABLE.tryAcquire()) {
       return null;
     }

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,9 @@ public final class StoredSegment {
 
   private long unreadableTo;
   private long unreadableSinceNanos;
-  private long readTo;
+
+  /// One bit for each piece of the file that a large read has covered.
+  private @Nullable BitSet readPieces;
 
   public StoredSegment(SegmentId id, Path path, TailCache cache) {
     this.id = id;
@@ -118,10 +121,13 @@ public final class StoredSegment {
     }
   }
 
-  /// Notes a read of the file, and returns whether it lies beyond all that were noted before.
-  synchronized boolean isFirstRead(long from, long to) {
-    boolean isFirst = from >= readTo;
-    readTo = Math.max(readTo, to);
+  /// Notes a read of the pieces [from, to) of the file, and returns whether none was noted before.
+  synchronized boolean isFirstRead(int from, int to) {
+    if (readPieces == null) {
+      readPieces = new BitSet();
+    }
+    boolean isFirst = readPieces.get(from, to).isEmpty();
+    readPieces.set(from, to);
     return isFirst;
   }
 

@@ -168,6 +168,15 @@ class SegmentReaderTest {
   }
 
   @Test
+  void aReaderThatIsAheadDoesNotSendLaterOnesToThePageCache() throws Exception {
+    try (SegmentStore store = open(256 << 10)) {
+      assumeDirectIo(write(store).path);
+      assertThat(kindOfRead(store, 600, READ_BYTES)).isEqualTo(DirectSlice.class);
+      assertThat(kindOfRead(store, 0, READ_BYTES)).isEqualTo(DirectSlice.class);
+    }
+  }
+
+  @Test
   void readsGoThroughThePageCacheWhileSlowReadersHoldAllDirectBuffers() throws Exception {
     try (SegmentStore store = open(256 << 10)) {
       TestLog log = TestLog.open(store, TestLog.spec(ID.value(), 0, false));
