@@ -5,14 +5,12 @@ import io.floe.adminclient.LoadGenerator;
 import io.floe.adminclient.LoadResult;
 import io.floe.adminclient.ProduceLoad;
 import io.floe.bench.BenchContext;
-import io.floe.bench.disk.ScratchDirectory;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.RoundLog;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.net.Networks;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,12 +19,13 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /// `floe bench partitions`: what more active partitions cost three nodes, in throughput, latency,
-/// memory and failover time. Each count gets a new cluster.
+/// memory and failover time. The counts share a cluster, and each has its own topic.
 public final class PartitionsBenchmark {
   private static final int NODES = 3;
   private static final int SECONDS = 5;
-  private static final String TOPIC = "wide";
-  private static final Duration WARM_UP = Duration.ofSeconds(45);
+  private static final Duration WARM_UP_MAX = Duration.ofMinutes(2);
+  private static final Duration WARM_UP_STEP = Duration.ofSeconds(15);
+  private static final double SETTLED_PERCENT = 10;
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final ProduceLoad LOAD = ServerWorkload.WIDE.load;
 
@@ -51,9 +50,7 @@ public final class PartitionsBenchmark {
   public static Report run(BenchContext context, Options options)
       throws IOException, InterruptedException {
     PartitionsBenchmark benchmark = new PartitionsBenchmark(context);
-    for (int partitions : options.counts) {
-      benchmark.measure(partitions);
-    }
+    benchmark.measure(options.counts.stream().sorted().distinct().toList());
     return new Report(
         "partitions",
         context.command()
@@ -68,49 +65,100 @@ public final class PartitionsBenchmark {
         List.of());
   }
 
-  private void measure(int partitions) throws IOException, InterruptedException {
-    String title = "%,d partitions".formatted(partitions);
-    context.progress().step(title + ": starting and warming up");
-    Path directory = context.scratch().directory("floe");
+  private void measure(List<Integer> counts) throws IOException, InterruptedException {
+    context.progress().step("starting Floe");
     String[] flags = context.options().nodeFlags(FloeServer.FLAGS).split(" +", -1);
     try (TestCluster cluster =
         new TestCluster(
-            Networks.loopback(), directory, ClusterOptions.of(NODES).withJavaOptions(flags))) {
+            Networks.loopback(),
+            context.scratch().directory("floe"),
+            ClusterOptions.of(NODES).withJavaOptions(flags))) {
       cluster.form(NODES);
       try (ClusterConnection connection = cluster.connect(1)) {
-        var _ = connection.topics().create(TOPIC, partitions, NODES, Map.of());
-        LoadedTarget.awaitTopic(connection, TOPIC, LOAD);
-        LoadGenerator generator = connection.loadGenerator(TOPIC);
-        Duration step = Duration.ofSeconds(context.options().seconds(SECONDS));
-        var _ = generator.produce(LOAD, context.options().isQuick() ? step : WARM_UP, _ -> {});
-        for (int round = 0; round < context.options().rounds(); round++) {
-          context.progress().step(title + ": round " + (round + 1));
-          throughput(title, generator, step);
+        for (int partitions : counts) {
+          String topic = "load-" + partitions;
+          LoadGenerator generator = create(connection, topic, partitions);
+          if (!context.options().isQuick()) {
+            warmUp(
+                cluster, generator, partitions == counts.getFirst() ? WARM_UP_MAX : WARM_UP_STEP);
+          }
+          underLoad(title(partitions), cluster, generator);
+          connection.topics().delete(topic);
         }
-        for (int node : cluster.ids()) {
-          long pid = cluster.node(node).pid();
-          log.add(title, FloeServer.NAME, "RSS MiB of each node", ProcessFigures.rssMiB(pid));
-          log.add(
-              title, FloeServer.NAME, "live heap MiB of each node", ProcessFigures.heapMiB(pid));
+        // Last, because a restarted node has to compile its code again.
+        for (int partitions : counts) {
+          if (!cluster.node(NODES).isAlive()) {
+            var _ = cluster.launch(NODES);
+            cluster.awaitAllReady();
+          }
+          String topic = "failover-" + partitions;
+          failover(title(partitions), cluster, create(connection, topic, partitions));
+          connection.topics().delete(topic);
         }
-        context.progress().step(title + ": failover");
-        generator.produceToEveryPartition(LOAD, LIMIT);
-        long beganNanos = System.nanoTime();
-        cluster.kill(NODES);
-        generator.produceToEveryPartition(LOAD, LIMIT);
-        log.add(
-            title, FloeServer.NAME, "failover s", (double) (System.nanoTime() - beganNanos) / 1e9);
       }
     }
-    ScratchDirectory.delete(directory);
   }
 
-  private void throughput(String title, LoadGenerator generator, Duration step) {
-    LoadResult highest = generator.produce(LOAD, step, _ -> {});
-    log.add(title, FloeServer.NAME, "records/s", highest.recordsPerSecond());
-    log.add(title, FloeServer.NAME, "p99 ms", highest.latencyMillis(99));
-    long half = Math.max(1, Math.round(highest.recordsPerSecond() / 2));
-    LoadResult paced = generator.produce(LOAD.atRate(half), step, _ -> {});
-    log.add(title, FloeServer.NAME, "p99 ms at half that rate", paced.latencyMillis(99));
+  private static String title(int partitions) {
+    return "%,d partitions".formatted(partitions);
+  }
+
+  private LoadGenerator create(ClusterConnection connection, String topic, int partitions)
+      throws InterruptedException {
+    context.progress().step("creating " + topic);
+    var _ = connection.topics().create(topic, partitions, NODES, Map.of());
+    LoadedTarget.awaitTopic(connection, topic, LOAD);
+    return connection.loadGenerator(topic);
+  }
+
+  private static CpuTime cpuTime(TestCluster cluster) throws IOException {
+    return CpuTime.of(cluster.ids().stream().map(id -> cluster.node(id).pid()).toList());
+  }
+
+  private void warmUp(TestCluster cluster, LoadGenerator generator, Duration limit)
+      throws IOException {
+    long beganNanos = System.nanoTime();
+    double percent;
+    do {
+      CpuTime before = cpuTime(cluster);
+      var _ = generator.produce(LOAD, WARM_UP_STEP, _ -> {});
+      percent = cpuTime(cluster).since(before).compilingPercent();
+      context.progress().step("warm-up: JIT at %.0f %%".formatted(percent));
+    } while (percent > SETTLED_PERCENT && System.nanoTime() - beganNanos < limit.toNanos());
+  }
+
+  private void underLoad(String title, TestCluster cluster, LoadGenerator generator)
+      throws IOException, InterruptedException {
+    Duration step = Duration.ofSeconds(context.options().seconds(SECONDS));
+    for (int round = 0; round < context.options().rounds(); round++) {
+      context.progress().step(title + ": round " + (round + 1));
+      CpuTime before = cpuTime(cluster);
+      LoadResult highest = generator.produce(LOAD, step, _ -> {});
+      add(title, "JIT % of server CPU", cpuTime(cluster).since(before).compilingPercent());
+      add(title, "records/s", highest.recordsPerSecond());
+      add(title, "p99 ms", highest.latencyMillis(99));
+      long half = Math.max(1, Math.round(highest.recordsPerSecond() / 2));
+      LoadResult paced = generator.produce(LOAD.atRate(half), step, _ -> {});
+      add(title, "p99 ms at half that rate", paced.latencyMillis(99));
+    }
+    for (int node : cluster.ids()) {
+      long pid = cluster.node(node).pid();
+      add(title, "RSS MiB of each node", ProcessFigures.rssMiB(pid));
+      add(title, "live heap MiB of each node", ProcessFigures.heapMiB(pid));
+    }
+  }
+
+  private void failover(String title, TestCluster cluster, LoadGenerator generator)
+      throws InterruptedException {
+    context.progress().step(title + ": failover");
+    generator.produceToEveryPartition(LOAD, LIMIT);
+    long beganNanos = System.nanoTime();
+    cluster.kill(NODES);
+    generator.produceToEveryPartition(LOAD, LIMIT);
+    add(title, "failover s", (double) (System.nanoTime() - beganNanos) / 1e9);
+  }
+
+  private void add(String title, String quantity, double value) {
+    log.add(title, FloeServer.NAME, quantity, value);
   }
 }
