@@ -7,13 +7,20 @@ import io.floe.model.SegmentId;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.StoreTuning;
 import io.floe.storage.TestLog;
 import io.floe.storage.engine.SegmentStores;
+import io.floe.storage.format.SparseIndex;
 import io.floe.storage.format.StoreLayout;
+import io.floe.storage.io.AlignedMemory;
+import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.storage.read.ChunkPool;
+import io.floe.storage.read.TailCache;
 import io.floe.testsupport.disk.SimulatedDisk;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,5 +64,52 @@ class EarlyWritesTest {
       opened.seal(ID, 3, TestLog.TABLE).toCompletableFuture().join();
       assertThat(ByteBuffer.wrap(Files.readAllBytes(file)).position(position)).isEqualTo(second);
     }
+  }
+
+  @Test
+  void aGroupIsNotSyncedBeforeItsEarlyWritesHaveCompleted() throws Exception {
+    HeldIo io = new HeldIo(FileChannelIo.create(16));
+    StoreTuning tuning = StoreTuning.DEFAULT.withWriteLaterNanos(0);
+    try (SegmentStore store = SegmentStores.open(StoreSettings.of(directory), tuning, () -> io)) {
+      TestLog log = TestLog.open(store, TestLog.spec(1, 0, true));
+      log.append(TestLog.batch(10, 0, 1));
+      log.awaitDurable();
+      io.hold(HeldIo.Operation::isSync);
+      try {
+        log.append(TestLog.batch(VALUE_BYTES, 1, 1));
+        io.awaitHeld(HeldIo.Operation::isSync);
+        long from = AlignedMemory.roundDown(log.segment().sizeBytes(), Disk.BLOCK_BYTES);
+        Predicate<HeldIo.Operation> early =
+            each -> each.isSegmentWrite() && each.position() == from;
+        io.hold(early.or(HeldIo.Operation::isSync));
+        log.append(TestLog.batch(VALUE_BYTES, 2, 1));
+        io.awaitHeld(early);
+        io.hold(early);
+        log.awaitDurable(2);
+        Thread.sleep(200);
+
+        assertThat(log.reported()).isEqualTo(2);
+      } finally {
+        io.release();
+      }
+      log.awaitDurable(3);
+    }
+  }
+
+  /// The offer of a large append can reach the store thread after the group that took it.
+  @Test
+  void aSmallAppendThatWasWrittenEarlyIsNotLeftToTheJournal() {
+    SegmentEnd start = new SegmentEnd(0, 0, 0);
+    TailCache cache = new TailCache(new ChunkPool(1 << 20));
+    AppendBuffer buffer = new AppendBuffer(TestLog.spec(1), cache, new SparseIndex(), 512, start);
+    ByteBuffer batch = TestLog.batch(10_000, 0, 1);
+    buffer.copy(batch, 0, 0);
+    buffer.publish(batch, 0, 0);
+    CommitState commits = new CommitState(start);
+    commits.writtenEarly(2 * Disk.BLOCK_BYTES);
+
+    commits.beginGroup(buffer, true, Long.MAX_VALUE);
+
+    assertThat(commits.isInJournalOnly()).isFalse();
   }
 }

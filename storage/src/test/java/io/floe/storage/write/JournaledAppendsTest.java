@@ -20,8 +20,10 @@ import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.PowerLoss;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -92,7 +94,11 @@ class JournaledAppendsTest {
 
   private void assertRecovered() throws Exception {
     try (SegmentStore store = open(FileChannelIo.create(16), Long.MAX_VALUE)) {
-      RecoveredSegment found = store.recovered().getFirst();
+      RecoveredSegment found =
+          store.recovered().stream()
+              .filter(each -> each.spec().id().equals(ID))
+              .findFirst()
+              .orElseThrow();
       assertThat(found.endOffset()).isEqualTo(appended.size());
       assertThat(found.damaged()).isEmpty();
       assertReadable(store);
@@ -142,6 +148,47 @@ class JournaledAppendsTest {
   }
 
   @Test
+  void thoseOfAnIdleSegmentOutliveTheJournalFileThatHadThem() throws Exception {
+    FaultyIo io = faulty();
+    try (SegmentStore store = open(io, Long.MAX_VALUE)) {
+      store.journalSmallAppends();
+      append(TestLog.open(store, TestLog.spec(1, 0, false)), 10);
+      TestLog busy = TestLog.open(store, TestLog.spec(2, 0, false));
+      for (int i = 0; i < 600; i++) {
+        busy.append(TestLog.batch(10, i, 1));
+        busy.awaitDurable();
+      }
+      io.cutPower();
+    }
+    io.applyPowerLoss(PowerLoss.everythingUnsynced());
+
+    assertRecovered();
+  }
+
+  /// One of these counts fills a journal file, so that the deferred write begins the next one.
+  @ParameterizedTest
+  @ValueSource(ints = {253, 254, 255, 256, 257})
+  void theyOutliveACrashDuringTheirDeferredWrite(int batches) throws Exception {
+    FaultyIo faulty = faulty();
+    HeldIo io = new HeldIo(faulty);
+    try (SegmentStore store = open(io, Long.MAX_VALUE)) {
+      store.journalSmallAppends();
+      TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
+      append(log, batches);
+      long written = ((SegmentTail) log.segment()).stored().written().endPosition();
+      io.hold(each -> each.isSegmentWrite() && each.position() <= written);
+      var _ = store.seal(ID, batches, TestLog.TABLE);
+      io.awaitHeld(HeldIo.Operation::isSegmentWrite);
+      // For the other writes, the journal's among them.
+      Thread.sleep(50);
+      faulty.cutPower();
+      io.release();
+    }
+
+    assertRecovered();
+  }
+
+  @Test
   void aCheckpointDoesNotHideThemFromRecovery() throws Exception {
     FaultyIo io = faulty();
     Path checkpoint = new StoreLayout(directory.resolve("store")).checkpoint();
@@ -156,7 +203,15 @@ class JournaledAppendsTest {
       assertThat(writtenOffset(log)).isZero();
       io.cutPower();
     }
-
+    // A write-back that the crash cut off: the file has all but the first batch.
+    try (FileChannel file =
+        FileChannel.open(
+            new StoreLayout(directory.resolve("store")).log(ID), StandardOpenOption.WRITE)) {
+      file.position(appended.getFirst().limit());
+      for (ByteBuffer batch : appended.subList(1, appended.size())) {
+        file.write(batch.duplicate());
+      }
+    }
     assertRecovered();
   }
 
