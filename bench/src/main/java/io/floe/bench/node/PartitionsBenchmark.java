@@ -87,7 +87,7 @@ public final class PartitionsBenchmark {
         }
         // Last, because a restarted node has to compile its code again.
         for (int partitions : counts) {
-          if (!cluster.node(NODES).isAlive()) {
+          if (!cluster.ids().contains(NODES)) {
             var _ = cluster.launch(NODES);
             cluster.awaitAllReady();
           }
