@@ -4,7 +4,9 @@ import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.LoadGenerator;
 import io.floe.adminclient.LoadResult;
 import io.floe.adminclient.ProduceLoad;
+import io.floe.adminclient.TopicDescription;
 import io.floe.bench.BenchContext;
+import io.floe.bench.BenchException;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.RoundLog;
 import io.floe.multijvm.cluster.ClusterOptions;
@@ -13,6 +15,7 @@ import io.floe.multijvm.net.Networks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -87,12 +90,15 @@ public final class PartitionsBenchmark {
         }
         // Last, because a restarted node has to compile its code again.
         for (int partitions : counts) {
-          if (!cluster.ids().contains(NODES)) {
-            var _ = cluster.launch(NODES);
-            cluster.awaitAllReady();
+          for (int node = 1; node <= NODES; node++) {
+            if (!cluster.ids().contains(node)) {
+              var _ = cluster.launch(node);
+              cluster.awaitAllReady();
+            }
           }
           String topic = "failover-" + partitions;
-          failover(title(partitions), cluster, create(connection, topic, partitions));
+          LoadGenerator generator = create(connection, topic, partitions);
+          failover(title(partitions), cluster, generator, connection.topics().describe(topic));
           connection.topics().delete(topic);
         }
       }
@@ -148,12 +154,25 @@ public final class PartitionsBenchmark {
     }
   }
 
-  private void failover(String title, TestCluster cluster, LoadGenerator generator)
+  /// Kills the node that leads the most partitions, except node 1, which the client is connected
+  /// to.
+  private void failover(
+      String title, TestCluster cluster, LoadGenerator generator, TopicDescription topic)
       throws InterruptedException {
     context.progress().step(title + ": failover");
+    Map<Integer, Long> led =
+        topic.partitions().stream()
+            .map(TopicDescription.PartitionDescription::leader)
+            .filter(leader -> leader > 1)
+            .collect(Collectors.groupingBy(leader -> leader, Collectors.counting()));
+    if (led.isEmpty()) {
+      throw new BenchException(title + ": node 1 leads all of them");
+    }
+    Map.Entry<Integer, Long> victim = Collections.max(led.entrySet(), Map.Entry.comparingByValue());
+    add(title, "led by the killed node", victim.getValue().doubleValue());
     generator.produceToEveryPartition(LOAD, LIMIT);
     long beganNanos = System.nanoTime();
-    cluster.kill(NODES);
+    cluster.kill(victim.getKey());
     generator.produceToEveryPartition(LOAD, LIMIT);
     add(title, "failover s", (double) (System.nanoTime() - beganNanos) / 1e9);
   }
