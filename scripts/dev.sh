@@ -71,6 +71,7 @@ command_dev() {
       [[ $# -ge 1 ]] || { dev_usage >&2; exit 2; }
       local module=$1
       shift
+      ensure_liburing
       maven_shown test -pl "$module" -am -Dsurefire.failIfNoSpecifiedTests=false \
         ${1:+-Dtest="$1" -Dfloe.test.excluded=none}
       ;;

@@ -94,6 +94,7 @@ ensure_kcat() {
 # without kcat, shellcheck or libseccomp their tests are skipped.
 ensure_test_tools() {
   local install_command=''
+  ensure_liburing
   command -v ip >/dev/null || install_package iproute2 iproute || true
   command -v nft >/dev/null || install_package nftables nftables || true
   command -v kcat >/dev/null || install_package kcat kcat || true

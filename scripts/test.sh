@@ -44,7 +44,6 @@ command_test() {
   set -- ${options[@]+"${options[@]}"}
   find_jdk
   lock_build
-  ensure_liburing
   ensure_test_tools
   if [[ " $* " == *' -Pfull '* ]]; then
     ensure_helm
