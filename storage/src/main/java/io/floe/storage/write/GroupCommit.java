@@ -94,6 +94,7 @@ final class GroupCommit {
   private long syncStartNanos;
   private long gatherUntilNanos = System.nanoTime();
   private long lastGroupBytes;
+  private boolean hadOneSegment;
 
   GroupCommit(
       ResubmittingTransfers device,
@@ -158,6 +159,11 @@ final class GroupCommit {
 
   boolean canStart() {
     return phase == Phase.IDLE && journal != null;
+  }
+
+  /// Whether the last finished group had a single segment.
+  boolean hadOneSegment() {
+    return hadOneSegment;
   }
 
   int inFlight() {
@@ -425,6 +431,7 @@ final class GroupCommit {
     long committed = committedBytes;
     committedBytes = committed + durableBytes;
     lastGroupBytes = durableBytes;
+    hadOneSegment = group.size() == 1;
     long now = System.nanoTime();
     gatherUntilNanos = now + Math.min((now - groupStartNanos) / GATHER_SHARE, GATHER_NANOS_MAX);
     for (Release release : groupReleases) {

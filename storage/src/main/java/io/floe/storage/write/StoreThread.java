@@ -36,6 +36,7 @@ public final class StoreThread implements Runnable {
   private final TransferQueue transfers;
   private final DeferredSync deferred = new DeferredSync();
   private final GroupCommit commit;
+  private final WorkPoller poller = new WorkPoller(System::nanoTime, this::hasNewWork);
   private final ManyToOneConcurrentLinkedQueue<Runnable> tasks =
       new ManyToOneConcurrentLinkedQueue<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -278,6 +279,10 @@ public final class StoreThread implements Runnable {
 
   private void await() {
     boolean mayStart = commit.canStart() && failure == null;
+    // With several segments in a group, the other threads need the core more.
+    if (mayStart && commit.hadOneSegment() && transfers.inFlight() == 0) {
+      poller.poll();
+    }
     if (commit.expectsEarlyWrites() && failure == null) {
       // Hands the syncs to the kernel. Waiting for a lone one could not be interrupted.
       device.reap(0, 1);
@@ -298,6 +303,10 @@ public final class StoreThread implements Runnable {
     isParkedSyncing = false;
     isParked = false;
     isParkedIdle = false;
+  }
+
+  private boolean hasNewWork() {
+    return isStopping || !tasks.isEmpty() || transfers.hasQueued() || commit.hasWork(false);
   }
 
   private long waitNanos() {
