@@ -86,6 +86,8 @@ final class RollingUpgradeMultiJvmTest {
           .contains("feature level 1\n", "node 2 supports only feature level 1");
       assertThat(refusalOfTheNodes(cluster)).contains("node 2 supports only feature level 1");
       replace(cluster, load, 2, today);
+      rollBackAfterCrash(cluster, load, 2, old);
+      replace(cluster, load, 2, today);
 
       assertThat(floe(cluster, "doctor").out()).contains("every node supports level " + HIGHEST);
       Commands.Result finalized = floe(cluster, "cluster", "upgrade", "finalize", "--yes").ok();
@@ -153,6 +155,18 @@ final class RollingUpgradeMultiJvmTest {
     cluster.launch(node).awaitReady(READY_LIMIT);
     load.awaitAcknowledged(PROGRESS, READY_LIMIT);
     System.out.println("node " + node + " runs " + launcher);
+  }
+
+  /// A killed node leaves records in its journal, which the old release must be able to recover.
+  private static void rollBackAfterCrash(
+      TestCluster cluster, Workload.Running load, int node, Path old)
+      throws IOException, InterruptedException {
+    awaitHealthy(cluster, node);
+    load.awaitAcknowledged(PROGRESS, READY_LIMIT);
+    cluster.kill(node);
+    cluster.install(node, old);
+    cluster.launch(node).awaitReady(READY_LIMIT);
+    load.awaitAcknowledged(PROGRESS, READY_LIMIT);
   }
 
   /// No node is ever safe to stop, because the topic workload creates topics with one replica.
