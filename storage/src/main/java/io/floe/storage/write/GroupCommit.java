@@ -94,7 +94,7 @@ final class GroupCommit {
   private long syncStartNanos;
   private long gatherUntilNanos = System.nanoTime();
   private long lastGroupBytes;
-  private boolean hadOneSegment;
+  private int lastGroupSegments;
 
   GroupCommit(
       ResubmittingTransfers device,
@@ -161,9 +161,9 @@ final class GroupCommit {
     return phase == Phase.IDLE && journal != null;
   }
 
-  /// Whether the last finished group had a single segment.
-  boolean hadOneSegment() {
-    return hadOneSegment;
+  /// How many segments the last finished group had.
+  int lastGroupSegments() {
+    return lastGroupSegments;
   }
 
   int inFlight() {
@@ -431,7 +431,7 @@ final class GroupCommit {
     long committed = committedBytes;
     committedBytes = committed + durableBytes;
     lastGroupBytes = durableBytes;
-    hadOneSegment = group.size() == 1;
+    lastGroupSegments = group.size();
     long now = System.nanoTime();
     gatherUntilNanos = now + Math.min((now - groupStartNanos) / GATHER_SHARE, GATHER_NANOS_MAX);
     for (Release release : groupReleases) {

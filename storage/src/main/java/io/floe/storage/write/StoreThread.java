@@ -279,9 +279,8 @@ public final class StoreThread implements Runnable {
 
   private void await() {
     boolean mayStart = commit.canStart() && failure == null;
-    // With several segments in a group, the other threads need the core more.
-    if (mayStart && commit.hadOneSegment() && transfers.inFlight() == 0) {
-      poller.poll();
+    if (mayStart && transfers.inFlight() == 0) {
+      poller.poll(commit.lastGroupSegments());
     }
     if (commit.expectsEarlyWrites() && failure == null) {
       // Hands the syncs to the kernel. Waiting for a lone one could not be interrupted.

@@ -25,9 +25,12 @@ final class WorkPoller {
   }
 
   /// Returns when there is work or the time is up, or at once while it backs off.
+  ///
+  /// @param lastGroupSegments after a group of several segments it does not poll, because the other
+  ///   threads need the core more
   @SuppressWarnings("ThreadPriorityCheck") // Only a hint is needed: the producer may need the core.
-  void poll() {
-    if (hasWork.getAsBoolean()) {
+  void poll(int lastGroupSegments) {
+    if (lastGroupSegments != 1 || hasWork.getAsBoolean()) {
       return;
     }
     if (skipsLeft > 0) {

@@ -17,9 +17,13 @@ final class WorkPollerTest {
 
   /// How long one poll takes when work arrives after a delay.
   private long polledNanos(long delayNanos) {
+    return polledNanos(delayNanos, 1);
+  }
+
+  private long polledNanos(long delayNanos, int lastGroupSegments) {
     long start = nowNanos;
     workAtNanos = start + delayNanos;
-    poller.poll();
+    poller.poll(lastGroupSegments);
     return nowNanos - start;
   }
 
@@ -28,6 +32,13 @@ final class WorkPollerTest {
     for (int i = 0; i < 10; i++) {
       assertThat(polledNanos(SOON)).isEqualTo(SOON);
     }
+  }
+
+  @Test
+  void pollsOnlyAfterAGroupOfOneSegment() {
+    assertThat(polledNanos(SOON, 0)).isZero();
+    assertThat(polledNanos(SOON, 2)).isZero();
+    assertThat(polledNanos(SOON, 1)).isEqualTo(SOON);
   }
 
   @Test
