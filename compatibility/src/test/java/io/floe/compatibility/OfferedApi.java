@@ -36,6 +36,8 @@ final class OfferedApi {
   /// consumer groups and the Kafka listener to an `EmbeddedFloe`.
   private static final Map<String, List<String>> TYPES =
       Map.of(
+          "floe-streams",
+          List.of("io/floe/client/[^/]+"),
           "floe-client",
           List.of(
               "io/floe/client/[^/]+",

@@ -52,6 +52,23 @@ final class OfferedInterfacesTest {
   }
 
   @Test
+  void keepsMetricsAlertsAndFindings() throws IOException {
+    assertKept(MonitoringNames.observe(), RecordRelease.MONITORING);
+  }
+
+  @Test
+  @Tag("full")
+  void keepsRightsProblemTypesLogFieldsAndProtocolVersions() throws Exception {
+    assertKept(SecuredSession.observe(directory), RecordRelease.SECURED_SESSION);
+  }
+
+  @Test
+  @Tag("full")
+  void keepsThePathsOfTheArchiveTheImageAndSecurityFiles() throws Exception {
+    assertKept(Packaging.observe(directory), RecordRelease.PACKAGING);
+  }
+
+  @Test
   void allowsNewJsonFieldsButNoRenamingOrNewType() throws IOException {
     Release release = recording(json("{'nodes': [{'id': 1}]}"));
 
@@ -87,8 +104,7 @@ final class OfferedInterfacesTest {
   }
 
   private static void assertKept(Collection<String> today, String name) throws IOException {
-    assertThat(Release.withInterfaces()).isNotEmpty();
-    for (Release release : Release.withInterfaces()) {
+    for (Release release : Release.with(name)) {
       assertThat(release.missingFrom(today, name))
           .as("lines of %s that no longer hold", release.file(name))
           .isEmpty();

@@ -14,10 +14,12 @@ final class Operator implements AutoCloseable {
 
   private final SortedSet<String> facts = new TreeSet<>();
   private final CommandShell shell;
-  private final String bootstrap;
+  private final List<String> connection = new ArrayList<>();
 
-  Operator(String bootstrap) throws IOException {
-    this.bootstrap = bootstrap;
+  /// @param options for every command that runs against the cluster
+  Operator(String bootstrap, String... options) throws IOException {
+    connection.addAll(List.of("--bootstrap", bootstrap));
+    connection.addAll(List.of(options));
     this.shell = new CommandShell();
   }
 
@@ -26,8 +28,8 @@ final class Operator implements AutoCloseable {
   }
 
   /// Runs a command against the cluster and returns the JSON objects that it printed.
-  List<JsonNode> run(String command) throws Exception {
-    return runLocal(command, "--bootstrap", bootstrap);
+  List<JsonNode> run(String command, String... unlisted) throws Exception {
+    return note(command, shell.run(connected(command, unlisted)));
   }
 
   /// @param unlisted arguments that differ from run to run, and so are no part of a fact
@@ -42,7 +44,7 @@ final class Operator implements AutoCloseable {
 
   /// Runs a command against the cluster in a process of its own.
   void pipeInto(String command, String input) throws Exception {
-    try (FloeProcess process = FloeProcess.floe(arguments(command, "--bootstrap", bootstrap))) {
+    try (FloeProcess process = FloeProcess.floe(connected(command))) {
       process.input().append(input).close();
       noteProcess(command, process);
     }
@@ -50,7 +52,7 @@ final class Operator implements AutoCloseable {
 
   /// Runs a command against the cluster in a process whose output nobody reads.
   void runWithClosedOutput(String command) throws Exception {
-    try (FloeProcess process = FloeProcess.floe(arguments(command, "--bootstrap", bootstrap))) {
+    try (FloeProcess process = FloeProcess.floe(connected(command))) {
       process.closeOutput();
       facts.add("floe " + command + " exits with " + process.awaitExit() + " on a closed pipe");
     }
@@ -84,7 +86,13 @@ final class Operator implements AutoCloseable {
     return objects;
   }
 
-  private static List<String> arguments(String command, String... more) {
+  private List<String> connected(String command, String... more) {
+    List<String> arguments = arguments(command, more);
+    arguments.addAll(connection);
+    return arguments;
+  }
+
+  static List<String> arguments(String command, String... more) {
     List<String> arguments = new ArrayList<>(List.of(command.split(" ", -1)));
     arguments.addAll(List.of(more));
     return arguments;

@@ -93,7 +93,7 @@ final class OperatorSession {
     floe.run("topic delete missing");
     floe.run("consume missing --until-end");
     floe.run("cluster drain 9");
-    floe.runLocal("start --node-id 0");
+    floe.runLocal("start --node-id=-1");
     floe.runLocal("start --set floe.no-such-setting=1");
     floe.runLocal("inspect segment", directory.resolve("missing").toString());
   }

@@ -2,10 +2,13 @@ package io.floe.compatibility;
 
 import io.floe.compatibility.ClusterFixtureWriter.Ending;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /// Records the release that is on the class path. Started by `compatibility/record`.
@@ -24,6 +27,13 @@ public final class RecordRelease {
   static final String LAUNCHER = "launcher.txt";
   static final String SESSION = "session.txt";
   static final String SLOW_SESSION = "session-slow.txt";
+  static final String SECURED_SESSION = "session-secured.txt";
+  static final String MONITORING = "monitoring.txt";
+  static final String PACKAGING = "packaging.txt";
+  static final String OPENAPI = "openapi.yaml";
+  static final String HELM_VALUES = "helm-values.schema.json";
+
+  static final Path HELM_SCHEMA = Release.CHECKOUT.resolve("docker/helm/floe/values.schema.json");
 
   private interface Recorder {
     void write(Path scratch, Path file) throws Exception;
@@ -58,6 +68,18 @@ public final class RecordRelease {
     record(SESSION, (scratch, file) -> Files.write(file, OperatorSession.observe(scratch)));
     record(
         SLOW_SESSION, (scratch, file) -> Files.write(file, OperatorSession.observeSlow(scratch)));
+    record(SECURED_SESSION, (scratch, file) -> Files.write(file, SecuredSession.observe(scratch)));
+    record(MONITORING, (_, file) -> Files.write(file, MonitoringNames.observe()));
+    record(PACKAGING, (scratch, file) -> Files.write(file, Packaging.observe(scratch)));
+    record(OPENAPI, (_, file) -> Files.writeString(file, openApi()));
+    record(HELM_VALUES, (_, file) -> Files.copy(HELM_SCHEMA, file));
+  }
+
+  /// The OpenAPI document on the class path.
+  static String openApi() throws IOException {
+    try (InputStream in = ClassLoader.getSystemResourceAsStream("io/floe/http/v1/openapi.yaml")) {
+      return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 
   private void recordData() throws Exception {

@@ -20,11 +20,22 @@ record Release(Path directory) {
 
   static final String WITH_INTERFACES = "io.floe.compatibility.Release#withInterfaces";
 
+  /// Recorded refusals of input that is valid today. No working program relies on them.
+  private static final Set<String> LIFTED_REFUSALS = Set.of("floe start --node-id 0 exits with 2");
+
   /// Leaves out the recordings that hold only stored data.
   static List<Release> withInterfaces() throws IOException {
-    return all().stream()
-        .filter(release -> Files.exists(release.file(RecordRelease.JAVA_API)))
-        .toList();
+    return with(RecordRelease.JAVA_API);
+  }
+
+  /// The releases that have this recording: at least one.
+  static List<Release> with(String name) throws IOException {
+    List<Release> releases =
+        all().stream().filter(release -> Files.exists(release.file(name))).toList();
+    if (releases.isEmpty()) {
+      throw new IllegalStateException("no release has " + name);
+    }
+    return releases;
   }
 
   static List<Release> all() throws IOException {
@@ -48,7 +59,9 @@ record Release(Path directory) {
   /// The lines of a recording that today's code no longer yields. Additions are allowed.
   List<String> missingFrom(Collection<String> today, String name) throws IOException {
     Set<String> kept = Set.copyOf(today);
-    return lines(name).stream().filter(line -> !kept.contains(line)).toList();
+    return lines(name).stream()
+        .filter(line -> !kept.contains(line) && !LIFTED_REFUSALS.contains(line))
+        .toList();
   }
 
   @Override
