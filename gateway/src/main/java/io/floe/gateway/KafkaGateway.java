@@ -67,7 +67,9 @@ public final class KafkaGateway implements AutoCloseable {
                   SocketServer.metricLabel(name), security.tls(), security.node().reloadInterval());
           certificates.add(tls);
         }
-        listeners.put(new Listener(name, security, tls, node.security()), socket.channel());
+        listeners.put(
+            new Listener(name, security, tls, node.security(), node.log().refusals()),
+            socket.channel());
         warnIfExposed(socket, security);
       }
     } catch (RuntimeException e) {

@@ -57,7 +57,8 @@ public final class SecuredNode implements LogService, AutoCloseable {
     SecuritySettings settings = SecuritySettings.of(config);
     AuditSettings auditSettings = settings.audit();
     firstUser = FirstUser.start(node, settings.firstUser());
-    authenticator = NodeAuthenticator.start(settings, firstUser::logins, subjects);
+    authenticator =
+        NodeAuthenticator.start(settings, firstUser::logins, subjects, node.log().refusals());
     Log nodeLog = node.log();
     auditLog =
         auditSettings.isEnabled() ? AuditLog.start(nodeLog.nodeId(), auditSettings, dataDir) : null;

@@ -24,6 +24,7 @@ import io.floe.api.admin.TopicSpec;
 import io.floe.api.admin.TrimResult;
 import io.floe.api.admin.UpgradeStatus;
 import io.floe.api.admin.VerificationReport;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
@@ -69,18 +70,21 @@ public final class NodeAdmin implements Admin {
   private final QuorumChanges quorumChanges;
   private final Moves moves;
   private final @Nullable PeerRpc peers;
+  private final MetadataRefusals limits;
 
   /// For a node without peers to ask.
   public NodeAdmin(NodeView node, MetadataQuorum quorum, ReplicationOperations replication) {
-    this(node, quorum, replication, null);
+    this(node, quorum, replication, null, LimitRefusals.LOG_ONLY);
   }
 
   private NodeAdmin(
       NodeView node,
       MetadataQuorum quorum,
       ReplicationOperations replication,
-      @Nullable PeerRpc peers) {
+      @Nullable PeerRpc peers,
+      LimitRefusals refusals) {
     this.peers = peers;
+    limits = new MetadataRefusals(refusals);
     this.node = node;
     this.quorum = quorum;
     this.replication = replication;
@@ -102,7 +106,8 @@ public final class NodeAdmin implements Admin {
       Supplier<@Nullable LivenessView> placement,
       Supplier<ClusterStatus> status,
       ReplicationOperations replication,
-      PeerRpc peers) {
+      PeerRpc peers,
+      LimitRefusals refusals) {
     this(
         new NodeView(
             metadata,
@@ -114,7 +119,9 @@ public final class NodeAdmin implements Admin {
             new StoreReports(store)::replica),
         new ActorQuorum(metadataLog, scheduler),
         replication,
-        peers);
+        peers,
+        refusals);
+    NodeFindings.serve(peers, PeerService.NODE_FINDINGS, refusals::findings);
   }
 
   /// Proposes any command, without the checks of the typed operations. Tests use it to reach states
@@ -130,13 +137,14 @@ public final class NodeAdmin implements Admin {
 
   @Override
   public SecurityAdmin security() {
-    return new NodeSecurityAdmin(node, quorum);
+    return new NodeSecurityAdmin(node, quorum, limits);
   }
 
   @Override
   public CompletionStage<AdminResult> createTopic(
       Caller caller, TopicSpec topic, boolean validateOnly) {
-    return changes.createTopic(caller, topic, validateOnly);
+    return limits.watch(
+        caller, topic.partitions(), changes.createTopic(caller, topic, validateOnly));
   }
 
   @Override
@@ -152,7 +160,8 @@ public final class NodeAdmin implements Admin {
       int total,
       List<List<NodeId>> assignment,
       boolean validateOnly) {
-    return changes.addPartitions(topic, total, assignment, validateOnly);
+    return limits.watch(
+        caller, total, changes.addPartitions(topic, total, assignment, validateOnly));
   }
 
   @Override
@@ -164,7 +173,7 @@ public final class NodeAdmin implements Admin {
   @Override
   public CompletionStage<AdminResult> alterGroupConfigs(
       Caller caller, String group, List<ConfigUpdate> updates, boolean validateOnly) {
-    return changes.alterGroupConfigs(group, updates, validateOnly);
+    return limits.watch(caller, changes.alterGroupConfigs(group, updates, validateOnly));
   }
 
   @Override
@@ -201,6 +210,7 @@ public final class NodeAdmin implements Admin {
         node.metadata().get().featureLevel().isAtLeast(FeatureLevel.COMPACTION)
             ? askNodes(PeerService.COMPACTION_FINDINGS)
             : completedStage(List.of());
+    CompletionStage<List<ClusterHealth.Finding>> others = askNodes(PeerService.NODE_FINDINGS);
     return quorum
         .describe()
         .handleAsync(
@@ -208,7 +218,8 @@ public final class NodeAdmin implements Admin {
         .thenCompose(upgrades::withNote)
         .thenCombine(security, NodeFindings::addTo)
         .thenCombine(transactions, NodeFindings::addTo)
-        .thenCombine(compaction, NodeFindings::addTo);
+        .thenCombine(compaction, NodeFindings::addTo)
+        .thenCombine(others, NodeFindings::addTo);
   }
 
   private CompletionStage<List<ClusterHealth.Finding>> askNodes(PeerService service) {

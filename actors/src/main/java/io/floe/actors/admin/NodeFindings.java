@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,6 +29,16 @@ final class NodeFindings {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private NodeFindings() {}
+
+  /// Answers the other nodes. `findings` must not block.
+  static void serve(PeerRpc peers, PeerService service, Supplier<List<Finding>> findings) {
+    peers.serve(
+        service,
+        (_, _, reply) ->
+            reply.send(
+                StandardCharsets.UTF_8.encode(
+                    ReportCodec.encodeHealth(new ClusterHealth(findings.get(), List.of())))));
+  }
 
   /// Equal findings of several nodes become one. The stage never fails.
   static CompletionStage<List<Finding>> ask(

@@ -38,8 +38,10 @@ import java.util.stream.Stream;
 final class NodeSecurityAdmin implements SecurityAdmin {
   private final NodeView node;
   private final MetadataQuorum quorum;
+  private final MetadataRefusals limits;
 
-  NodeSecurityAdmin(NodeView node, MetadataQuorum quorum) {
+  NodeSecurityAdmin(NodeView node, MetadataQuorum quorum, MetadataRefusals limits) {
+    this.limits = limits;
     this.node = node;
     this.quorum = quorum;
   }
@@ -70,8 +72,10 @@ final class NodeSecurityAdmin implements SecurityAdmin {
           case USER_EXISTS -> AlterUser.Expected.EXISTING_USER;
           case FIRST_USER -> AlterUser.Expected.FIRST_USER;
         };
-    return run(new AlterUser(change.name(), expected, change.set(), change.removed()), validateOnly)
-        .thenApply(NodeSecurityAdmin::result);
+    return change(
+        caller,
+        new AlterUser(change.name(), expected, change.set(), change.removed()),
+        validateOnly);
   }
 
   @Override
@@ -83,8 +87,7 @@ final class NodeSecurityAdmin implements SecurityAdmin {
   public CompletionStage<AdminResult> createAcls(
       Caller caller, List<Acl> acls, boolean validateOnly) {
     List<Acl> canonical = acls.stream().map(Acl::withCanonicalHost).toList();
-    return run(new MetadataCommand.CreateAcls(canonical), validateOnly)
-        .thenApply(NodeSecurityAdmin::result);
+    return change(caller, new MetadataCommand.CreateAcls(canonical), validateOnly);
   }
 
   @Override
@@ -130,9 +133,15 @@ final class NodeSecurityAdmin implements SecurityAdmin {
       boolean validateOnly) {
     String ip = entity.ip() == null ? null : IpAddresses.canonical(entity.ip());
     var canonical = new QuotaEntity(entity.user(), entity.clientId(), ip);
-    return run(
-            new MetadataCommand.AlterQuotas(canonical, new TreeMap<>(set), removed), validateOnly)
-        .thenApply(NodeSecurityAdmin::result);
+    return change(
+        caller,
+        new MetadataCommand.AlterQuotas(canonical, new TreeMap<>(set), removed),
+        validateOnly);
+  }
+
+  private CompletionStage<AdminResult> change(
+      Caller caller, SecurityCommand command, boolean validateOnly) {
+    return limits.watch(caller, run(command, validateOnly).thenApply(NodeSecurityAdmin::result));
   }
 
   /// Waits for the live nodes too, because the client may use its new right on any of them next.

@@ -1,5 +1,6 @@
 package io.floe.actors.metrics;
 
+import io.floe.api.limits.Limit;
 import io.floe.api.log.AppendResult;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -16,6 +17,11 @@ public final class TopicTraffic {
   TopicTraffic(TrafficMetrics node, String name) {
     this.node = node;
     this.name = name;
+  }
+
+  /// A limit has refused an append. This allocates.
+  public void refusedAt(Limit limit, String cause) {
+    node.limits.record(limit, cause, "a producer of topic " + name);
   }
 
   /// Counts the result of an append. A duplicate adds no records: its original did.

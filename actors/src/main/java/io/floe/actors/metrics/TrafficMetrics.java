@@ -1,5 +1,6 @@
 package io.floe.actors.metrics;
 
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.AppendResult;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
@@ -27,11 +28,21 @@ public final class TrafficMetrics implements MetricSource {
           EnumSet.complementOf(EnumSet.of(AppendResult.Reason.NOT_AUTHORIZED)));
 
   final LongAdder invalidBatches = new LongAdder();
+  final LimitRefusals limits;
 
   private final Map<TopicId, TopicTraffic> topics = new HashMap<>();
 
   /// Keeps the sums over all topics from falling when a topic is deleted.
   private final TopicTraffic deleted = new TopicTraffic(this, Metric.DELETED_TOPICS);
+
+  public TrafficMetrics() {
+    this(LimitRefusals.LOG_ONLY);
+  }
+
+  /// @param limits is told of the appends that a limit refuses
+  public TrafficMetrics(LimitRefusals limits) {
+    this.limits = limits;
+  }
 
   /// Starts the counters of a topic, unless it has them.
   public synchronized void created(TopicId id, String name) {

@@ -34,6 +34,7 @@ import io.floe.actors.replication.Replication;
 import io.floe.actors.transaction.NodeTransactions;
 import io.floe.actors.transaction.TransactionSettings;
 import io.floe.api.Caller;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerService;
@@ -98,7 +99,8 @@ final class NodeComponents {
   private final Replication replication;
   private final NodeLog log;
   private final CompactionMonitor compaction = new CompactionMonitor();
-  private final TrafficMetrics traffic = new TrafficMetrics();
+  private final LimitRefusals refusals = new LimitRefusals();
+  private final TrafficMetrics traffic = new TrafficMetrics(refusals);
   private final ReplicationMetrics replicationMetrics = new ReplicationMetrics();
   private final PartitionTransactions partitionTransactions =
       new PartitionTransactions(() -> log().transactions().verifier(), System::nanoTime);
@@ -199,6 +201,7 @@ final class NodeComponents {
             status::get,
             plane.calls(),
             new Metrics(parts.metricsRefreshInterval()),
+            refusals,
             replication.operations(context.getSystem().scheduler()),
             id -> NativeRole.of(cluster, id),
             SecuritySettings.of(context.getSystem().settings().config()).cluster(),

@@ -10,6 +10,7 @@ import io.floe.actors.transaction.NodeTransactions;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.group.Groups;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
@@ -58,6 +59,7 @@ final class NodeLog implements LogService, Log {
   private final Admin admin;
   private final PeerRpc peers;
   private final Metrics metrics;
+  private final LimitRefusals refusals;
   private final Function<NodeId, @Nullable HostPort> nativeAddresses;
   private final @Nullable TlsFiles clusterTls;
 
@@ -78,6 +80,7 @@ final class NodeLog implements LogService, Log {
       Supplier<ClusterStatus> status,
       PeerRpc peers,
       Metrics metrics,
+      LimitRefusals refusals,
       ReplicationOperations replication,
       Function<NodeId, @Nullable HostPort> nativeAddresses,
       @Nullable TlsFiles clusterTls,
@@ -85,6 +88,7 @@ final class NodeLog implements LogService, Log {
     this.clusterTls = clusterTls;
     this.peers = peers;
     this.metrics = metrics;
+    this.refusals = refusals;
     this.nodeId = nodeId;
     this.metadata = metadata;
     this.partitions = partitions;
@@ -105,7 +109,8 @@ final class NodeLog implements LogService, Log {
             livenessView,
             status,
             replication,
-            peers);
+            peers,
+            refusals);
     this.transactions = createTransactions.apply(this);
   }
 
@@ -183,6 +188,11 @@ final class NodeLog implements LogService, Log {
   @Override
   public CompletionStage<Long> nextProducerId(Caller caller) {
     return producerIds.next();
+  }
+
+  @Override
+  public LimitRefusals refusals() {
+    return refusals;
   }
 
   @Override

@@ -1,11 +1,13 @@
 package io.floe.actors.partition;
 
 import io.floe.actors.metrics.TopicTraffic;
+import io.floe.api.limits.Limit;
 import io.floe.api.log.AppendResult;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.transaction.Marker;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: any thread.
 final class AppendLimiter {
   static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
+
+  private static final List<Limit> WRITER_LIMITS =
+      List.of(Limit.APPENDS_IN_FLIGHT, Limit.ROLL_QUEUE, Limit.PARTITION_TRANSACTIONS);
 
   private final PartitionId id;
   private final long pendingBytesMax;
@@ -76,6 +81,8 @@ final class AppendLimiter {
     boolean isOverload = !batch.hasRemaining() || (isOverLimit && !info.kind().isMarker());
     unanswered.add(answer);
     if (isOverload) {
+      // Admission leaves the bytes out if recompressed batches take too much memory.
+      answer.exceeded = batch.hasRemaining() ? Limit.PENDING_APPENDS : Limit.RECOMPRESSION_MEMORY;
       answer.taken();
     }
     router.tell(
@@ -101,6 +108,9 @@ final class AppendLimiter {
     private final long startNanos = System.nanoTime();
     private final AtomicReference<@Nullable Runnable> onTaken;
     private final Consumer<AppendResult> onResult;
+
+    /// Why the append was passed on without its bytes. Set before it is sent.
+    private @Nullable Limit exceeded;
 
     Answer(BatchInfo info, boolean isCounted, Runnable onTaken, Consumer<AppendResult> onResult) {
       this.info = info;
@@ -134,9 +144,24 @@ final class AppendLimiter {
         if (isCounted) {
           traffic.appendAnswered(
               result, info.sizeBytes(), info.recordCount(), System.nanoTime() - startNanos);
+          if (result instanceof AppendResult.Refused refused) {
+            report(refused);
+          }
         }
         taken();
         ListenerCallback.run(() -> onResult.accept(result));
+      }
+    }
+
+    private void report(AppendResult.Refused refused) {
+      Limit limit =
+          refused.reason() == AppendResult.Reason.NO_SPACE
+              ? Limit.DISK_SPACE
+              : exceeded != null && refused.reason() == AppendResult.Reason.OVERLOADED
+                  ? exceeded
+                  : Limit.namedIn(refused.message(), WRITER_LIMITS);
+      if (limit != null) {
+        traffic.refusedAt(limit, refused.message());
       }
     }
 

@@ -1,5 +1,6 @@
 package io.floe.actors.partition;
 
+import io.floe.api.limits.Limit;
 import io.floe.api.log.AppendResult;
 import io.floe.consensus.replication.core.AppendRefusal;
 import io.floe.model.PartitionId;
@@ -55,6 +56,16 @@ final class Refusals {
               partition,
               "the store failed and takes nothing until the node is restarted");
     };
+  }
+
+  /// The writer has no room for the batch.
+  static AppendResult.Refused full(PartitionId partition, boolean isRolling) {
+    return refused(
+        AppendResult.Reason.OVERLOADED,
+        partition,
+        isRolling
+            ? "too many appends wait for the next segment" + Limit.ROLL_QUEUE.mention()
+            : "too many appends are in flight" + Limit.APPENDS_IN_FLIGHT.mention());
   }
 
   /// The open segment cannot be rolled, and is too large to go on.

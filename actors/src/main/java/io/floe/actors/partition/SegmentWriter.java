@@ -609,6 +609,8 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
         answer(token, Refusals.overfull(served.id(), segment.sizeBytes()));
       } else if (reason == AppendRefusal.NO_SPACE && needsSyncedSegment(append)) {
         answer(token, Refusals.syncedLater(served.id()));
+      } else if (reason == AppendRefusal.OVERLOADED) {
+        answer(token, Refusals.full(served.id(), core.state() != WriterState.OPEN));
       } else {
         answer(token, Refusals.of(served.id(), append, reason));
       }

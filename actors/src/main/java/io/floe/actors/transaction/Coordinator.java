@@ -2,6 +2,7 @@ package io.floe.actors.transaction;
 
 import io.floe.api.Caller;
 import io.floe.api.admin.TrimResult;
+import io.floe.api.limits.Limit;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.transaction.TransactionException;
@@ -43,6 +44,17 @@ import org.slf4j.LoggerFactory;
 final class Coordinator implements TransactionEffects {
   private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
 
+  private static final List<Limit> LIMITS =
+      List.of(
+          Limit.TRANSACTION_TIMEOUT,
+          Limit.TRANSACTIONAL_IDS,
+          Limit.TRANSACTIONAL_ID_BYTES,
+          Limit.OPEN_TRANSACTIONS,
+          Limit.TRANSACTION_PARTITIONS,
+          Limit.WAITING_TRANSACTION_REQUESTS);
+
+  private record Call(TransactionRequest request, CompletableFuture<TransactionAnswer> result) {}
+
   private final PartitionLog log;
   private final int epoch;
   private final CoordinatorActor.Parts parts;
@@ -50,7 +62,7 @@ final class Coordinator implements TransactionEffects {
   private final TransactionCore core;
   private final StateLoader loader;
   private final StateBatches batches = new StateBatches();
-  private final Map<Long, CompletableFuture<TransactionAnswer>> calls = new HashMap<>();
+  private final Map<Long, Call> calls = new HashMap<>();
   private final Map<Marker, List<PartitionId>> markers = new LinkedHashMap<>();
   private final List<Runnable> answers = new ArrayList<>();
   private final long startNanos = System.nanoTime();
@@ -142,7 +154,7 @@ final class Coordinator implements TransactionEffects {
   }
 
   void request(TransactionRequest request, CompletableFuture<TransactionAnswer> result) {
-    calls.put(nextCall, result);
+    calls.put(nextCall, new Call(request, result));
     step(new TransactionEvent.Requested(nextCall++, request));
   }
 
@@ -192,7 +204,7 @@ final class Coordinator implements TransactionEffects {
     loader.cancel();
     TransactionException failure =
         new TransactionException(TransactionError.NOT_COORDINATOR, reason);
-    calls.values().forEach(call -> call.completeExceptionally(failure));
+    calls.values().forEach(call -> call.result().completeExceptionally(failure));
     calls.clear();
   }
 
@@ -209,8 +221,22 @@ final class Coordinator implements TransactionEffects {
 
   @Override
   public void answer(long call, TransactionAnswer answer) {
-    CompletableFuture<TransactionAnswer> result = Objects.requireNonNull(calls.remove(call));
-    answers.add(() -> result.complete(answer));
+    Call answered = Objects.requireNonNull(calls.remove(call));
+    if (answer instanceof TransactionAnswer.Refused refused) {
+      report(answered.request(), refused.message());
+    }
+    answers.add(() -> answered.result().complete(answer));
+  }
+
+  private void report(TransactionRequest request, String refusal) {
+    Limit limit = Limit.namedIn(refusal, LIMITS);
+    if (limit != null) {
+      String client =
+          request instanceof TransactionRequest.ForId ofId
+              ? "transactional id " + ofId.transactionalId()
+              : "a partition leader";
+      parts.log().refusals().record(limit, refusal, client);
+    }
   }
 
   @Override

@@ -2,8 +2,8 @@ package io.floe.actors.transaction;
 
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
 import io.floe.api.log.Log;
-import io.floe.api.log.MetadataView;
 import io.floe.api.transaction.OffsetsParticipant;
 import io.floe.api.transaction.TransactionConfig;
 import io.floe.api.transaction.TransactionException;
@@ -45,7 +45,7 @@ public final class NodeTransactions implements Transactions, Verifier {
     <T> ActorRef<T> spawn(Behavior<T> behavior, String name);
   }
 
-  private final MetadataView view;
+  private final Log view;
   private final StateTopic topic;
   private final CoordinatorRouter router;
   private final MarkerSender markers;
@@ -54,7 +54,7 @@ public final class NodeTransactions implements Transactions, Verifier {
   private final @Nullable NodeTransactions forwarding;
 
   private NodeTransactions(
-      MetadataView view,
+      Log view,
       StateTopic topic,
       CoordinatorRouter router,
       MarkerSender markers,
@@ -301,16 +301,18 @@ public final class NodeTransactions implements Transactions, Verifier {
   }
 
   /// No message between nodes holds a longer id. The coordinator has a limit of its own.
-  private static void checkLength(String transactionalId) {
+  private void checkLength(String transactionalId) {
     int bytes = transactionalId.getBytes(StandardCharsets.UTF_8).length;
-    if (bytes == 0 || bytes > TransactionSettings.ID_BYTES_LIMIT) {
+    if (bytes == 0) {
       throw new TransactionException(
-          TransactionError.INVALID_REQUEST,
-          bytes == 0
-              ? "the transactional id is empty"
-              : "the transactional id has "
-                  + bytes
-                  + " bytes, more than floe.transactions.max-id-size");
+          TransactionError.INVALID_REQUEST, "the transactional id is empty");
+    }
+    if (bytes > TransactionSettings.ID_BYTES_LIMIT) {
+      String cause =
+          "the transactional id has " + bytes + " bytes, more than floe.transactions.max-id-size";
+      view.refusals()
+          .record(Limit.TRANSACTIONAL_ID_BYTES, cause, "transactional id " + transactionalId);
+      throw new TransactionException(TransactionError.INVALID_REQUEST, cause);
     }
   }
 

@@ -47,6 +47,9 @@ public record ClusterHealth(List<Finding> findings, List<NodeId> safeToStop) {
     /// The kind that reports ports without security beyond loopback.
     public static final String UNPROTECTED = "UNPROTECTED";
 
+    /// The kind that reports requests that a node has refused because of a limit.
+    public static final String LIMIT_REACHED = "LIMIT_REACHED";
+
     public Finding {
       nodes = List.copyOf(nodes);
       partitions = List.copyOf(partitions);

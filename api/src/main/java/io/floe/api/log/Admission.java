@@ -1,10 +1,14 @@
 package io.floe.api.log;
 
+import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.transaction.TransactionalWrite;
 import io.floe.model.Exhaustive;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.BatchKind;
+import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.BatchValidation;
 import io.floe.model.batch.CodecUnavailableException;
 import io.floe.model.batch.Compression;
@@ -151,6 +155,39 @@ public final class Admission {
 
   /// The batch is transactional, and the request, the topic or the cluster does not allow that.
   public record Transactional(String message) implements Refused {}
+
+  /// Reports the refusal of a batch, if a limit is its cause.
+  ///
+  /// @param listenerLimit the setting behind this admission's own size limit
+  public void report(
+      Refused refused, TopicRecord topic, Limit listenerLimit, LimitRefusals to, Caller caller) {
+    Limit limit =
+        refused instanceof Invalid invalid ? limitOf(invalid, topic, listenerLimit) : null;
+    if (limit != null) {
+      to.record(limit, "topic " + topic.name() + ": " + refused.message(), caller);
+    }
+  }
+
+  /// As above, for an admission with the limits of the topics alone.
+  public void report(Refused refused, TopicRecord topic, LimitRefusals to, Caller caller) {
+    report(refused, topic, Limit.MESSAGE_BYTES, to, caller);
+  }
+
+  private @Nullable Limit limitOf(Invalid invalid, TopicRecord topic, Limit listenerLimit) {
+    if (invalid.reason() == BatchValidation.Reason.TOO_LARGE) {
+      return batchBytesMax < topic.batchBytesMax() ? listenerLimit : Limit.MESSAGE_BYTES;
+    }
+    if (invalid.reason() == BatchValidation.Reason.INVALID_TIMESTAMP) {
+      // Without records at fault, the batch has claimed the log's own time.
+      return invalid.records().isEmpty() ? null : Limit.TIMESTAMP;
+    }
+    if (invalid.message().contains(Limit.DECOMPRESSED_RECORD_BYTES.key())) {
+      return Limit.DECOMPRESSED_RECORD_BYTES;
+    }
+    return invalid.message().contains("limit of " + BatchReader.DECOMPRESSED_BYTES_MAX + " bytes")
+        ? Limit.DECOMPRESSED_BATCH_BYTES
+        : null;
+  }
 
   /// Whether [#check] may decompress these bytes, which can take long and wait for other threads.
   public static boolean needsDecompression(ByteBuffer batch) {

@@ -1,6 +1,7 @@
 package io.floe.api.log;
 
 import io.floe.api.Caller;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.model.PartitionId;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -25,4 +26,9 @@ public interface Log extends MetadataView {
   /// Allocates a producer id that is unique in the cluster, forever. Fails with
   /// `AccessDeniedException` for a caller that may write no topic.
   CompletionStage<Long> nextProducerId(Caller caller);
+
+  /// Where this node's components report the requests that they refuse because of a limit.
+  default LimitRefusals refusals() {
+    return LimitRefusals.LOG_ONLY;
+  }
 }

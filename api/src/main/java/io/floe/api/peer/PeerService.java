@@ -30,7 +30,9 @@ public enum PeerService {
   /// Requests for compaction passes, their status, and the copies of rewritten segments.
   COMPACTION(11, false),
   /// Blocked and stuck compaction in the partitions that a node leads, as [#SECURITY_FINDINGS].
-  COMPACTION_FINDINGS(12, true);
+  COMPACTION_FINDINGS(12, true),
+  /// The other findings that only a node itself knows, as [#SECURITY_FINDINGS].
+  NODE_FINDINGS(20, true);
 
   private final int code;
   private final boolean isUrgent;

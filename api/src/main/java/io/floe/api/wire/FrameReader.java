@@ -78,7 +78,8 @@ public final class FrameReader {
               + " bytes, must have "
               + Wire.HEAD_BYTES
               + " to "
-              + frameBytesMax);
+              + frameBytesMax,
+          bytes > frameBytesMax);
     }
   }
 

@@ -16,6 +16,7 @@ import io.floe.cli.output.StandardOutput;
 import io.floe.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -154,9 +155,15 @@ public final class DoctorCommand implements Runnable {
 
   private static String verdict(ClusterHealth health) {
     if (health.isHealthy()) {
-      boolean isUnprotected =
-          health.findings().stream().anyMatch(each -> each.kind().equals(Finding.UNPROTECTED));
-      return "healthy: all is well" + (isUnprotected ? ", except for a security warning" : "");
+      List<String> kinds = health.findings().stream().map(Finding::kind).toList();
+      StringJoiner except = new StringJoiner(" and ", ", except for ", "").setEmptyValue("");
+      if (kinds.contains(Finding.UNPROTECTED)) {
+        except.add("a security warning");
+      }
+      if (kinds.contains(Finding.LIMIT_REACHED)) {
+        except.add("requests that limits refused");
+      }
+      return "healthy: all is well" + except;
     }
     return Stream.of(
             count(health, Severity.ERROR, "error"), count(health, Severity.WARN, "warning"))

@@ -29,6 +29,14 @@ final class DoctorCommandTest {
   }
 
   @Test
+  void saysInTheVerdictThatLimitsRefusedRequests() {
+    Finding limit = finding("INFO", "LIMIT_REACHED");
+
+    assertThat(DoctorCommand.lines(new ClusterHealth(List.of(limit), List.of()), true))
+        .startsWith("healthy: all is well, except for requests that limits refused", "INFO  what");
+  }
+
+  @Test
   void mentionsALoweredReplicationFactorOnlyWithSeveralNodes() {
     ClusterHealth health = new ClusterHealth(List.of(LOWERED), List.of());
 

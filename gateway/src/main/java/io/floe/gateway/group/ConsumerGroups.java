@@ -111,6 +111,7 @@ public final class ConsumerGroups implements AutoCloseable {
   private final CursorMoves cursorMoves;
   private final CursorCommits cursorCommits;
   private final HeartbeatPace pace;
+  private final GroupLimits limits;
   private final LogRangeServer logRanges;
 
   /// The creation of the topic that is under way.
@@ -153,6 +154,7 @@ public final class ConsumerGroups implements AutoCloseable {
             this::onTrouble);
     GroupCoordinatorConfig coordinator = settings.coordinator();
     configs = new GroupConfigs(coordinator, settings.kafka());
+    limits = new GroupLimits(log.refusals(), coordinator);
     service =
         service(
             log.nodeId().value(),
@@ -263,6 +265,10 @@ public final class ConsumerGroups implements AutoCloseable {
     return transactional;
   }
 
+  public GroupLimits limits() {
+    return limits;
+  }
+
   /// The configs of single groups.
   public GroupConfigs configs() {
     return configs;
@@ -355,9 +361,11 @@ public final class ConsumerGroups implements AutoCloseable {
     return service
         .consumerGroupHeartbeat(context, request)
         .thenApply(
-            answer ->
-                answer.setHeartbeatIntervalMs(
-                    pace.intervalMillis(request, answer, System.nanoTime())));
+            answer -> {
+              limits.consumerHeartbeat(request.groupId(), answer.errorCode());
+              return answer.setHeartbeatIntervalMs(
+                  pace.intervalMillis(request, answer, System.nanoTime()));
+            });
   }
 
   /// Commits; topics by name. Partitions that do not exist are refused one by one, as Kafka's
@@ -400,7 +408,11 @@ public final class ConsumerGroups implements AutoCloseable {
     return (CursorCommits.isOne(known)
             ? cursorCommits.commit(context, known)
             : service.commitOffsets(context, known, BufferSupplier.NO_CACHING))
-        .thenApply(committed -> response.merge(committed).build().data());
+        .thenApply(
+            committed -> {
+              limits.committed(request.groupId(), committed);
+              return response.merge(committed).build().data();
+            });
   }
 
   /// Committed offsets of a group; topics by name, null for all. Answered only if this node was

@@ -73,7 +73,11 @@ public final class TransactionalOffsets implements OffsetsParticipant {
     return groups
         .service()
         .commitTransactionalOffsets(context, known, BufferSupplier.NO_CACHING)
-        .thenApply(committed -> response.merge(committed).build().data());
+        .thenApply(
+            committed -> {
+              groups.limits().committed(request.groupId(), committed);
+              return response.merge(committed).build().data();
+            });
   }
 
   /// What a client of that version of TxnOffsetCommit is told after a failed verification.

@@ -2,6 +2,7 @@ package io.floe.gateway.kafka;
 
 import io.floe.actors.log.LogService;
 import io.floe.api.admin.Admin;
+import io.floe.api.limits.Limit;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.RequestMetrics;
 import io.floe.api.security.Access;
@@ -271,15 +272,11 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
       }
       int bytes = exchange.request().limit();
       if (header.apiKey() != ApiKeys.PRODUCE && bytes > otherRequestBytesMax) {
-        exchange.answer(
-            new Answer.Hangup(
-                Errors.INVALID_REQUEST.name(),
-                header.apiKey()
-                    + " request of "
-                    + bytes
-                    + " bytes, at most "
-                    + otherRequestBytesMax
-                    + " are taken (floe.gateway.other-request-bytes-max)"));
+        String cause =
+            "%s request of %d bytes, at most %d are taken (floe.gateway.other-request-bytes-max)"
+                .formatted(header.apiKey(), bytes, otherRequestBytesMax);
+        log.refusals().record(Limit.KAFKA_OTHER_REQUEST_BYTES, cause, exchange.caller());
+        exchange.answer(new Answer.Hangup(Errors.INVALID_REQUEST.name(), cause));
         return;
       }
       RequestItems.check(header.apiKey(), header.apiVersion(), exchange.request());
@@ -288,6 +285,10 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
         | IllegalArgumentException
         | IllegalStateException
         | BufferUnderflowException e) {
+      if (e instanceof RequestItems.TooMany) {
+        log.refusals()
+            .record(Limit.KAFKA_REQUEST_ITEMS, String.valueOf(e.getMessage()), exchange.caller());
+      }
       exchange.answer(
           new Answer.Hangup(Errors.INVALID_REQUEST.name(), "not a request: " + e.getMessage()));
       return;

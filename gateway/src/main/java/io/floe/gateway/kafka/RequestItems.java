@@ -56,6 +56,15 @@ final class RequestItems {
   private final ByteBuffer request;
   private int items;
 
+  /// The request is well-formed, but exceeds one of the two limits.
+  static final class TooMany extends InvalidRequestException {
+    private static final long serialVersionUID = 1;
+
+    TooMany(String message) {
+      super(message);
+    }
+  }
+
   private RequestItems(ByteBuffer request) {
     this.request = request;
   }
@@ -111,8 +120,7 @@ final class RequestItems {
           && element instanceof Schema
           && key != null
           && equal.merge(key.hashCode(), 1, Integer::sum) > EQUAL_MAX) {
-        throw new InvalidRequestException(
-            "it names the same item more than " + EQUAL_MAX + " times");
+        throw new TooMany("it names the same item more than " + EQUAL_MAX + " times");
       }
     }
   }
@@ -134,7 +142,7 @@ final class RequestItems {
   private void count(int more) {
     items += Math.max(0, more);
     if (items < 0 || items > ITEMS_MAX) {
-      throw new InvalidRequestException("it has more than " + ITEMS_MAX + " items");
+      throw new TooMany("it has more than " + ITEMS_MAX + " items");
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.floe.gateway.network;
 
+import io.floe.api.limits.Limit;
 import io.floe.api.security.Quotas;
 import io.floe.gateway.network.ConnectionCount.Refusal;
 import io.floe.model.security.QuotaKind;
@@ -25,16 +26,12 @@ final class Acceptor {
   /// After an accept failed, most likely for want of file descriptors: time for some to be freed.
   private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
 
-  /// A refused connection is logged at most this often.
-  private static final long REFUSAL_LOG_NANOS = Duration.ofSeconds(10).toNanos();
-
   private final Listener listener;
   private final ServerSocketChannel listening;
   private final NetworkSettings settings;
   private final ConnectionCount counts;
   private final List<NetworkThread> threads;
   private final Thread acceptor;
-  private long nextRefusalLogNanos = System.nanoTime();
 
   Acceptor(
       Listener listener,
@@ -115,37 +112,33 @@ final class Acceptor {
   private @Nullable Session admit(InetAddress address, long pauseMillis) {
     if (pauseMillis > Quotas.CONNECTION_PAUSE_MILLIS_MAX) {
       counts.refused(listener.name(), Refusal.RATE);
-      logRefusal(address, "the address is over its quota connection_creation_rate");
+      report(Limit.CONNECTION_RATE, "an address connects too often", address);
       return null;
     }
-    String refusal = counts.add(listener.name(), address);
-    if (refusal != null) {
-      logRefusal(address, refusal);
+    Limit limit = counts.add(listener.name(), address);
+    if (limit != null) {
+      report(
+          limit,
+          limit == Limit.KAFKA_CONNECTIONS
+              ? settings.connectionsMax() + " connections are open"
+              : settings.connectionsPerAddressMax() + " connections of one address are open",
+          address);
       return null;
     }
     Session session = Session.open(listener, address);
     if (session == null) {
       counts.remove(listener.name(), address);
       counts.refused(listener.name(), Refusal.PENDING_LOGINS);
-      logRefusal(
-          address,
-          "too many connections have not logged in yet"
-              + " (floe.security.authentication.pending-max, pending-per-address-max)");
+
       return null;
     }
     return session;
   }
 
-  private void logRefusal(InetAddress address, String refusal) {
-    long now = System.nanoTime();
-    if (now - nextRefusalLogNanos >= 0) {
-      nextRefusalLogNanos = now + REFUSAL_LOG_NANOS;
-      LOG.atWarn()
-          .addKeyValue("peer", address)
-          .addKeyValue("listener", listener.name())
-          .addKeyValue("cause", refusal)
-          .log("connection refused");
-    }
+  private void report(Limit limit, String cause, InetAddress client) {
+    listener
+        .refusals()
+        .record(limit, cause, client.getHostAddress() + " at listener " + listener.name());
   }
 
   private static void pause() {

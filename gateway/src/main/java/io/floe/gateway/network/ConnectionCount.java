@@ -1,5 +1,6 @@
 package io.floe.gateway.network;
 
+import io.floe.api.limits.Limit;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import java.net.InetAddress;
@@ -42,18 +43,16 @@ final class ConnectionCount {
     this.perAddressMax = perAddressMax;
   }
 
-  /// Counts a connection, or says why it must be refused.
-  synchronized @Nullable String add(String listener, InetAddress address) {
+  /// Counts a connection, or returns the limit that refuses it.
+  synchronized @Nullable Limit add(String listener, InetAddress address) {
     if (total >= max) {
       refused(listener, Refusal.TOTAL);
-      return "there are " + max + " connections (floe.gateway.connections-max)";
+      return Limit.KAFKA_CONNECTIONS;
     }
     int there = byAddress.getOrDefault(address, 0);
     if (there >= perAddressMax) {
       refused(listener, Refusal.ADDRESS);
-      return "there are "
-          + perAddressMax
-          + " connections from this address (floe.gateway.connections-per-address-max)";
+      return Limit.KAFKA_CONNECTIONS_PER_ADDRESS;
     }
     byAddress.put(address, there + 1);
     of(listener).open++;

@@ -1,5 +1,6 @@
 package io.floe.gateway.network;
 
+import io.floe.api.limits.Limit;
 import io.floe.api.security.Login;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.memory.MemoryPool;
@@ -61,6 +62,8 @@ final class ConnectionMemory implements MemoryPool {
                 isLoggedIn
                     ? "(floe.gateway.request-bytes-max)"
                     : "before a login (floe.security.authentication.frame-bytes-max)");
+    Limit limit = isLoggedIn ? Limit.KAFKA_REQUEST_BYTES : Limit.LOGIN_FRAME_BYTES;
+    listener.refusals().record(limit, reason, session.caller());
     if (!isLoggedIn) {
       session.fail(null, Login.NONE, reason);
     }

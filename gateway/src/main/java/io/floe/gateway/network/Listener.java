@@ -1,5 +1,6 @@
 package io.floe.gateway.network;
 
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.security.Security;
 import io.floe.security.settings.ListenerSecurity;
 import io.floe.security.settings.SecuritySettings;
@@ -12,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param tls null for plaintext
 public record Listener(
-    String name, ListenerSecurity settings, @Nullable ReloadingTls tls, Security security) {
+    String name,
+    ListenerSecurity settings,
+    @Nullable ReloadingTls tls,
+    Security security,
+    LimitRefusals refusals) {
   public static SecurityProtocol protocolOf(ListenerSecurity settings) {
     if (settings.authentication().takesCredentials()) {
       return settings.tls() == null ? SecurityProtocol.SASL_PLAINTEXT : SecurityProtocol.SASL_SSL;

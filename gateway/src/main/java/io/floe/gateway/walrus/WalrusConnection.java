@@ -1,6 +1,8 @@
 package io.floe.gateway.walrus;
 
 import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.metrics.RequestMetrics;
 import io.floe.api.tls.TlsChannel;
 import io.floe.model.TopicId;
@@ -48,6 +50,7 @@ final class WalrusConnection implements Runnable {
   private final WalrusSettings settings;
   private final Counters counters;
   private final RequestMetrics metrics;
+  private final LimitRefusals refusals;
   private final Holder holder;
   private final AtomicLong sequence = new AtomicLong();
   private final byte[] lengthBytes = new byte[Frames.LENGTH_BYTES];
@@ -75,7 +78,9 @@ final class WalrusConnection implements Runnable {
       WalrusCommands commands,
       WalrusSettings settings,
       Counters counters,
-      RequestMetrics metrics) {
+      RequestMetrics metrics,
+      LimitRefusals refusals) {
+    this.refusals = refusals;
     this.channel = attempt.socket();
     this.transport = attempt.channel();
     this.caller = caller;
@@ -136,6 +141,12 @@ final class WalrusConnection implements Runnable {
       lengthBytes[0] = (byte) first;
       readFully(socket, in, lengthBytes, 1, Frames.LENGTH_BYTES - 1, deadlineNanos);
       long length = Frames.length(lengthBytes);
+      if (length > Frames.REQUEST_BYTES_MAX) {
+        String cause =
+            "a request has %d bytes, and the limit is %d"
+                .formatted(length, Frames.REQUEST_BYTES_MAX);
+        refusals.record(Limit.WALRUS_REQUEST_BYTES, cause, caller);
+      }
       switch (Frames.judge(length)) {
         case TAKE -> {
           byte[] frame = new byte[(int) length];

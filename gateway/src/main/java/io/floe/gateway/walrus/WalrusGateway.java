@@ -3,6 +3,8 @@ package io.floe.gateway.walrus;
 import com.typesafe.config.Config;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.RequestMetrics;
@@ -43,6 +45,7 @@ public final class WalrusGateway implements AutoCloseable {
   private final RequestMetrics metrics = new RequestMetrics(LISTENER, "PUT", "GET");
   private final WalrusCommands commands;
   private final LoginGate gate;
+  private final LimitRefusals refusals;
   private final Set<WalrusConnection> connections = ConcurrentHashMap.newKeySet();
   private final Thread acceptor;
   private final Thread sweeper;
@@ -58,6 +61,7 @@ public final class WalrusGateway implements AutoCloseable {
     this.listening = listening;
     this.address = (InetSocketAddress) listening.getLocalAddress();
     this.settings = settings;
+    this.refusals = node.log().refusals();
     this.commands = new WalrusCommands(node, settings, here, counters);
     this.gate = LoginGate.start(LISTENER, security, node, address);
     this.acceptor =
@@ -161,7 +165,7 @@ public final class WalrusGateway implements AutoCloseable {
 
   private void adopt(SocketChannel channel) throws IOException {
     if (connections() >= settings.connectionsMax()) {
-      counters.refusedConnections.increment();
+      countRefusal(channel.socket().getInetAddress().getHostAddress());
       channel.close();
       return;
     }
@@ -171,6 +175,12 @@ public final class WalrusGateway implements AutoCloseable {
     if (attempt != null) {
       Thread.ofVirtual().name("walrus-connection").start(() -> serve(attempt));
     }
+  }
+
+  private void countRefusal(String client) {
+    counters.refusedConnections.increment();
+    refusals.record(
+        Limit.WALRUS_CONNECTIONS, settings.connectionsMax() + " connections are open", client);
   }
 
   private void serve(LoginAttempt attempt) {
@@ -197,7 +207,7 @@ public final class WalrusGateway implements AutoCloseable {
   /// Null if there is no room for the connection, or if it came too late.
   private synchronized @Nullable WalrusConnection open(LoginAttempt attempt, Login login) {
     if (connections.size() >= settings.connectionsMax()) {
-      counters.refusedConnections.increment();
+      countRefusal(attempt.caller().host());
       return null;
     }
     Caller caller = attempt.caller().withPrincipal(login.principal());
@@ -206,7 +216,7 @@ public final class WalrusGateway implements AutoCloseable {
     }
     counters.connections.increment();
     WalrusConnection connection =
-        new WalrusConnection(attempt, caller, commands, settings, counters, metrics);
+        new WalrusConnection(attempt, caller, commands, settings, counters, metrics, refusals);
     connections.add(connection);
     return connection;
   }

@@ -48,6 +48,9 @@ public final class WriterSide implements AutoCloseable {
   /// A small part of the week after which a group's offsets are forgotten.
   private static final Duration REFRESH_PAUSE = Duration.ofHours(6);
 
+  /// For the log. The client itself may be connected to another node.
+  private static final Caller WALRUS_CLIENT = new Caller("a Walrus client");
+
   private final Log log;
   private final Admission admission = new Admission();
   private final CursorStore store;
@@ -175,6 +178,7 @@ public final class WriterSide implements AutoCloseable {
     switch (admission.checkRetained(topic, batch)) {
       case Admission.Refused refused -> {
         partition.countInvalid();
+        admission.report(refused, topic, log.refusals(), WALRUS_CLIENT);
         return new WriterReply.Failed(refused.message());
       }
       case Admission.Admitted admitted -> admitted.appendTo(partition, result::complete);

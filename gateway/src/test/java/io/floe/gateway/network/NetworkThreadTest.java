@@ -2,6 +2,7 @@ package io.floe.gateway.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.security.Security;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.kafka.RawClient;
@@ -21,7 +22,11 @@ final class NetworkThreadTest {
 
   static Listener plaintext() {
     return new Listener(
-        "PLAINTEXT", GatewayFixture.settings("").securityOf("PLAINTEXT"), null, Security.TRUSTED);
+        "PLAINTEXT",
+        GatewayFixture.settings("").securityOf("PLAINTEXT"),
+        null,
+        Security.TRUSTED,
+        LimitRefusals.LOG_ONLY);
   }
 
   private SocketServer start(RequestHandler handler) throws IOException {

@@ -1,5 +1,7 @@
 package io.floe.http.listener;
 
+import io.floe.api.limits.Limit;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
@@ -8,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,7 @@ final class Connections implements Connection.Listener, MetricSource {
   }
 
   private final Limits limits;
+  private final Supplier<LimitRefusals> refusals;
   private final @Nullable Duration loginTimeout;
 
   /// By socket, because one has several of Jetty's connections with TLS. In the order in which they
@@ -45,7 +49,8 @@ final class Connections implements Connection.Listener, MetricSource {
   private long replaced;
 
   /// @param loginTimeout caps every deadline before a login; null if none is required
-  Connections(Limits limits, @Nullable Duration loginTimeout) {
+  Connections(Limits limits, @Nullable Duration loginTimeout, Supplier<LimitRefusals> refusals) {
+    this.refusals = refusals;
     this.limits = limits;
     this.loginTimeout = loginTimeout;
   }
@@ -63,6 +68,13 @@ final class Connections implements Connection.Listener, MetricSource {
   public void onOpened(Connection connection) {
     EndPoint excess = add(socket(connection));
     if (excess != null) {
+      refusals
+          .get()
+          .record(
+              Limit.HTTP_CONNECTIONS,
+              limits.connectionsMax()
+                  + " connections are open, so the one that has waited longest was closed",
+              String.valueOf(excess.getRemoteSocketAddress()));
       excess.close();
     }
   }

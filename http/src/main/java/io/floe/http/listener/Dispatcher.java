@@ -2,6 +2,7 @@ package io.floe.http.listener;
 
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
 import io.floe.api.metrics.RequestMetrics;
@@ -134,9 +135,14 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
                 .withHeader("Allow", "GET, HEAD"));
       }
     } catch (Problem problem) {
-      exchange.answer(problem.response());
+      refuse(exchange, problem);
     }
     return true;
+  }
+
+  private void refuse(Exchange exchange, Problem problem) {
+    problem.report(endpoints.refusals(), exchange.sender());
+    exchange.answer(problem.response());
   }
 
   /// Not a redirect, which would hide that the client has just sent its credentials in plaintext.
@@ -256,7 +262,8 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
               ? Limits.SCRAPES_MAX + " scrapes are in progress; try again"
               : "floe.http.requests-max (%d) requests are in progress; try again"
                   .formatted(limits.requestsMax());
-      exchange.answer(Problem.unavailable(detail).response().withHeader("Retry-After", "1"));
+      Limit limit = permits.equals(scrapes) ? Limit.HTTP_SCRAPES : Limit.HTTP_REQUESTS;
+      refuse(exchange, Problem.unavailable(detail).exceeding(limit).withHeader("Retry-After", "1"));
       return;
     }
     inProgress.add(exchange);
@@ -275,11 +282,11 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
     Thread.ofVirtual().name("floe-http-request").start(task);
   }
 
-  private static void run(Exchange exchange, Supplier<ApiResponse> handler) {
+  private void run(Exchange exchange, Supplier<ApiResponse> handler) {
     try {
       exchange.answer(handler.get());
     } catch (Problem problem) {
-      exchange.answer(problem.response());
+      refuse(exchange, problem);
     } catch (RuntimeException e) {
       LOG.atError().setCause(e).log("An HTTP request failed");
     } finally {
@@ -306,7 +313,7 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
                       "headers-too-large",
                       "the URL and headers are larger than floe.http.header-bytes-max (%d bytes)"
                           .formatted(limits.headerBytesMax()))
-                  .with("limit", limits.headerBytesMax());
+                  .exceeding(Limit.HTTP_HEADER_BYTES, limits.headerBytesMax());
           case 500 -> internalError();
           default ->
               new Problem(
@@ -316,8 +323,7 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
                       + Problem.quote(
                           String.valueOf(request.getAttribute(ErrorHandler.ERROR_MESSAGE))));
         };
-    new Exchange(request, response, callback, "unknown", connections, counts)
-        .answer(problem.response());
+    refuse(new Exchange(request, response, callback, "unknown", connections, counts), problem);
     return true;
   }
 

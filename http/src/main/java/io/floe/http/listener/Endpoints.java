@@ -2,6 +2,7 @@ package io.floe.http.listener;
 
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Problem;
@@ -11,6 +12,12 @@ import org.jspecify.annotations.Nullable;
 public interface Endpoints {
   /// The node that verifies logins; null while there is none. Does not block.
   @Nullable LogService node();
+
+  /// Where the requests that a limit refuses are reported. Does not block.
+  default LimitRefusals refusals() {
+    LogService node = node();
+    return node == null ? LimitRefusals.LOG_ONLY : node.log().refusals();
+  }
 
   /// Why there is no node.
   Problem absence();

@@ -1,5 +1,6 @@
 package io.floe.http.listener;
 
+import io.floe.api.Caller;
 import io.floe.api.metrics.RequestMetrics;
 import io.floe.http.rest.ApiResponse;
 import java.io.ByteArrayOutputStream;
@@ -60,6 +61,11 @@ final class Exchange {
   /// HEAD is answered as GET, and Jetty leaves out the body.
   static String method(Request request) {
     return request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
+  }
+
+  /// The sender, as far as its socket tells.
+  Caller sender() {
+    return new Caller("an HTTP client", Request.getRemoteAddr(request), Listener.NAME, "");
   }
 
   boolean isGet() {

@@ -66,7 +66,9 @@ public final class Listener implements MetricSource, AutoCloseable {
             : new ListenerTls(certificates, security.authentication(), endpoints);
     Connections connections =
         new Connections(
-            limits, logins.isRequired() ? security.node().authentication().timeout() : null);
+            limits,
+            logins.isRequired() ? security.node().authentication().timeout() : null,
+            endpoints::refusals);
     boolean isLoopback = socket.socket().getInetAddress().isLoopbackAddress();
     Dispatcher dispatcher =
         new Dispatcher(endpoints, limits, hosts, isLoopback, connections, logins, tls);

@@ -1,5 +1,6 @@
 package io.floe.http.listener;
 
+import io.floe.api.limits.Limit;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
@@ -73,7 +74,7 @@ final class RequestBodies implements MetricSource {
           throw Problem.unavailable(
                   "request bodies have filled floe.http.request-memory (%d bytes); try again"
                       .formatted(limits.requestMemoryBytes()))
-              .with("limit", limits.requestMemoryBytes());
+              .exceeding(Limit.HTTP_REQUEST_MEMORY, limits.requestMemoryBytes());
         }
         body.write(buffer, 0, count);
         long leftNanos = deadlineNanos - System.nanoTime();
@@ -108,7 +109,7 @@ final class RequestBodies implements MetricSource {
               413,
               "body-too-large",
               "the body of a login is larger than " + LOGIN_BYTES_MAX + " bytes")
-          .with("limit", LOGIN_BYTES_MAX);
+          .exceeding(Limit.HTTP_REQUEST_PARTS, LOGIN_BYTES_MAX);
     }
     if (bytes > limits.bodyBytesMax()) {
       throw new Problem(
@@ -116,7 +117,7 @@ final class RequestBodies implements MetricSource {
               "body-too-large",
               "the body is larger than floe.http.body-bytes-max (%d bytes)"
                   .formatted(limits.bodyBytesMax()))
-          .with("limit", limits.bodyBytesMax());
+          .exceeding(Limit.HTTP_BODY_BYTES, limits.bodyBytesMax());
     }
   }
 

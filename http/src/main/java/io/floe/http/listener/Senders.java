@@ -1,6 +1,7 @@
 package io.floe.http.listener;
 
 import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
 import io.floe.http.login.Credentials;
 import io.floe.http.rest.Problem;
 import java.net.InetAddress;
@@ -42,7 +43,7 @@ final class Senders {
     String clientId = Objects.toString(request.getHeaders().get(CLIENT_ID), "");
     if (clientId.length() > CLIENT_ID_CHARS_MAX) {
       throw Problem.invalid(CLIENT_ID, "has more than " + CLIENT_ID_CHARS_MAX + " characters")
-          .with("limit", CLIENT_ID_CHARS_MAX);
+          .exceeding(Limit.HTTP_REQUEST_PARTS, CLIENT_ID_CHARS_MAX);
     }
     return new Caller(
         Caller.ANONYMOUS.principal(), address.getHostAddress(), Listener.NAME, clientId);

@@ -1,6 +1,7 @@
 package io.floe.http.rest;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
 import io.floe.api.security.AccessDeniedException;
@@ -31,9 +32,15 @@ public final class Api {
 
   private final Supplier<LogService> node;
   private final Supplier<Security> security;
+  private final LimitRefusals refusals;
   private final List<Route> routes;
 
-  private Api(Supplier<LogService> node, Supplier<Security> security, List<Route> routes) {
+  private Api(
+      Supplier<LogService> node,
+      Supplier<Security> security,
+      LimitRefusals refusals,
+      List<Route> routes) {
+    this.refusals = refusals;
     this.node = node;
     this.security = security;
     this.routes = List.copyOf(routes);
@@ -41,7 +48,7 @@ public final class Api {
 
   /// Creates the API, which answers other nodes from now on.
   public static Api serve(LogService node, List<Route> routes) {
-    Api api = new Api(() -> node, node::security, routes);
+    Api api = new Api(() -> node, node::security, node.log().refusals(), routes);
     node.peers()
         .serve(
             PeerService.HTTP,
@@ -59,6 +66,7 @@ public final class Api {
           throw Problem.unavailable(reason);
         },
         () -> Security.TRUSTED,
+        LimitRefusals.LOG_ONLY,
         routes);
   }
 
@@ -112,6 +120,7 @@ public final class Api {
     try {
       return route(request, isForwarded);
     } catch (Problem problem) {
+      problem.report(refusals, request.caller());
       return problem.response();
     } catch (AccessDeniedException denial) {
       return Problem.forbidden(denial).response();

@@ -1,6 +1,7 @@
 package io.floe.http.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.api.limits.Limit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +108,7 @@ public final class JsonBody {
     require(value.isArray(), "an array");
     if (value.size() > countMax) {
       throw invalid("has " + value.size() + " elements; the limit is " + countMax)
-          .with("limit", countMax);
+          .exceeding(Limit.HTTP_REQUEST_PARTS, countMax);
     }
     return IntStream.range(0, value.size())
         .mapToObj(i -> new JsonBody(value.get(i), place + "[" + i + "]", isSecret))

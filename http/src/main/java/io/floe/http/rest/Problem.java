@@ -1,12 +1,16 @@
 package io.floe.http.rest;
 
+import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
+import io.floe.api.limits.Limit;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.security.AccessDeniedException;
 import java.io.Serial;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// An error response as RFC 9457 defines it. A handler throws it.
 ///
@@ -22,6 +26,7 @@ public final class Problem extends RuntimeException {
   private final String code;
   private final transient Map<String, Object> members = new LinkedHashMap<>();
   private final transient Map<String, String> headers = new HashMap<>();
+  private @Nullable Limit exceeded;
 
   /// @param code names the kind of error for programs, such as `unknown-topic`
   /// @param detail what is wrong with this request, for a person
@@ -105,6 +110,25 @@ public final class Problem extends RuntimeException {
   public Problem with(String name, Object value) {
     members.put(name, value);
     return this;
+  }
+
+  /// Names the limit that refuses the request.
+  @SuppressWarnings("CanIgnoreReturnValueSuggester")
+  public Problem exceeding(Limit limit) {
+    exceeded = limit;
+    return this;
+  }
+
+  /// As [#exceeding(Limit)], and sets the member `limit`.
+  public Problem exceeding(Limit limit, int value) {
+    return exceeding(limit).with("limit", value);
+  }
+
+  /// Reports the refusal, if a limit is its cause.
+  public void report(LimitRefusals refusals, Caller caller) {
+    if (exceeded != null) {
+      refusals.record(exceeded, String.valueOf(getMessage()), caller);
+    }
   }
 
   /// Sets a header of the response.

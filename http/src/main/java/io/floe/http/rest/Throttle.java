@@ -1,6 +1,7 @@
 package io.floe.http.rest;
 
 import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
 import io.floe.api.security.Quotas;
 import io.floe.model.security.QuotaKind;
 
@@ -17,6 +18,7 @@ public final class Throttle {
               429,
               "quota-exceeded",
               "the quota %s is exceeded; try again in %d ms".formatted(kind.key(), pauseMillis))
+          .exceeding(Limit.HTTP_QUOTA)
           .with("retryAfterMillis", pauseMillis)
           .withHeader("Retry-After", Long.toString(Math.ceilDiv(pauseMillis, 1000)));
     }

@@ -2,6 +2,7 @@ package io.floe.http.v1;
 
 import static io.floe.model.security.AclOperation.DESCRIBE;
 
+import io.floe.api.limits.Limit;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.PeerOperation;
@@ -65,7 +66,7 @@ final class StatisticsRoutes {
             .toList();
     if (topics.size() > TOPICS_MAX) {
       throw Problem.invalid("topics", "has " + topics.size() + " names; the limit is " + TOPICS_MAX)
-          .with("limit", TOPICS_MAX);
+          .exceeding(Limit.HTTP_REQUEST_PARTS, TOPICS_MAX);
     }
     return topics;
   }

@@ -1,6 +1,7 @@
 package io.floe.security.authentication;
 
 import io.floe.api.Caller;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.security.AuthenticationException;
 import io.floe.api.security.Authenticator;
 import io.floe.api.security.Login;
@@ -36,13 +37,22 @@ public final class NodeAuthenticator implements Authenticator, AutoCloseable {
       Supplier<SecurityState> state,
       UnaryOperator<String> subjects,
       InstantSource clock) {
+    this(settings, state, subjects, clock, LimitRefusals.LOG_ONLY);
+  }
+
+  NodeAuthenticator(
+      SecuritySettings settings,
+      Supplier<SecurityState> state,
+      UnaryOperator<String> subjects,
+      InstantSource clock,
+      LimitRefusals refusals) {
     SecuritySettings.Authentication login = settings.authentication();
     this.sessionLifetimeMillis = login.sessionLifetime().toMillis();
     this.state = state;
     this.subjects = subjects;
     this.clock = clock;
-    this.passwords = new Passwords(clock);
-    this.pending = new PendingLogins(login.pendingMax(), login.pendingPerAddressMax());
+    this.passwords = new Passwords(clock, refusals);
+    this.pending = new PendingLogins(login.pendingMax(), login.pendingPerAddressMax(), refusals);
     this.tokens = settings.oauth() == null ? null : new Tokens(settings.oauth());
     List<String> names = new ArrayList<>(login.mechanisms());
     if (tokens != null) {
@@ -57,8 +67,11 @@ public final class NodeAuthenticator implements Authenticator, AutoCloseable {
   /// @param subjects maps a certificate's subject to a user name, or throws
   ///   `IllegalArgumentException`
   public static NodeAuthenticator start(
-      SecuritySettings settings, Supplier<SecurityState> state, UnaryOperator<String> subjects) {
-    return new NodeAuthenticator(settings, state, subjects, InstantSource.system());
+      SecuritySettings settings,
+      Supplier<SecurityState> state,
+      UnaryOperator<String> subjects,
+      LimitRefusals refusals) {
+    return new NodeAuthenticator(settings, state, subjects, InstantSource.system(), refusals);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.floe.security.authentication;
 
+import io.floe.api.limits.Limit;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.security.AuthenticationException;
 import io.floe.model.security.ScramCredential;
 import java.security.MessageDigest;
@@ -29,6 +31,7 @@ final class Passwords {
   private static final long BUDGET_MAX = FAILURES_BURST * FAILURE_ITERATIONS;
 
   private final InstantSource clock;
+  private final LimitRefusals refusals;
 
   /// The least recently used comes first.
   private final LinkedHashMap<ScramCredential, byte[]> remembered =
@@ -37,7 +40,8 @@ final class Passwords {
   private long budgetIterations = BUDGET_MAX;
   private long refilledAtMillis;
 
-  Passwords(InstantSource clock) {
+  Passwords(InstantSource clock, LimitRefusals refusals) {
+    this.refusals = refusals;
     this.clock = clock;
     this.refilledAtMillis = clock.millis();
   }
@@ -80,6 +84,8 @@ final class Passwords {
             BUDGET_MAX,
             budgetIterations + elapsedMillis * FAILURES_PER_SECOND * FAILURE_ITERATIONS / 1000);
     if (budgetIterations < iterations) {
+      String cause = "more than " + FAILURES_PER_SECOND + " wrong passwords arrive each second";
+      refusals.record(Limit.WRONG_PASSWORDS, cause, "a login with a password");
       throw new AuthenticationException(
           "this node is getting too many wrong passwords and did not check this one; try again,"
               + " or use SCRAM");

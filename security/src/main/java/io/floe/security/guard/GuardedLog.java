@@ -1,6 +1,7 @@
 package io.floe.security.guard;
 
 import io.floe.api.Caller;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
@@ -80,6 +81,11 @@ public final class GuardedLog implements Log {
   @Override
   public MetadataState metadata() {
     return log.metadata();
+  }
+
+  @Override
+  public LimitRefusals refusals() {
+    return log.refusals();
   }
 
   @Override

@@ -2,6 +2,8 @@ package io.floe.security.listener;
 
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.security.Authenticator.PendingLogin;
@@ -37,16 +39,18 @@ public final class LoginGate implements AutoCloseable {
   private final String listener;
   private final ListenerSecurity settings;
   private final Security security;
+  private final LimitRefusals refusals;
   private final @Nullable ReloadingTls tls;
   private final Set<LoginAttempt> attempts = ConcurrentHashMap.newKeySet();
   private final LongAdder overPendingMax = new LongAdder();
   private final LongAdder overConnectionRate = new LongAdder();
 
   private LoginGate(
-      String listener, ListenerSecurity settings, Security security, @Nullable ReloadingTls tls) {
+      String listener, ListenerSecurity settings, LogService node, @Nullable ReloadingTls tls) {
     this.listener = listener;
     this.settings = settings;
-    this.security = security;
+    this.security = node.security();
+    this.refusals = node.log().refusals();
     this.tls = tls;
   }
 
@@ -72,13 +76,17 @@ public final class LoginGate implements AutoCloseable {
               "a listener is reachable from other machines without {}; see floe.security",
               hasLogin ? "TLS" : tls == null ? "TLS or a login" : "a login");
     }
-    LoginGate gate = new LoginGate(listener, settings, node.security(), tls);
+    LoginGate gate = new LoginGate(listener, settings, node, tls);
     node.metrics().register(gate::collect);
     return gate;
   }
 
   public ListenerSecurity settings() {
     return settings;
+  }
+
+  public LimitRefusals refusals() {
+    return refusals;
   }
 
   /// Whether every connection is a client at once, with neither TLS nor a login.
@@ -92,6 +100,7 @@ public final class LoginGate implements AutoCloseable {
     Caller caller = new Caller(Caller.ANONYMOUS.principal(), client.getHostAddress(), listener, "");
     long throttleMillis = security.quotas().charge(caller, QuotaKind.CONNECTIONS, 1);
     if (throttleMillis > THROTTLE_MILLIS_MAX) {
+      refusals.record(Limit.CONNECTION_RATE, "an address connects too often", caller);
       return refuse(socket, overConnectionRate);
     }
     PendingLogin pending = isOpen() ? () -> {} : security.authenticator().admit(client);

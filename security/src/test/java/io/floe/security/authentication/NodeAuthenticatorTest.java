@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.floe.api.Caller;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.security.AuthenticationException;
 import io.floe.api.security.Authenticator.PendingLogin;
 import io.floe.api.security.Login;
@@ -87,7 +88,7 @@ final class NodeAuthenticatorTest {
 
   @Test
   void limitsWrongPasswordsButNotRememberedOnes() throws Exception {
-    Passwords passwords = new Passwords(() -> now);
+    Passwords passwords = new Passwords(() -> now, LimitRefusals.LOG_ONLY);
     // Its first credential matches, so only the second is charged for and never computed.
     ScramCredential costly =
         new ScramCredential(

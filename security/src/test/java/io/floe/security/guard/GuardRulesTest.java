@@ -120,7 +120,8 @@ class GuardRulesTest {
   private static final Map<String, String> OPEN =
       Map.of(
           "Admin", "security compaction isLagging",
-          "Log", "nodeId metadata onMetadataChange awaitMetadata isLive leader nativeAddress",
+          "Log",
+              "nodeId metadata onMetadataChange awaitMetadata isLive leader nativeAddress refusals",
           "PartitionLog",
               "id epoch logStartOffset highWatermark logEndOffset confirmLeadership holders"
                   + " readableBytes awaitBeyond endOf keptEnd countInvalid countDelivered"

@@ -16,6 +16,7 @@ import io.floe.api.group.GroupListing;
 import io.floe.api.group.GroupSummary;
 import io.floe.api.group.Groups;
 import io.floe.api.group.Membership;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
@@ -96,6 +97,7 @@ final class RecordingNode implements LogService, AutoCloseable {
     draft.addTopic(SECRET);
     results.put("Log.metadata", draft.done());
     results.put("Log.nodeId", NODE);
+    results.put("Log.refusals", LimitRefusals.LOG_ONLY);
     results.put("Log.partition", partition);
     results.put("Log.replica", new PartitionReplica(partition, 7));
     results.put("Admin.security", recording(SecurityAdmin.class));

@@ -1,6 +1,7 @@
 package io.floe.server.listener;
 
 import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
@@ -49,6 +50,7 @@ final class AppendHandler {
         if (partition != null) {
           partition.countInvalid();
         }
+        admission.report(refused, topic, Limit.NATIVE_BATCH_BYTES, log.refusals(), caller);
         answer.accept(new Reply.AppendRefused(Reply.Refusal.INVALID, refused.message()));
       }
       case Admission.Admitted admitted -> append(produce, admitted, answer);

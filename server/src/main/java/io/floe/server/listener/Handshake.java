@@ -1,6 +1,7 @@
 package io.floe.server.listener;
 
 import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
 import io.floe.api.metrics.RequestMetrics;
 import io.floe.api.security.AuthenticationException;
 import io.floe.api.security.Login;
@@ -79,6 +80,11 @@ final class Handshake {
           caller.withPrincipal(login.principal()), version, login, security, listener);
     } catch (WireException e) {
       String cause = String.valueOf(e.getMessage());
+      if (e.isTooLarge()) {
+        boolean isOfLogin = frameBytesMax == listener.node().authentication().frameBytesMax();
+        gate.refusals()
+            .record(isOfLogin ? Limit.LOGIN_FRAME_BYTES : Limit.NATIVE_FRAME_BYTES, cause, caller);
+      }
       if (gate.isOpen()) {
         LOG.atWarn()
             .addKeyValue("peer", attempt.socket().getRemoteAddress())

@@ -2,6 +2,7 @@ package io.floe.server.listener;
 
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
+import io.floe.api.limits.Limit;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.RequestMetrics;
@@ -42,7 +43,6 @@ public final class NativeServer implements AutoCloseable {
   private static final long UPDATE_GAP_MILLIS = 5;
 
   private static final long SWEEP_MILLIS = 500;
-  private static final long REFUSAL_LOG_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final LogService node;
   private final NativeServerSettings settings;
@@ -58,7 +58,7 @@ public final class NativeServer implements AutoCloseable {
   private final Thread accepting;
   private final Thread updating;
   private int nextNumber;
-  private long nextRefusalLogNanos = System.nanoTime();
+
   private volatile boolean isClosing;
 
   private NativeServer(
@@ -150,7 +150,7 @@ public final class NativeServer implements AutoCloseable {
   private void adopt(SocketChannel channel) throws IOException {
     LoginAttempt attempt;
     try {
-      if (isFull(connections())) {
+      if (isFull(connections(), channel)) {
         channel.close();
         return;
       }
@@ -200,7 +200,7 @@ public final class NativeServer implements AutoCloseable {
   /// Returns false if there is no room for the connection.
   private synchronized boolean serve(
       int number, LoginAttempt attempt, Session session, int helloCorrelation) throws IOException {
-    if (isFull(connections.size())) {
+    if (isFull(connections.size(), attempt.socket())) {
       return false;
     }
     ServerConnection[] self = new ServerConnection[1];
@@ -231,18 +231,17 @@ public final class NativeServer implements AutoCloseable {
   }
 
   /// Counts and logs the refusal if there is no room for another connection.
-  private synchronized boolean isFull(int open) {
+  private synchronized boolean isFull(int open, SocketChannel client) {
     if (open < settings.connectionsMax()) {
       return false;
     }
     refusedConnections.increment();
-    long now = System.nanoTime();
-    if (now - nextRefusalLogNanos >= 0) {
-      nextRefusalLogNanos = now + REFUSAL_LOG_NANOS;
-      LOG.atWarn()
-          .addKeyValue("limit", settings.connectionsMax())
-          .log("native connection refused: floe.native.connections-max are open");
-    }
+    node.log()
+        .refusals()
+        .record(
+            Limit.NATIVE_CONNECTIONS,
+            settings.connectionsMax() + " connections are open",
+            String.valueOf(client.socket().getRemoteSocketAddress()));
     return true;
   }
 

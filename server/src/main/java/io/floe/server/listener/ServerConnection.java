@@ -2,6 +2,8 @@ package io.floe.server.listener;
 
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.metrics.RequestMetrics;
@@ -52,6 +54,7 @@ final class ServerConnection {
 
   private final Session session;
   private final Caller caller;
+  private final LimitRefusals refusals;
   private final RequestAccess access;
   private final Quotas quotas;
   private final Log log;
@@ -115,6 +118,7 @@ final class ServerConnection {
     this.channel = attempt.channel();
     this.peer = String.valueOf(socket.getRemoteAddress());
     this.allBytes = allBytes;
+    this.refusals = log.refusals();
     this.ownBytes = new ByteBound(settings.connectionBytesMax());
     this.metrics = metrics;
     this.onEnd = onEnd;
@@ -226,6 +230,9 @@ final class ServerConnection {
         return;
       }
     } catch (WireException e) {
+      if (e.isTooLarge()) {
+        refusals.record(Limit.NATIVE_FRAME_BYTES, String.valueOf(e.getMessage()), caller);
+      }
       LOG.atWarn()
           .addKeyValue("peer", peer)
           .addKeyValue("cause", e.getMessage())

@@ -219,7 +219,10 @@ final class TransactionGate {
       return Verdict.HANDLED;
     }
     if (current == null && open.size() >= OPEN_MAX) {
-      String reason = "the partition has " + open.size() + " open transactions, which is the limit";
+      String reason =
+          "the partition has reached its limit of "
+              + OPEN_MAX
+              + " (open transactions per partition)";
       return refuse(token, batch, TransactionError.CONCURRENT_TRANSACTIONS, reason, effects);
     }
     Verification known = verifications.get(batch.producerId());

@@ -73,7 +73,7 @@ public final class MetadataRequests {
     for (String name : toCreate(call)) {
       if (!call.rights().mayCreateTopic(name)) {
         uncreatable.add(name);
-      } else if (isUsableName(name)) {
+      } else if (topics.refuseLongName(call.caller(), name) == null && isUsableName(name)) {
         creations.add(topics.createByUse(call.caller(), name));
       }
     }

@@ -1,6 +1,8 @@
 package io.floe.gateway.kafka.admin;
 
 import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.security.Quotas;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.model.metadata.MetadataLimits;
@@ -20,8 +22,10 @@ final class PartitionQuota {
           "the quota on created and deleted partitions (controller_mutation_rate) is exceeded");
 
   private final Quotas quotas;
+  private final LimitRefusals refusals;
 
-  PartitionQuota(Quotas quotas) {
+  PartitionQuota(Quotas quotas, LimitRefusals refusals) {
+    this.refusals = refusals;
     this.quotas = quotas;
   }
 
@@ -33,6 +37,7 @@ final class PartitionQuota {
       call.exchange().throttle(charge(call.caller(), partitions));
     } else if (debtMillis > 0) {
       call.exchange().throttle(debtMillis);
+      report(call.caller());
       return EXCEEDED;
     } else {
       charge(call.caller(), partitions);
@@ -46,8 +51,15 @@ final class PartitionQuota {
     boolean isAdmitted = charge(caller, 0) == 0;
     if (isAdmitted) {
       charge(caller, partitions);
+    } else {
+      report(caller);
     }
     return isAdmitted;
+  }
+
+  private void report(Caller caller) {
+    refusals.record(
+        Limit.PARTITION_MUTATION_RATE, "a client creates or deletes partitions too fast", caller);
   }
 
   /// A number that no topic can have costs nothing, because the change will fail.

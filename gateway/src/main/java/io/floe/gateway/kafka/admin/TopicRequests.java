@@ -6,7 +6,8 @@ import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.admin.tunnel.AdminConfigs;
-import io.floe.api.log.MetadataView;
+import io.floe.api.limits.Limit;
+import io.floe.api.log.Log;
 import io.floe.api.security.Quotas;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.protocol.Call;
@@ -66,7 +67,7 @@ public final class TopicRequests {
   /// How long a metadata request waits for the topics that it creates.
   private static final int CREATE_BY_USE_TIMEOUT_MILLIS = 5_000;
 
-  private final MetadataView log;
+  private final Log log;
   private final Admin admin;
   private final GatewaySettings settings;
   private final ConsumerGroups groups;
@@ -75,12 +76,8 @@ public final class TopicRequests {
       new ConcurrentHashMap<>();
 
   public TopicRequests(
-      MetadataView log,
-      Admin admin,
-      GatewaySettings settings,
-      ConsumerGroups groups,
-      Quotas quotas) {
-    this.quota = new PartitionQuota(quotas);
+      Log log, Admin admin, GatewaySettings settings, ConsumerGroups groups, Quotas quotas) {
+    this.quota = new PartitionQuota(quotas, log.refusals());
     this.log = log;
     this.admin = admin;
     this.groups = groups;
@@ -193,7 +190,9 @@ public final class TopicRequests {
   private CompletableFuture<CreatableTopicResult> create(
       Call<CreateTopicsRequest> call, CreatableTopic topic) {
     ApiError problem =
-        call.rights().mayUseTopic(topic.name()) ? problem(topic) : Outcomes.TOPIC_DENIED;
+        call.rights().mayUseTopic(topic.name())
+            ? problem(call.caller(), topic)
+            : Outcomes.TOPIC_DENIED;
     if (problem != null) {
       return CompletableFuture.completedFuture(result(topic, problem));
     }
@@ -219,15 +218,22 @@ public final class TopicRequests {
             });
   }
 
-  private @Nullable ApiError problem(CreatableTopic topic) {
-    if (topic.name().length() > settings.topicNameLengthMax()) {
-      return new ApiError(
-          Errors.INVALID_TOPIC_EXCEPTION,
-          "topic name has "
-              + topic.name().length()
-              + " characters, at most "
-              + settings.topicNameLengthMax()
-              + " are allowed");
+  /// Reports and returns the error for the name of a new topic that is too long; null if it is not.
+  @Nullable ApiError refuseLongName(Caller caller, String name) {
+    if (name.length() <= settings.topicNameLengthMax()) {
+      return null;
+    }
+    String cause =
+        "topic name has %d characters, at most %d are allowed"
+            .formatted(name.length(), settings.topicNameLengthMax());
+    log.refusals().record(Limit.KAFKA_TOPIC_NAME, cause, caller);
+    return new ApiError(Errors.INVALID_TOPIC_EXCEPTION, cause);
+  }
+
+  private @Nullable ApiError problem(Caller caller, CreatableTopic topic) {
+    ApiError tooLong = refuseLongName(caller, topic.name());
+    if (tooLong != null) {
+      return tooLong;
     }
     ApiError assignment = ManualAssignments.problem(log.metadata(), topic);
     if (assignment != null) {

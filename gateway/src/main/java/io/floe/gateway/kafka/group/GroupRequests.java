@@ -50,7 +50,10 @@ public final class GroupRequests {
         groups
             .service()
             .joinGroup(call.context(), call.request().data(), BufferSupplier.NO_CACHING),
-        data -> new JoinGroupResponse(data, call.version()));
+        data -> {
+          groups.limits().joined(call.request().data(), data.errorCode());
+          return new JoinGroupResponse(data, call.version());
+        });
   }
 
   public void sync(Call<SyncGroupRequest> call) {
@@ -98,6 +101,9 @@ public final class GroupRequests {
                         .thenApply(refused -> Map.entry(result, refused))),
         outcome -> {
           var result = outcome.getKey();
+          groups
+              .limits()
+              .streamsHeartbeat(call.request().data().groupId(), result.data().errorCode());
           List<String> refused = outcome.getValue();
           if (!refused.isEmpty()) {
             tell(call.request().data(), result.data(), refused);

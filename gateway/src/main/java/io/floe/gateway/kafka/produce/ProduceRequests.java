@@ -1,5 +1,6 @@
 package io.floe.gateway.kafka.produce;
 
+import io.floe.api.limits.Limit;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
@@ -211,6 +212,12 @@ public final class ProduceRequests {
     return switch (admission.check(served.topic(), batch, level)) {
       case Admission.Refused refused -> {
         served.log().countInvalid();
+        admission.report(
+            refused,
+            served.topic(),
+            Limit.KAFKA_BATCH_BYTES,
+            log.refusals(),
+            pending.call.caller());
         Outcome.Failed failed = failed(refused);
         BatchInfo first = firstToComeAgain(batch, failed.error());
         if (first == null) {

@@ -2,6 +2,7 @@ package io.floe.gateway.kafka.transaction;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.floe.api.limits.Limit;
 import io.floe.api.log.Log;
 import io.floe.api.transaction.Transactions;
 import io.floe.gateway.kafka.protocol.Call;
@@ -130,6 +131,8 @@ public final class PartitionProducerRequests {
             .mapToLong(topic -> topic.partitionIndexes().size())
             .sum();
     if (count > MARKERS_MAX) {
+      String cause = "it has %d markers, and the limit is %d".formatted(count, MARKERS_MAX);
+      log.refusals().record(Limit.KAFKA_REQUEST_ITEMS, cause, call.caller());
       call.refuse(Errors.INVALID_REQUEST.exception());
       return;
     }

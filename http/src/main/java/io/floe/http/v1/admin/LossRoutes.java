@@ -8,6 +8,7 @@ import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.SegmentView;
 import io.floe.api.admin.TopicSegments;
 import io.floe.api.admin.TopicSegments.Segment;
+import io.floe.api.limits.Limit;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.JsonBody;
@@ -63,7 +64,7 @@ final class LossRoutes {
       if (text.isBlank() || text.length() > MetadataLimits.REASON_LENGTH_MAX) {
         throw reason
             .invalid("must have 1 to " + MetadataLimits.REASON_LENGTH_MAX + " characters")
-            .with("limit", MetadataLimits.REASON_LENGTH_MAX);
+            .exceeding(Limit.HTTP_REQUEST_PARTS, MetadataLimits.REASON_LENGTH_MAX);
       }
       if (expected == null && !call.isDryRun()) {
         throw segment.invalid("is required; a dry run gives its value");

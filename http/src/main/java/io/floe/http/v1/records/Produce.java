@@ -63,6 +63,7 @@ final class Produce {
             if (log != null) {
               log.countInvalid();
             }
+            admission.report(refused, topic, call.node().log().refusals(), call.caller());
             throw problem(call, topic, partition, members, refused);
           }
           batches.put(partition, batch);

@@ -1,5 +1,6 @@
 package io.floe.http.v1.records;
 
+import io.floe.api.limits.Limit;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.Problem;
 import io.floe.model.transaction.Isolation;
@@ -66,7 +67,7 @@ record ReadOptions(
     if (search != null
         && (search.isEmpty() || search.codePointCount(0, search.length()) > SEARCH_CHARS_MAX)) {
       throw Problem.invalid("search", "must have 1 to " + SEARCH_CHARS_MAX + " characters")
-          .with("limit", SEARCH_CHARS_MAX);
+          .exceeding(Limit.HTTP_REQUEST_PARTS, SEARCH_CHARS_MAX);
     }
     boolean isBackward = call.query("last") != null;
     return new ReadOptions(

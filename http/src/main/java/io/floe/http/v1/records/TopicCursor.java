@@ -1,5 +1,6 @@
 package io.floe.http.v1.records;
 
+import io.floe.api.limits.Limit;
 import io.floe.http.rest.Problem;
 import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
@@ -118,7 +119,7 @@ record TopicCursor(boolean isWholeTopic, SortedMap<Integer, Start> positions) {
               "partitions",
               "must select at most %d partitions, such as 0-%d; the read has %d"
                   .formatted(PARTITIONS_MAX, PARTITIONS_MAX - 1, positions.size()))
-          .with("limit", PARTITIONS_MAX);
+          .exceeding(Limit.HTTP_REQUEST_PARTS, PARTITIONS_MAX);
     }
     return new TopicCursor(isWholeTopic, positions);
   }

@@ -6,6 +6,7 @@ import static io.floe.model.security.AclOperation.DESCRIBE;
 import io.floe.api.admin.SecurityAdmin.Precondition;
 import io.floe.api.admin.SecurityAdmin.UserChange;
 import io.floe.api.admin.SecurityAdmin.UserDescription;
+import io.floe.api.limits.Limit;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Await;
 import io.floe.http.rest.Call;
@@ -118,7 +119,7 @@ final class UserRoutes {
     if (password.isEmpty() || password.length() > PASSWORD_CHARS_MAX) {
       throw field
           .invalid("must have 1 to " + PASSWORD_CHARS_MAX + " characters")
-          .with("limit", PASSWORD_CHARS_MAX);
+          .exceeding(Limit.HTTP_REQUEST_PARTS, PASSWORD_CHARS_MAX);
     }
     return ScramCredentials.all(password);
   }

@@ -118,6 +118,7 @@ public final class InNodeLog implements LogClient {
       Admission.Result checked = admission.checkRetained(topic, batch, level);
       if (checked instanceof Admission.Refused refused) {
         partition.countInvalid();
+        admission.report(refused, topic, log.refusals(), CALLER);
         onAnswer.accept(new AppendOutcome.Invalid(refused.message()));
       } else if (checked instanceof Admission.Admitted admitted) {
         admitted.appendTo(
