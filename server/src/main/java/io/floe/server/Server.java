@@ -49,9 +49,11 @@ public final class Server implements AutoCloseable {
 
   /// Starts a node and returns when it accepts clients. A failed start holds no port or directory.
   ///
-  /// Errors: `IllegalArgumentException` for invalid settings of a listener or of security.
-  public static Server start(ServerSettings settings) throws NodeStartException, ListenException {
-    ServerSecurity.requireValid(settings);
+  /// Errors: `IllegalArgumentException` for invalid settings of a listener, of security or of
+  /// memory.
+  public static Server start(ServerSettings given) throws NodeStartException, ListenException {
+    ServerSecurity.requireValid(given);
+    ServerSettings settings = given.fittedToMemory();
     Listeners listeners = new Listeners(settings);
     FloeNode node = null;
     SecuredNode api = null;

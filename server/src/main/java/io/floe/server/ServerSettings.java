@@ -3,6 +3,7 @@ package io.floe.server;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.floe.actors.node.HostPort;
+import io.floe.actors.node.MemoryBudgets;
 import io.floe.actors.node.NodeSettings;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,7 +47,19 @@ public record ServerSettings(
   }
 
   ServerSettings with(String path, Object value) {
-    Config changed = config.withValue(path, ConfigValueFactory.fromAnyRef(value));
+    return withConfig(config.withValue(path, ConfigValueFactory.fromAnyRef(value)));
+  }
+
+  /// With budgets that fit into the memory of this JVM. It logs a warning if it lowers one.
+  ///
+  /// Errors: `IllegalArgumentException` if the node cannot run in that memory.
+  public ServerSettings fittedToMemory() {
+    MemoryBudgets memory = MemoryBudgets.ofThisJvm();
+    Config fitted = memory.fitDirect(config, hasKafkaListener);
+    return withConfig(hasNativeListener() ? memory.fitHeap(fitted) : fitted);
+  }
+
+  private ServerSettings withConfig(Config changed) {
     return new ServerSettings(
         dataDir, nodeId, cluster, seeds, foundCluster, data, hasKafkaListener, changed);
   }

@@ -1,5 +1,6 @@
 package io.floe.storage;
 
+import io.floe.model.DirectMemory;
 import java.nio.file.Path;
 import java.util.Locale;
 
@@ -58,9 +59,11 @@ public record StoreSettings(
         poolFilesMax);
   }
 
-  /// The defaults, for a directory.
+  /// The defaults, for a directory. The store's memory stays below half of the JVM's limit on
+  /// direct memory.
   public static StoreSettings of(Path directory) {
+    long tailCacheBytes = Math.min(128L << 20, DirectMemory.limitBytes() / 4);
     return new StoreSettings(
-        directory, Io.AUTO, 64L << 20, 128L << 20, 4096, 16 << 10, 64L << 20, 8);
+        directory, Io.AUTO, tailCacheBytes / 2, tailCacheBytes, 4096, 16 << 10, 64L << 20, 8);
   }
 }

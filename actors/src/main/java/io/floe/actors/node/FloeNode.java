@@ -135,7 +135,8 @@ public final class FloeNode implements AutoCloseable {
     Config floe;
     StoreSettings storeSettings;
     try {
-      floe = NodeConfig.of(settings.config()).getConfig("floe");
+      Config whole = NodeConfig.of(settings.config());
+      floe = MemoryBudgets.ofThisJvm().fitDirect(whole, false).getConfig("floe");
       storeSettings = storeSettings(settings.dataDir().resolve("store"), floe.getConfig("store"));
     } catch (ConfigException | IllegalArgumentException e) {
       throw new NodeStartException("the configuration is wrong: " + e.getMessage(), e);

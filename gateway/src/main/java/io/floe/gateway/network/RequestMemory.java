@@ -82,6 +82,7 @@ final class RequestMemory implements MemoryPool {
     }
     ByteBuffer kept = free[classOf(capacity)].poll();
     if (kept == null) {
+      makeRoom();
       kept = allocate(capacity);
       if (kept == null) {
         usedBytes.addAndGet(-capacity);
@@ -91,6 +92,18 @@ final class RequestMemory implements MemoryPool {
       freeBytes.addAndGet(-capacity);
     }
     return kept.clear().limit(sizeBytes);
+  }
+
+  /// Drops kept buffers, large ones first, until they fit into the bound with those in use.
+  private void makeRoom() {
+    for (int i = CLASSES - 1; i >= 0 && usedBytes.get() + freeBytes.get() > totalBytes; ) {
+      ByteBuffer dropped = free[i].poll();
+      if (dropped == null) {
+        i--;
+      } else {
+        freeBytes.addAndGet(-dropped.capacity());
+      }
+    }
   }
 
   /// Null when the JVM has no direct memory left, though the bound is not reached: what is kept for

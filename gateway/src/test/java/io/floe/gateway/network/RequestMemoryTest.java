@@ -61,4 +61,15 @@ final class RequestMemoryTest {
     assertThat(memory.tryAllocate(100_000)).isNull();
     assertThat(memory.usedBytes()).isZero();
   }
+
+  @Test
+  void keptBuffersMakeRoomForThoseOfAnotherSize() {
+    RequestMemory memory = new RequestMemory(1 << 20, () -> {});
+    ByteBuffer kept = memory.tryAllocate(1 << 20);
+    memory.release(kept);
+
+    memory.release(memory.tryAllocate(100_000));
+
+    assertThat(memory.tryAllocate(1 << 20)).isNotSameAs(kept);
+  }
 }
