@@ -31,14 +31,18 @@ absolute_class_path() {
 run_java() {
   local class_path=$1 options=()
   shift
+  # A tool would wait for ever for a Kafka client's thread that ran out of memory. The JVM's message
+  # about it must stay out of the tool's output.
+  local tool=(-XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -XX:+DisplayVMOutputToStderr)
   case $COMMAND_NAME in
     # A node that ran out of memory exits and recovers at its next start. The pause target also
     # keeps the young generation small, which saves a busy node hundreds of megabytes.
     start) options=(-XX:+ExitOnOutOfMemoryError -XX:MaxGCPauseMillis=20) ;;
+    # These must run their shutdown hooks, which stop the nodes that they started.
     demo | bench) ;;
-    produce | consume | perf) options=(-XX:+UseSerialGC) ;;
+    produce | consume | perf) options=("${tool[@]}") ;;
     # Short-lived: what counts is the time to the first line.
-    *) options=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
+    *) options=("${tool[@]}" -XX:TieredStopAtLevel=1) ;;
   esac
   options+=(${LAUNCHER_OPTIONS[@]+"${LAUNCHER_OPTIONS[@]}"})
   # The JVM cannot ask whether descriptor 2 is a terminal.

@@ -17,6 +17,7 @@ import io.floe.cli.output.ExitCodes;
 import io.floe.cli.output.OutputClosedException;
 import io.floe.cli.output.Terminal;
 import io.floe.cli.perf.PerfCommand;
+import io.floe.cli.process.FatalErrors;
 import io.floe.cli.process.NodeProcessException;
 import io.floe.cli.records.ConsumeCommand;
 import io.floe.cli.records.ProduceCommand;
@@ -112,12 +113,19 @@ public final class Floe implements Runnable {
     if (!called.equals("start")) {
       System.setProperty("floe.tool-log-level", words.contains("--verbose") ? "INFO" : "OFF");
     }
+    FatalErrors.install(Floe::reportUncaught, Floe::reportUncaught);
     try {
       System.exit(execute(Arguments.restore(args)));
     } catch (CommandFailure failure) {
       Terminal.standardError().note(String.valueOf(failure.getMessage()));
       System.exit(failure.exitCode());
     }
+  }
+
+  private static void reportUncaught(Thread thread, Throwable thrown) {
+    PrintWriter err = new PrintWriter(System.err, true, System.err.charset());
+    say(err, "unexpected error in thread " + thread.getName());
+    printTrace(err, thrown);
   }
 
   static int execute(String... args) {
@@ -237,11 +245,15 @@ public final class Floe implements Runnable {
       }
     }
     if (isVerbose) {
-      StringWriter trace = new StringWriter();
-      e.printStackTrace(new PrintWriter(trace));
-      printEscaped(err, trace.toString().lines());
+      printTrace(err, e);
     }
     return code;
+  }
+
+  private static void printTrace(PrintWriter err, Throwable thrown) {
+    StringWriter trace = new StringWriter();
+    thrown.printStackTrace(new PrintWriter(trace));
+    printEscaped(err, trace.toString().lines());
   }
 
   private static void say(PrintWriter err, String message) {

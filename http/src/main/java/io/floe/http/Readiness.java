@@ -6,6 +6,7 @@ import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.Reassignment;
 import io.floe.http.rest.Await;
 import io.floe.http.rest.Problem;
+import io.floe.model.EssentialThreads;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
@@ -48,7 +49,10 @@ final class Readiness implements AutoCloseable {
     if (node.log().metadata().nodes().size() > 1) {
       readiness.behind = UNCONFIRMED;
     }
-    Thread.ofVirtual().name("floe-readiness").start(readiness::awaitReady);
+    Thread.ofVirtual()
+        .name("floe-readiness")
+        .uncaughtExceptionHandler(EssentialThreads::escalate)
+        .start(readiness::awaitReady);
     return readiness;
   }
 

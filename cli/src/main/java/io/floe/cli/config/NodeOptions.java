@@ -131,16 +131,24 @@ public final class NodeOptions {
   /// @throws CommandFailure with the last mistake, after printing all others
   public NodeConfiguration load() {
     List<String> warnings = new ArrayList<>();
-    NodeConfiguration configuration = load(warnings, _ -> {});
+    NodeConfiguration configuration = load(warnings, _ -> {}, false);
     warnings.forEach(Terminal.standardError()::warn);
     return configuration;
   }
 
-  /// Like [#load()], but if there is no mistake it leaves the warnings to the caller.
+  /// Like [#load()], for a start. If there is no mistake it leaves the warnings to the caller.
+  ///
+  /// A certificate that is not valid yet is a failure and not a wrong configuration, so that a
+  /// supervisor tries again: the clock may be behind at boot.
   ///
   /// @param beforeSecurity gets the settings without those of `floe start --secure`, whose files it
   ///   may write
   public NodeConfiguration load(List<String> warnings, Consumer<ServerSettings> beforeSecurity) {
+    return load(warnings, beforeSecurity, true);
+  }
+
+  private NodeConfiguration load(
+      List<String> warnings, Consumer<ServerSettings> beforeSecurity, boolean isStart) {
     try {
       return ConfigurationLoader.load(
           this, System.getenv(), System.getProperties(), warnings::add, beforeSecurity);
@@ -149,7 +157,9 @@ public final class NodeOptions {
       warnings.forEach(terminal::warn);
       List<String> mistakes = e.mistakes();
       mistakes.subList(0, mistakes.size() - 1).forEach(terminal::note);
-      throw CommandFailure.usage(mistakes.getLast());
+      throw isStart && mistakes.stream().allMatch(each -> each.contains(" is not valid before "))
+          ? new CommandFailure(mistakes.getLast())
+          : CommandFailure.usage(mistakes.getLast());
     }
   }
 

@@ -10,6 +10,7 @@ import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.floe.cli.process.FatalErrors;
 import io.floe.http.diagnostics.LogLevel;
 import io.floe.http.diagnostics.LogLine;
 import java.io.OutputStream;
@@ -90,7 +91,7 @@ public final class NodeLogging {
     configured.forEach(root::detachAppender);
   }
 
-  /// Takes over the logging of this JVM, until it ends.
+  /// Takes over the logging of this JVM, until it ends. Call it on the main thread.
   ///
   /// @param nodeId null if it is not known yet
   /// @param redaction removes secrets from the lines that the admin API shows
@@ -103,11 +104,9 @@ public final class NodeLogging {
       System.setErr(new PrintStream(logging.standardError, false, StandardCharsets.UTF_8));
     }
     bridgeJavaUtilLogging(context);
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, thrown) -> {
-          String message = "uncaught exception in thread " + thread.getName();
-          logging.limit(logging.event(Level.ERROR, OWN_LOGGER, message, thrown, Map.of()));
-        });
+    FatalErrors.install(
+        (thread, thrown) -> logging.write(logging.uncaught(thread, thrown)),
+        (thread, thrown) -> logging.limit(logging.uncaught(thread, thrown)));
     var _ =
         Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().daemon().name("floe-logging").factory())
@@ -165,6 +164,11 @@ public final class NodeLogging {
     if (limiter != null) {
       limiter.endAllWindows(System.nanoTime());
     }
+  }
+
+  private ILoggingEvent uncaught(Thread thread, Throwable thrown) {
+    String message = "uncaught exception in thread " + thread.getName();
+    return event(Level.ERROR, OWN_LOGGER, message, thrown, Map.of());
   }
 
   private void tick() {

@@ -166,6 +166,12 @@ public final class RunningNode implements AutoCloseable {
     throw new CommandFailure("the node failed and stops: " + cause.getMessage(), cause);
   }
 
+  /// Whether the node has stopped because something is broken.
+  boolean hasFailed() {
+    Throwable cause = node.whenFailed().toCompletableFuture().getNow(null);
+    return cause != null && !(cause instanceof NodeRejoinException);
+  }
+
   /// Idempotent: a signal may arrive while the node is being restarted.
   @Override
   public void close() {

@@ -55,7 +55,8 @@ import picocli.CommandLine.Option;
       "advertisedListeners, advertisedCluster, advertisedData and advertisedNative",
       "add the named and advertised ones. Logs go to standard error.",
       "SIGTERM and Ctrl-C stop the node cleanly with exit code 0, or 1 when that took",
-      "more than 9 s; a failed disk, or a start that did not work, ends it with 1.",
+      "more than 9 s. A failed disk, a failed start or another fatal error ends it",
+      "with 1, and a full heap with 3.",
     })
 public final class StartCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(StartCommand.class);
@@ -110,7 +111,7 @@ public final class StartCommand implements Callable<Integer> {
 
   private int run(NodeConfiguration configuration, NodeLogging logging)
       throws InterruptedException {
-    ServerSettings settings = configuration.server();
+    ServerSettings settings = fitToMemory(configuration.server());
     HttpServer http = startHttp(settings, new ProcessDiagnostics(configuration, logging));
     ProcessEnd end = ProcessEnd.install(http, STOP_LIMIT, logging);
     try {
@@ -125,11 +126,19 @@ public final class StartCommand implements Callable<Integer> {
             node.ready().withHttp(Objects.toString(http.address(), null), http.url()).format());
       }
       int code = awaitEnd(node, http, end);
-      end.exitCode(code);
+      end.expectExit(code != ExitCodes.OK);
       return code;
     } catch (RuntimeException e) {
-      end.exitCode(ExitCodes.FAILURE);
+      end.expectExit(true);
       throw e;
+    }
+  }
+
+  private static ServerSettings fitToMemory(ServerSettings settings) {
+    try {
+      return settings.fittedToMemory();
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage(String.valueOf(e.getMessage()));
     }
   }
 

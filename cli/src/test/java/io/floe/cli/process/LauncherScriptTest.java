@@ -208,7 +208,8 @@ final class LauncherScriptTest {
         .contains(" -XX:+ExitOnOutOfMemoryError ")
         .doesNotContain("SerialGC", "TieredStopAtLevel")
         .endsWith(" io.floe.cli.Floe --verbose start\n");
-    assertThat(floe("--verbose", "topic", "list").out()).contains(" -XX:TieredStopAtLevel=1 ");
+    assertThat(floe("--verbose", "topic", "list").out())
+        .contains(" -XX:TieredStopAtLevel=1 ", " -XX:+ExitOnOutOfMemoryError ");
     assertThat(floe("--help").exitCode()).isEqualTo(7);
     assertThat(floe().exitCode()).isEqualTo(7);
   }

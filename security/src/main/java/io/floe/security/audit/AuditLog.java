@@ -3,6 +3,7 @@ package io.floe.security.audit;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
+import io.floe.model.EssentialThreads;
 import io.floe.model.NodeId;
 import io.floe.security.settings.AuditSettings;
 import java.io.IOException;
@@ -56,7 +57,12 @@ public final class AuditLog implements MetricSource, AutoCloseable {
     this.node = node;
     changes = new Output(settings, directory.resolve(CHANGES_FILE));
     access = new Output(settings, directory.resolve(ACCESS_FILE));
-    writer = Thread.ofPlatform().name("floe-audit").daemon().unstarted(this::run);
+    writer =
+        Thread.ofPlatform()
+            .name("floe-audit")
+            .daemon()
+            .uncaughtExceptionHandler(EssentialThreads::escalate)
+            .unstarted(this::run);
   }
 
   public static AuditLog start(NodeId node, AuditSettings settings, Path dataDir) {
