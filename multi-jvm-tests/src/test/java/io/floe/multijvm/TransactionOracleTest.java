@@ -3,6 +3,7 @@ package io.floe.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.transaction.CoordinatorSettings;
+import io.floe.consensus.transaction.IdKind;
 import io.floe.consensus.transaction.Moment;
 import io.floe.consensus.transaction.PartitionCatalog;
 import io.floe.consensus.transaction.TransactionAnswer;
@@ -261,6 +262,9 @@ class TransactionOracleTest {
 
     @Override
     public void decided(String transactionalId, TransactionOutcome outcome) {}
+
+    @Override
+    public void evicted(String transactionalId, IdKind kind, long idleMillis) {}
 
     @Override
     public long version() {

@@ -7,6 +7,7 @@ import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.transaction.TransactionException;
 import io.floe.consensus.transaction.CoordinatorCounts;
+import io.floe.consensus.transaction.IdKind;
 import io.floe.consensus.transaction.Moment;
 import io.floe.consensus.transaction.PartitionCatalog;
 import io.floe.consensus.transaction.TransactionAnswer;
@@ -61,6 +62,7 @@ final class Coordinator implements TransactionEffects {
   private final ActorRef<CoordinatorActor.Command> actor;
   private final TransactionCore core;
   private final StateLoader loader;
+  private final EvictionLog evictions;
   private final StateBatches batches = new StateBatches();
   private final Map<Long, Call> calls = new HashMap<>();
   private final Map<Marker, List<PartitionId>> markers = new LinkedHashMap<>();
@@ -88,6 +90,7 @@ final class Coordinator implements TransactionEffects {
             PartitionCatalog.of(parts.log()::metadata),
             TransactionRules.SAFE);
     loader = new StateLoader(log, parts.settings().skipsDamage());
+    evictions = new EvictionLog(index(), parts.settings().coordinator().idsMax());
   }
 
   int index() {
@@ -271,6 +274,11 @@ final class Coordinator implements TransactionEffects {
           .addKeyValue("transactionalId", transactionalId)
           .log("aborted a transaction after its timeout");
     }
+  }
+
+  @Override
+  public void evicted(String transactionalId, IdKind kind, long idleMillis) {
+    evictions.evicted(transactionalId, kind, idleMillis, System.nanoTime());
   }
 
   private static Moment now() {

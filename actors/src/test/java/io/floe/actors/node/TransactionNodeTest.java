@@ -139,10 +139,6 @@ class TransactionNodeTest {
         TransactionError.INVALID_TRANSACTION_TIMEOUT,
         "600000 ms");
     assertRefused(
-        () -> transactions().initProducer(Caller.NODE, "c", 1, null),
-        TransactionError.POLICY_VIOLATION,
-        "limit of 2");
-    assertRefused(
         () -> transactions().initProducer(Caller.NODE, "abcdef", 1, null),
         TransactionError.INVALID_REQUEST,
         "6 bytes");
@@ -168,6 +164,11 @@ class TransactionNodeTest {
                     .toCompletableFuture()
                     .join())
         .hasMessageContaining("limit of 1 open transactions");
+    init(node, "c", 600_000);
+    assertRefused(
+        () -> transactions().addPartitions(Caller.NODE, "b", b, 0, Set.of(first)),
+        TransactionError.INVALID_PRODUCER_ID_MAPPING,
+        "evicted");
 
     start("floe.transactions.id-expiration = 100 ms");
     await(() -> retried(() -> transactions().list(Caller.NODE)).size() == 1);

@@ -61,7 +61,7 @@ final class RequestDecisions {
         ? decide.apply(row)
         : Decision.refuse(
             TransactionError.INVALID_PRODUCER_ID_MAPPING,
-            "the transactional id has expired or was never initialized");
+            "the transactional id has expired, was evicted or was never initialized");
   }
 
   private Decision init(Init init, long nowMillis) {
@@ -113,12 +113,13 @@ final class RequestDecisions {
       return Decision.refuse(
           TransactionError.INVALID_REQUEST, "the transactional id is not valid Unicode");
     }
-    if (table.rows().size() >= settings.idsMax()) {
+    // Idle ids are evicted to make room.
+    if (table.open().size() >= settings.idsMax()) {
       return Decision.refuse(
-          TransactionError.POLICY_VIOLATION,
+          TransactionError.CONCURRENT_TRANSACTIONS,
           "the coordinator has reached its limit of "
               + settings.idsMax()
-              + " transactional ids (floe.transactions.max-ids)");
+              + " transactional ids, and each has an open transaction (floe.transactions.max-ids)");
     }
     return identify(TransactionEntry.created(init, table.unusedProducer(), nowMillis), null);
   }

@@ -6,10 +6,12 @@ import io.floe.model.transaction.TransactionDescription;
 import io.floe.model.transaction.TransactionError;
 import io.floe.model.transaction.TransactionState;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -37,6 +39,7 @@ public final class TransactionCore {
   private final TransactionTable table;
   private final RequestDecisions decisions;
   private final StateLog log;
+  private final IdEviction eviction = new IdEviction();
   private final Map<String, MarkerDelivery> deliveries = new LinkedHashMap<>();
   private final Map<String, Deque<Call>> held = new LinkedHashMap<>();
 
@@ -128,12 +131,16 @@ public final class TransactionCore {
   private void loaded(long endOffset, TransactionEffects effects) {
     log.loaded(endOffset);
     expiration = new IdExpiration(settings.idExpirationMillis(), now);
-    for (Row row : List.copyOf(table.rows())) {
+    // A checkpoint is in the order of the ids, and eviction needs the order of their changes.
+    Comparator<Row> byChange = Comparator.comparingLong(row -> row.entry.updatedMillis());
+    for (Row row : table.rows().stream().sorted(byChange).toList()) {
       // A time in the future is corrected in the log too. Otherwise each failover would begin the
       // timeout again.
       TransactionEntry entry = row.entry.notAfter(now.wallMillis());
       if (!entry.equals(row.entry)) {
         write(entry);
+      } else {
+        eviction.changed(entry);
       }
       row.isInherited = true;
       row.touchedMillis = now.steadyMillis();
@@ -204,11 +211,17 @@ public final class TransactionCore {
       return;
     }
     Row before = table.row(entry.transactionalId());
-    boolean wasOpen = before != null && before.entry.state().isOpen();
+    if (before == null) {
+      makeRoom(effects);
+    }
+    TransactionState was = before == null ? TransactionState.EMPTY : before.entry.state();
     Row row = write(entry);
-    if (!wasOpen) {
+    if (!was.isOpen()) {
       row.beganMillis = now.steadyMillis();
-      row.connection = connection;
+      // The first transaction of an epoch can meet no late EndTxn, so any connection may end it.
+      // Flink's committer has a connection of its own.
+      row.connection =
+          was == TransactionState.EMPTY ? TransactionRequest.NO_CONNECTION : connection;
     }
     TransactionOutcome outcome = decision.outcome();
     if (outcome != null) {
@@ -223,6 +236,22 @@ public final class TransactionCore {
     }
   }
 
+  /// Evicts one id, or more if the limit has been lowered.
+  private void makeRoom(TransactionEffects effects) {
+    while (table.rows().size() >= settings.idsMax()) {
+      IdEviction.Choice choice = Objects.requireNonNull(eviction.next());
+      forget(choice.id());
+      effects.evicted(
+          choice.id(), choice.kind(), Math.max(0, now.wallMillis() - choice.updatedMillis()));
+    }
+  }
+
+  private void forget(String id) {
+    table.remove(id);
+    eviction.remove(id);
+    log.changed(id);
+  }
+
   private Row write(TransactionEntry entry) {
     log.changed(entry.transactionalId());
     return update(entry);
@@ -230,6 +259,7 @@ public final class TransactionCore {
 
   private Row update(TransactionEntry entry) {
     Row row = table.put(entry);
+    eviction.changed(entry);
     row.touchedMillis = now.steadyMillis();
     row.isInherited = false;
     return row;
@@ -283,10 +313,7 @@ public final class TransactionCore {
       }
     }
     refuseOverdue(effects);
-    for (String id : expiration.due(table, now)) {
-      table.remove(id);
-      log.changed(id);
-    }
+    expiration.due(table, now).forEach(this::forget);
     log.writeAll();
   }
 

@@ -19,4 +19,7 @@ public interface TransactionEffects {
 
   /// Reports that a decision is committed.
   void decided(String transactionalId, TransactionOutcome outcome);
+
+  /// Reports that an idle id was forgotten to make room for a new one.
+  void evicted(String transactionalId, IdKind kind, long idleMillis);
 }

@@ -24,7 +24,8 @@ final class TransactionTable {
     /// Whether an earlier coordinator wrote the entry.
     boolean isInherited;
 
-    /// The connection that began the open transaction, if it is one of this node.
+    /// The connection that began the open transaction, if it is one of this node and an earlier
+    /// transaction may have had the same epoch.
     long connection = TransactionRequest.NO_CONNECTION;
 
     private int sizeBytes;

@@ -39,6 +39,7 @@ final class CoordinatorRig implements TransactionEffects, PartitionCatalog {
   final Deque<List<TransactionRecord>> uncommitted = new ArrayDeque<>();
   final List<Sent> markers = new ArrayList<>();
   final List<TransactionOutcome> outcomes = new ArrayList<>();
+  final List<String> evicted = new ArrayList<>();
   final Set<PartitionId> missing = new HashSet<>();
   long metadataVersion = 100;
   long wallMillis = 1_800_000_000_000L;
@@ -57,13 +58,17 @@ final class CoordinatorRig implements TransactionEffects, PartitionCatalog {
 
   /// @param limit of ids; half as many transactions may be open
   CoordinatorRig(int epochMax, long checkpointBytes, int limit) {
+    this(epochMax, checkpointBytes, limit, limit / 2);
+  }
+
+  CoordinatorRig(int epochMax, long checkpointBytes, int limit, int openMax) {
     settings =
         new CoordinatorSettings(
             900_000,
             EXPIRATION_MILLIS,
             limit,
             100,
-            limit / 2,
+            openMax,
             3,
             limit,
             HOLD_MILLIS,
@@ -251,6 +256,11 @@ final class CoordinatorRig implements TransactionEffects, PartitionCatalog {
   @Override
   public void decided(String transactionalId, TransactionOutcome outcome) {
     outcomes.add(outcome);
+  }
+
+  @Override
+  public void evicted(String transactionalId, IdKind kind, long idleMillis) {
+    evicted.add(transactionalId);
   }
 
   @Override

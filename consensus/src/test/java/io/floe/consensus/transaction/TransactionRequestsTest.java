@@ -2,7 +2,6 @@ package io.floe.consensus.transaction;
 
 import static io.floe.consensus.transaction.CoordinatorRig.A;
 import static io.floe.consensus.transaction.CoordinatorRig.B;
-import static io.floe.consensus.transaction.CoordinatorRig.EXPIRATION_MILLIS;
 import static io.floe.consensus.transaction.CoordinatorRig.ID;
 import static io.floe.consensus.transaction.CoordinatorRig.INDEX;
 import static io.floe.consensus.transaction.CoordinatorRig.add;
@@ -181,8 +180,26 @@ class TransactionRequestsTest {
   }
 
   @Test
+  void anyConnectionMayEndTheFirstTransactionOfAnEpoch() {
+    for (int epoch = 0; epoch < 2; epoch++) {
+      ProducerIdentity producer = rig.identity(init(null));
+      rig.ask(new TransactionRequest.Add(ID, producer, 8, List.of(A)));
+      assertThat(rig.identity(new TransactionRequest.End(ID, producer, 7, true, false)))
+          .isEqualTo(producer);
+      rig.commitMarkers();
+    }
+  }
+
+  private ProducerIdentity producerAfterOneTransaction() {
+    ProducerIdentity producer = rig.begin(A);
+    rig.identity(olderEnd(producer, true));
+    rig.commitMarkers();
+    return producer;
+  }
+
+  @Test
   void olderProtocolsEndFromAnOlderConnectionIsRefused() {
-    ProducerIdentity producer = rig.identity(init(null));
+    ProducerIdentity producer = producerAfterOneTransaction();
     rig.ask(new TransactionRequest.Add(ID, producer, 8, List.of(A)));
     rig.ask(new TransactionRequest.Add(ID, producer, 9, List.of(B)));
     assertThat(rig.refusal(new TransactionRequest.End(ID, producer, 7, true, false)))
@@ -193,7 +210,7 @@ class TransactionRequestsTest {
 
   @Test
   void connectionsOfAnotherCoordinatorAreNotCompared() {
-    ProducerIdentity producer = rig.identity(init(null));
+    ProducerIdentity producer = producerAfterOneTransaction();
     rig.ask(new TransactionRequest.Add(ID, producer, 8, List.of(A)));
     rig.failOver();
     assertThat(rig.identity(new TransactionRequest.End(ID, producer, 1, true, false)))
@@ -266,17 +283,6 @@ class TransactionRequestsTest {
     }
     assertThat(rig.core.listAfter("")).isEmpty();
     rig.identity(new TransactionRequest.Init("é".repeat(50), 900_000, null));
-  }
-
-  @Test
-  void limitOfIdsRefusesOnlyNewIds() {
-    CoordinatorRig small = new CoordinatorRig(100, 1 << 20, 2);
-    small.identity(initOf("a"));
-    small.identity(initOf("b"));
-    assertThat(small.refusal(initOf("c"))).isEqualTo(POLICY_VIOLATION);
-    small.identity(initOf("a"));
-    small.pass(EXPIRATION_MILLIS);
-    small.identity(initOf("c"));
   }
 
   @Test

@@ -54,7 +54,7 @@ final class ClusterTransactions implements Brokers {
   /// The time that the cluster gets to recover from its last fault.
   private static final long FAILOVER_NANOS = 1_000 * World.MILLISECOND;
 
-  private static final List<String> IDS = List.of("a", "b", "c");
+  private static final List<String> IDS = List.of("a", "b-0-1", "b-0-2");
   private static final List<PartitionId> DATA = List.of(partition(0), partition(1));
 
   /// Above the contents and producer ids of the cluster's other producers.
@@ -91,13 +91,15 @@ final class ClusterTransactions implements Brokers {
     this.nodes = nodes;
     rules = new PlantedRules(bug);
     network = new TransactionNetwork(world, nodes, metadata, history, this::actsAsLeader);
-    long expirationMillis = coreMillis((world.below(3) == 0 ? 100 : 10_000) * World.MILLISECOND);
+    int variant = world.below(3);
+    long expirationMillis = coreMillis((variant == 0 ? 100 : 10_000) * World.MILLISECOND);
     long holdMillis = coreMillis(30 * World.MILLISECOND);
     short epochMax = (short) (3 + world.below(4));
-    // Only the limits of checkpoints and epochs are ever reached.
+    int idsMax = variant == 1 && epochMax > 4 ? IDS.size() - 1 : 99;
+    // Only the limits of ids, checkpoints and epochs are ever reached.
     settings =
         new CoordinatorSettings(
-            Integer.MAX_VALUE, expirationMillis, 99, 99, 99, 99, 99, holdMillis, 500, epochMax);
+            Integer.MAX_VALUE, expirationMillis, idsMax, 99, 99, 99, 99, holdMillis, 500, epochMax);
     nodes.forEach(node -> node.transactions = this);
     clusterHistory.onSeal(this::sealed);
   }

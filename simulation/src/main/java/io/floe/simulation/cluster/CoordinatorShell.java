@@ -2,6 +2,7 @@ package io.floe.simulation.cluster;
 
 import io.floe.consensus.transaction.CoordinatorCounts;
 import io.floe.consensus.transaction.CoordinatorSettings;
+import io.floe.consensus.transaction.IdKind;
 import io.floe.consensus.transaction.Moment;
 import io.floe.consensus.transaction.PartitionCatalog;
 import io.floe.consensus.transaction.TransactionAnswer;
@@ -127,6 +128,12 @@ final class CoordinatorShell implements TransactionEffects {
   @Override
   public void trim(long offset) {
     log.trim(offset);
+  }
+
+  @Override
+  public void evicted(String transactionalId, IdKind kind, long idleMillis) {
+    node.world.tell(() -> node + ": evicts " + transactionalId + ", which is " + kind);
+    cluster.history.count(TransactionCase.TRANSACTIONAL_ID_EVICTED);
   }
 
   @Override

@@ -56,6 +56,7 @@ final class TransactionSimulationTest {
             TransactionCase.COMMITTED_WITH_KIP_890,
             TransactionCase.COMMITTED_WITH_THE_OLDER_PROTOCOL,
             TransactionCase.ABORTED_BY_ITS_TIMEOUT,
+            TransactionCase.TRANSACTIONAL_ID_EVICTED,
             TransactionCase.WRITER_INHERITED_A_TRANSACTION,
             TransactionCase.READ_SKIPPED_AN_ABORTED_BATCH);
   }
