@@ -35,10 +35,12 @@ public enum FeatureLevel {
       "Topics whose cleanup.policy has compact are compacted, which removes records.",
       "A topic's max.compaction.lag.ms may not be below its min.compaction.lag.ms.",
       "A lost replica of a segment is replaced before a healthy one is moved.",
-      "Small appends are synced in the store's journal, and reach their segment files later.");
+      "Small appends are synced in the store's journal, and reach their segment files later."),
+
+  CLUSTER_SETTINGS(6, "The metadata log and its snapshots use format version 10.");
 
   /// The highest level that this release supports.
-  public static final FeatureLevel HIGHEST = COMPACTION;
+  public static final FeatureLevel HIGHEST = CLUSTER_SETTINGS;
 
   private final int number;
 
