@@ -50,7 +50,7 @@ final class RewriteKillsMultiJvmTest {
   /// A pause of the machine can make a kill miss its step. The outcome is checked all the same.
   private static final int AIMS_MAX = 6;
 
-  /// Over 2 MiB survive: the throttle of a copy pauses only between its second and third MiB.
+  /// Over 2 MiB survive, so a throttled copy lasts several seconds.
   private static final int KEYS = 80;
 
   private static final int VALUE_BYTES = 32 << 10;

@@ -1,7 +1,6 @@
 package io.floe.actors.compaction;
 
 import io.floe.actors.compaction.message.CompactionMessage;
-import io.floe.actors.replication.RepairRate;
 import io.floe.api.admin.PartitionCompaction;
 import io.floe.consensus.compaction.CompactionContext;
 import io.floe.consensus.compaction.CompactionPass;
@@ -15,6 +14,7 @@ import io.floe.consensus.compaction.PassResult;
 import io.floe.consensus.compaction.PassScope;
 import io.floe.consensus.compaction.RewriteEvent;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.replication.core.repair.RateMeter;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -59,7 +59,7 @@ final class PassRun implements PassEffects {
   private final Host host;
   private final CompactionPass core;
   private final PassWork work;
-  private final RepairRate rate;
+  private final RateMeter rate;
   private final long beganNanos = System.nanoTime();
   private @Nullable PassScope scope;
   private @Nullable WorkPace pace;
@@ -80,7 +80,7 @@ final class PassRun implements PassEffects {
     this.host = host;
     core = new CompactionPass(partition, parts.self(), turn.isForced(), CompactionRules.SAFE, this);
     work = new PassWork(parts, partition);
-    rate = new RepairRate(parts.settings().bytesPerSecond(), beganNanos);
+    rate = new RateMeter(parts.settings().bytesPerSecond(), beganNanos);
   }
 
   PartitionId partition() {

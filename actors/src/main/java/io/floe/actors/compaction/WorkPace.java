@@ -1,6 +1,6 @@
 package io.floe.actors.compaction;
 
-import io.floe.actors.replication.RepairRate;
+import io.floe.consensus.replication.core.repair.RateMeter;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,13 +28,13 @@ final class WorkPace {
     }
   }
 
-  private final RepairRate rate;
+  private final RateMeter rate;
   private final LongSupplier spareBytes;
   private final AtomicLong activity = new AtomicLong();
   private volatile boolean isCancelled;
   private long uncheckedBytes;
 
-  WorkPace(RepairRate rate, LongSupplier spareBytes) {
+  WorkPace(RateMeter rate, LongSupplier spareBytes) {
     this.rate = rate;
     this.spareBytes = spareBytes;
   }
@@ -58,7 +58,8 @@ final class WorkPace {
   void transferred(int sizeBytes) {
     worked();
     long now = System.nanoTime();
-    long until = now + rate.pauseBefore(sizeBytes, now).toNanos();
+    rate.charge(sizeBytes, now);
+    long until = now + rate.pauseNanos(rate.ticket(), now);
     for (long left = until - now; left > 0; left = until - System.nanoTime()) {
       LockSupport.parkNanos(Math.min(left, POLL_MILLIS * 1_000_000));
       worked();

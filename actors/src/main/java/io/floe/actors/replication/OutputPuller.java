@@ -6,6 +6,7 @@ import io.floe.consensus.compaction.CopyReport;
 import io.floe.consensus.compaction.CopyRequest;
 import io.floe.consensus.compaction.RewriteTarget;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.replication.core.repair.RateMeter;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -45,7 +46,7 @@ public final class OutputPuller extends AbstractMatchingBehavior<OutputPuller.Co
   private final Replication.Parts parts;
   private final Set<SegmentId> copying;
   private final CompactionCalls calls;
-  private final RepairRate rate;
+  private final RateMeter rate;
   private final RewriteTarget core;
   private final Map<SegmentId, Pull> pulls = new HashMap<>();
 
@@ -63,7 +64,7 @@ public final class OutputPuller extends AbstractMatchingBehavior<OutputPuller.Co
     this.parts = parts;
     this.copying = copying;
     calls = new CompactionCalls(parts.plane().calls());
-    rate = new RepairRate(parts.repairBytesPerSecond(), System.nanoTime());
+    rate = new RateMeter(parts.repairBytesPerSecond(), System.nanoTime());
     core = new RewriteTarget(parts.self(), state, new Store());
   }
 
@@ -180,11 +181,15 @@ public final class OutputPuller extends AbstractMatchingBehavior<OutputPuller.Co
     }
 
     @Override
-    public Duration throttle(int sizeBytes) {
+    public RateMeter rate() {
+      return rate;
+    }
+
+    @Override
+    public void received(int sizeBytes) {
       if (equals(pulls.get(output.id()))) {
         core.copied(output.id(), sizeBytes);
       }
-      return rate.pauseBefore(sizeBytes, System.nanoTime());
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.replication.core.ProducerState;
+import io.floe.consensus.replication.core.repair.RateMeter;
 import io.floe.consensus.replication.core.repair.RepairCore;
 import io.floe.consensus.replication.core.repair.RepairEffects;
 import io.floe.consensus.replication.core.repair.RepairEvent;
@@ -38,7 +39,9 @@ import org.slf4j.LoggerFactory;
 final class RepairTask implements RepairEffects {
   private static final Logger LOG = LoggerFactory.getLogger(RepairTask.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final int FETCH_BYTES = 1 << 20;
+
+  /// A longer pause is taken in parts, because the rate may change or the task end meanwhile.
+  private static final long PAUSE_NANOS_MAX = 1_000_000_000L;
 
   private final Replication.Parts parts;
   private final SegmentDescription segment;
@@ -69,13 +72,14 @@ final class RepairTask implements RepairEffects {
   private record ProducerStateFetched(
       @SuppressWarnings("ArrayRecordComponent") byte @Nullable [] bytes) implements Signal {}
 
+  /// The previous bytes are written.
   private record FetchDue(NodeId source, long requestId, long from, long to) implements Signal {}
 
   private record Arrived(
       long requestId, ReplicationMessage.@Nullable OfSegment message, @Nullable Received bytes)
       implements Signal {}
 
-  private record PauseOver(CompletableFuture<@Nullable Void> pause) implements Signal {}
+  private record PauseOver(FetchDue fetch, long ticket) implements Signal {}
 
   private record WriteFailed(Throwable failure) implements Signal {}
 
@@ -102,8 +106,11 @@ final class RepairTask implements RepairEffects {
     /// The state of the segment now; null when no chain lists it.
     @Nullable SegmentState state();
 
-    /// Bytes were copied: how long to wait before more are.
-    Duration throttle(int sizeBytes);
+    /// The rate that this task shares with the host's other tasks, past and future.
+    RateMeter rate();
+
+    /// Batches of this size have arrived.
+    void received(int sizeBytes);
 
     void installed();
 
@@ -161,9 +168,9 @@ final class RepairTask implements RepairEffects {
     switch (signal) {
       case Step step -> step(step.event());
       case ProducerStateFetched fetched -> hasTable(fetched.bytes());
-      case FetchDue due -> fetchNow(due.source(), due.requestId(), due.from(), due.to());
+      case FetchDue due -> fetchInTurn(due, host.rate().ticket());
       case Arrived arrived -> arrived(arrived.requestId(), arrived.message(), arrived.bytes());
-      case PauseOver over -> over.pause().complete(null);
+      case PauseOver over -> fetchInTurn(over.fetch(), over.ticket());
       case WriteFailed failed -> failedWrite(failed.failure());
       case Installed installed -> onInstalled(installed.failure());
       case Answered answered -> onAnswered(answered.outcome());
@@ -261,14 +268,26 @@ final class RepairTask implements RepairEffects {
     end(false);
   }
 
-  private void fetchNow(NodeId source, long requestId, long from, long to) {
+  private void fetchInTurn(FetchDue due, long ticket) {
+    if (core.state() != RepairState.COPYING) {
+      return;
+    }
+    long pauseNanos = host.rate().pauseNanos(ticket, System.nanoTime());
+    if (pauseNanos > 0) {
+      host.after(
+          Duration.ofNanos(Math.min(pauseNanos, PAUSE_NANOS_MAX)), new PauseOver(due, ticket));
+      return;
+    }
+    int maxBytes = host.rate().readBytes();
     parts
         .plane()
         .fetch(
-            source,
-            id -> new ReplicationMessage.Fetch(id, segment.id(), from, to, FETCH_BYTES, true),
+            due.source(),
+            id ->
+                new ReplicationMessage.Fetch(
+                    id, segment.id(), due.from(), due.to(), maxBytes, true),
             TIMEOUT,
-            (message, bytes) -> host.later(new Arrived(requestId, message, bytes)));
+            (message, bytes) -> host.later(new Arrived(due.requestId(), message, bytes)));
   }
 
   private void arrived(
@@ -283,7 +302,8 @@ final class RepairTask implements RepairEffects {
           BatchRun.verify(
               bytes, fetched.fromOffset(), segment.epoch(), isRewritten, core.acceptedDigest());
       judged = bytes;
-      Duration pause = host.throttle(bytes.remaining());
+      host.rate().charge(bytes.remaining(), System.nanoTime());
+      host.received(bytes.remaining());
       ReplicationMessage.Fetched ofCore =
           new ReplicationMessage.Fetched(
               requestId,
@@ -292,11 +312,6 @@ final class RepairTask implements RepairEffects {
               fetched.nextOffset(),
               fetched.highWatermark(),
               fetched.digest());
-      if (!pause.isZero()) {
-        CompletableFuture<@Nullable Void> waited = new CompletableFuture<>();
-        written = written.thenCombine(waited, (first, second) -> null);
-        host.after(pause, new PauseOver(waited));
-      }
       step(
           new RepairEvent.FetchArrived(
               ofCore, run.isValid() && run.endOffset() == fetched.nextOffset(), run.digest()));

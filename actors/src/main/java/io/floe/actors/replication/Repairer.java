@@ -12,6 +12,7 @@ import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.RepairJob;
 import io.floe.consensus.placement.RepairPlan;
 import io.floe.consensus.placement.RollWanted;
+import io.floe.consensus.replication.core.repair.RateMeter;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -137,7 +138,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   private Set<NodeId> lastGone = Set.of();
   private Set<NodeId> lastDeprioritized = Set.of();
   private long calmSinceNanos = System.nanoTime();
-  private final RepairRate rate;
+  private final RateMeter rate;
   private int proposalsUnderWay;
 
   /// Something changed since the last plan that another one may follow from: a plan looks at every
@@ -168,7 +169,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     this.onInstalled = onInstalled;
     this.hasRoom = hasRoom;
     this.parts = parts;
-    this.rate = new RepairRate(parts.repairBytesPerSecond(), System.nanoTime());
+    this.rate = new RateMeter(parts.repairBytesPerSecond(), System.nanoTime());
     this.state = state;
     this.livenessView = livenessView;
     this.rolls = rolls;
@@ -575,9 +576,12 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     }
 
     @Override
-    public Duration throttle(int sizeBytes) {
-      return rate.pauseBefore(sizeBytes, System.nanoTime());
+    public RateMeter rate() {
+      return rate;
     }
+
+    @Override
+    public void received(int sizeBytes) {}
 
     @Override
     public void installed() {

@@ -2,7 +2,7 @@ package io.floe.actors.compaction;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.actors.replication.RepairRate;
+import io.floe.consensus.replication.core.repair.RateMeter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class WorkPaceTest {
   private final AtomicLong spareBytes = new AtomicLong();
   private final WorkPace pace =
-      new WorkPace(new RepairRate(Long.MAX_VALUE, System.nanoTime()), spareBytes::get);
+      new WorkPace(new RateMeter(Long.MAX_VALUE, System.nanoTime()), spareBytes::get);
 
   @Test
   void workStopsWhenOthersHaveFilledTheDiskToItsReserve() {

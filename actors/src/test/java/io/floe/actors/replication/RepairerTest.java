@@ -12,6 +12,8 @@ import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.LivenessView;
+import io.floe.consensus.replication.message.ReplicationMessage.Fetch;
+import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
@@ -22,6 +24,7 @@ import io.floe.storage.ScrubResult;
 import io.floe.storage.SegmentCopy;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +57,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RepairerTest {
   /// One more than are copied at once.
   private static final int SEGMENTS = 5;
+
+  private static final int BYTES_PER_SECOND = 1 << 20;
 
   private final ActorTestKit kit = TestKits.withManualTime();
   private final TestProbe<MetadataProtocol> metadataLog = kit.createTestProbe();
@@ -117,7 +122,7 @@ class RepairerTest {
             new ReadableEnds(),
             Runnable::run,
             Duration.ofHours(1),
-            1 << 20,
+            BYTES_PER_SECOND,
             new ScrubSettings(Duration.ZERO, 1, 1, dir),
             cause -> {},
             new ReplicationMetrics());
@@ -195,6 +200,53 @@ class RepairerTest {
       plane = null;
       tick();
       assertThat(next().segment()).isEqualTo(failed.segment());
+    }
+  }
+
+  @Test
+  void aRepairWaitsForTheBytesOfEarlierSmallSegments() throws Exception {
+    mayBegin.complete(true);
+    repairer(
+        after(
+            sealedOn(OTHER, new TopicId(UUID.randomUUID()), SEGMENTS, 2),
+            new MetadataCommand.RegisterNode(SELF)));
+    try (ScriptedPeer source = source()) {
+      List<Fetch> first = new ArrayList<>();
+      while (first.size() < SEGMENTS - 1) {
+        first.add(source.next(Fetch.class));
+      }
+      long beganNanos = System.nanoTime();
+      // The oldest repair, which makes way for the fifth, is answered after the others.
+      first.reversed().forEach(fetch -> answer(source, fetch, BYTES_PER_SECOND / 8));
+      next().aborted().complete(null);
+      nextFetch(source);
+      assertThat(System.nanoTime() - beganNanos).isGreaterThan(400_000_000L);
+    }
+  }
+
+  /// Connects the node that has the segments, and lets the repairer plan.
+  private ScriptedPeer source() throws Exception {
+    ScriptedPeer source = new ScriptedPeer(Objects.requireNonNull(plane), dir);
+    plane = null;
+    source.watch(new SegmentId(1));
+    tick();
+    return source;
+  }
+
+  /// Sends a whole segment. Its bytes are no batches, so the repair ends with them.
+  private static void answer(ScriptedPeer source, Fetch fetch, int sizeBytes) {
+    source.send(
+        new Fetched(fetch.requestId(), fetch.segment(), 0, 5, 5, 0),
+        ByteBuffer.allocate(sizeBytes));
+  }
+
+  /// Lets the repairer's timers fire until it fetches. Rates follow the real clock.
+  private Fetch nextFetch(ScriptedPeer source) throws InterruptedException {
+    while (true) {
+      tick();
+      if (source.poll(Duration.ofMillis(10)) instanceof Fetch fetch) {
+        return fetch;
+      }
     }
   }
 

@@ -97,6 +97,11 @@ final class ScriptedPeer implements AutoCloseable {
     }
   }
 
+  /// Returns the next message, or null if none comes in time.
+  @Nullable ReplicationMessage poll(Duration timeout) throws InterruptedException {
+    return heard.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
   private ReplicationMessage next() throws InterruptedException {
     return Objects.requireNonNull(
         heard.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "the tested node sent nothing");

@@ -79,6 +79,8 @@ final class Scrub {
     StorageFile file = disk.openBlocks(segment.path, StorageIo.Mode.READ);
     try {
       List<OffsetRange> found = new Pass(footer, file).run();
+      // The next segment starts without debt, so a small one would otherwise cost no time.
+      pace();
       return found.isEmpty()
           ? new ScrubResult.Healthy(
               segment.id, footer.endOffset(), footer.digest(), footer.sizeBytes(), file.isDirect())

@@ -289,8 +289,7 @@ class ScrubTest {
     long start = System.nanoTime();
     assertThat(store.verify(ID, 4L << 20).toCompletableFuture().get())
         .isInstanceOf(ScrubResult.Healthy.class);
-    // All but the last piece is paid for before the last one is read.
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isBetween(Duration.ofMillis(400), SOON);
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isBetween(Duration.ofMillis(750), SOON);
     CompletableFuture<ScrubResult> slow = store.verify(ID, 1).toCompletableFuture();
     CompletableFuture<ScrubResult> waiting = store.verify(ID, 1).toCompletableFuture();
     assertThatThrownBy(() -> store.verify(ID, 0)).isInstanceOf(IllegalArgumentException.class);
