@@ -21,8 +21,8 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /// Prints logs of the commands that today's code may propose at a feature level, for [Verdicts]:
-/// one that tries every topic setting, and random ones. The arguments are the level and their
-/// number.
+/// one that tries every topic setting, and random ones, of which every second compacts if the level
+/// allows it. The arguments are the level and their number.
 final class CommandLogs {
   private static final int COMMANDS = 400;
 
@@ -100,8 +100,10 @@ final class CommandLogs {
   private StringJoiner random(int seed) {
     RandomMetadata commands = new RandomMetadata(seed);
     Random random = new Random(-seed);
+    RandomCompaction compaction = new RandomCompaction(seed, commands);
+    boolean isCompacting = seed % 2 == 0 && level.isAtLeast(FeatureLevel.COMPACTION);
     for (int i = 0; i < COMMANDS; i++) {
-      MetadataCommand command = commands.next(state);
+      MetadataCommand command = isCompacting ? compaction.next(state) : commands.next(state);
       add(random.nextInt(4) == 0 ? mutated(command, random) : command);
     }
     return log;

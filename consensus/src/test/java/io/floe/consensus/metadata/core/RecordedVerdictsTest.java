@@ -18,7 +18,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RecordedVerdictsTest {
 
   @ParameterizedTest
-  @CsvSource({"f4bb073f, INITIAL", "e1cfa2d8, TOPIC_SETTINGS", "d0963e88, SECURITY"})
+  @CsvSource({
+    "f4bb073f, INITIAL",
+    "e1cfa2d8, TOPIC_SETTINGS",
+    "d0963e88, SECURITY",
+    "f6c97e7d, COMPACTION"
+  })
   void judgesAndEncodesEveryCommandAsTheReleaseDid(String release, FeatureLevel level)
       throws IOException {
     String[] logs;
