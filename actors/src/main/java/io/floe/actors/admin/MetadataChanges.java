@@ -18,6 +18,7 @@ import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.MinInsyncPolicy;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.BrokerSettingRules;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -146,6 +147,26 @@ final class MetadataChanges {
     return run(new MetadataCommand.AlterGroupConfigs(group, changes(updates)), validateOnly);
   }
 
+  CompletionStage<AdminResult> alterBrokerSettings(
+      @Nullable NodeId target, List<ConfigUpdate> updates, boolean validateOnly) {
+    FeatureLevel level = node.metadata().get().featureLevel();
+    // Checked here too, because the codec cannot write a name or a value of any length.
+    for (ConfigUpdate update : updates) {
+      String name = update.name();
+      String problem = BrokerSettingRules.nameProblem(name, target != null);
+      if (problem == null) {
+        problem = level.problem(FeatureLevel.CLUSTER_SETTINGS, "changing " + name);
+      }
+      if (problem == null && update.value() != null) {
+        problem = BrokerSettingRules.valueProblem(level, name, update.value());
+      }
+      if (problem != null) {
+        return refused(Reason.INVALID_CONFIG, problem + BrokerSettingRules.suggestion(name));
+      }
+    }
+    return run(new MetadataCommand.AlterBrokerSettings(target, changes(updates)), validateOnly);
+  }
+
   CompletionStage<AdminResult> setDraining(
       NodeId target, boolean isDraining, boolean validateOnly) {
     return run(new MetadataCommand.SetDraining(target, isDraining), validateOnly);
@@ -197,6 +218,7 @@ final class MetadataChanges {
       case MetadataCommand.CreateTopic create -> submitEverywhere(placed(create));
       case MetadataCommand.CreatePartitions create -> submitEverywhere(placed(create));
       case MetadataCommand.DeleteTopic _,
+          MetadataCommand.AlterBrokerSettings _,
           MetadataCommand.AssignReplicas _,
           MetadataCommand.CancelReassignments _ ->
           submitEverywhere(command);

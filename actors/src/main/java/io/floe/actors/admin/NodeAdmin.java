@@ -183,6 +183,12 @@ public final class NodeAdmin implements Admin {
   }
 
   @Override
+  public CompletionStage<AdminResult> alterBrokerSettings(
+      Caller caller, @Nullable NodeId target, List<ConfigUpdate> updates, boolean validateOnly) {
+    return changes.alterBrokerSettings(target, updates, validateOnly);
+  }
+
+  @Override
   public CompletionStage<ClusterView> cluster(Caller caller) {
     return quorum.describe();
   }

@@ -74,6 +74,7 @@ public final class Partitions {
             start(topic(created.id()), created.firstPartition());
         case MetadataEvent.TopicDeleted deleted -> delete(before.topic(deleted.id()));
         case MetadataEvent.TopicConfigsAltered altered -> settingsChanged(topic(altered.id()));
+        case MetadataEvent.BrokerSettingsChanged changed -> defaultsChanged(before);
         case MetadataEvent.SegmentsSealedAndOpened sealed ->
             sealed.applied().forEach(item -> chainChanged(item.partition()));
         case MetadataEvent.SegmentSealingBegun begun -> chainChanged(begun.partition());
@@ -182,6 +183,14 @@ public final class Partitions {
       }
       if (router != null) {
         router.tell(PartitionCommand.Delete.DELETE);
+      }
+    }
+  }
+
+  private void defaultsChanged(MetadataState before) {
+    for (TopicRecord topic : before.topics()) {
+      if (topic.isChangedBy(metadata.topicDefaults())) {
+        settingsChanged(topic(topic.id()));
       }
     }
   }

@@ -64,6 +64,14 @@ public interface Admin {
 
   // The cluster
 
+  /// Changes broker settings, all or nothing, and completes when the live nodes have applied them.
+  /// A changed topic default applies to existing topics too, and can delete their records.
+  ///
+  /// @param node null for the whole cluster
+  /// @param updates by the names that `BrokerSettingRules` defines
+  CompletionStage<AdminResult> alterBrokerSettings(
+      Caller caller, @Nullable NodeId node, List<ConfigUpdate> updates, boolean validateOnly);
+
   /// Describes the metadata quorum.
   CompletionStage<ClusterView> cluster(Caller caller);
 

@@ -2,9 +2,14 @@ package io.floe.api.admin;
 
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.TopicRecord;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePVector;
 
 /// A topic to create.
 ///
@@ -57,5 +62,17 @@ public record TopicSpec(
   public TopicSpec withAssignment(List<List<NodeId>> replicas) {
     return new TopicSpec(
         id, name, partitions, replicationFactor, isFactorExplicit, configs, replicas);
+  }
+
+  /// The settings that the topic would have in this cluster, as a record without partitions.
+  public TopicRecord preview(MetadataState state) {
+    return new TopicRecord(
+            id,
+            name,
+            replicationFactor,
+            TreePMap.from(new TreeMap<>(configs)),
+            TreePVector.empty(),
+            0)
+        .withDefaults(state.topicDefaults());
   }
 }

@@ -66,7 +66,7 @@ final class TopicRules {
   }
 
   private static long limit(TopicRecord topic, TopicConfig config) {
-    String set = topic.configs().get(config.name());
+    String set = topic.configured(config);
     return set == null ? NO_LIMIT : Long.parseLong(set);
   }
 }

@@ -7,7 +7,9 @@ import io.floe.consensus.metadata.core.Refusal;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.metadata.TopicConfigs;
+import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Refuses an explicit replication factor that would be lowered below `min.insync.replicas`.
@@ -28,9 +30,11 @@ public final class MinInsyncPolicy {
   /// Returns why the topic must not be created, or null. Mistakes that the state machine refuses
   /// itself, such as a name that is taken, are left to it.
   public static @Nullable Refusal refusal(MetadataState state, CreateTopic create) {
+    Map<String, String> defaults =
+        TopicNames.isInternal(create.id(), create.name()) ? Map.of() : state.topicDefaults();
     return state.topic(create.name()) != null
         ? null
-        : refusal(state, create.replicationFactor(), parse(create.configs().get(NAME)));
+        : refusal(state, create.replicationFactor(), parse(create.configs().get(NAME), defaults));
   }
 
   /// Returns why the topic must not be altered, or null. A change that sets no other replication
@@ -42,10 +46,10 @@ public final class MinInsyncPolicy {
     }
     Integer requested = alter.replicationFactor();
     int factor = requested == null ? topic.replicationFactor() : requested;
-    int minInsync = parse(topic.configs().get(NAME));
+    int minInsync = parse(topic.configs().get(NAME), topic.defaults());
     for (ConfigChange change : alter.changes()) {
       if (change.name().equals(NAME)) {
-        minInsync = parse(change.value());
+        minInsync = parse(change.value(), topic.defaults());
       }
     }
     return factor != topic.replicationFactor() ? refusal(state, factor, minInsync) : null;
@@ -64,10 +68,10 @@ public final class MinInsyncPolicy {
   }
 
   /// An unset or invalid value counts as the default; the state machine refuses an invalid one.
-  private static int parse(@Nullable String value) {
+  private static int parse(@Nullable String value, Map<String, String> defaults) {
     return Integer.parseInt(
         value == null || TopicConfigRules.highest().problem(NAME, value) != null
-            ? TopicConfigs.MIN_INSYNC_REPLICAS.defaultValue()
+            ? TopicConfigs.MIN_INSYNC_REPLICAS.valueIn(defaults)
             : value.strip());
   }
 }

@@ -235,7 +235,7 @@ final class AdminClientTest {
   void describesThisNodesSettingsAndNoOtherNodes() throws Exception {
     Config config = describe(new ConfigResource(ConfigResource.Type.BROKER, "7"));
     assertThat(config.get("auto.create.topics.enable").value()).isEqualTo("true");
-    assertThat(config.entries()).allMatch(ConfigEntry::isReadOnly);
+    assertThat(config.get("auto.create.topics.enable").isReadOnly()).isTrue();
     assertThat(describe(new ConfigResource(ConfigResource.Type.BROKER, "")).entries())
         .as("what is the cluster's")
         .extracting(ConfigEntry::name)

@@ -317,6 +317,13 @@ final class AuthorizationCases {
         "num.io.threads",
         "",
         need(ALTER_CONFIGS, CLUSTER));
+    alter(
+        ConfigResource.Type.BROKER,
+        "",
+        OpType.SET,
+        "log.roll.ms",
+        "90000",
+        need(ALTER_CONFIGS, CLUSTER));
     alter(ConfigResource.Type.BROKER, "", OpType.SUBTRACT, AdminConfigs.DRAINING_NODES, "7", alter);
     alter(
         ConfigResource.Type.TOPIC,

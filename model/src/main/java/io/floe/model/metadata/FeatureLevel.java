@@ -37,7 +37,11 @@ public enum FeatureLevel {
       "A lost replica of a segment is replaced before a healthy one is moved.",
       "Small appends are synced in the store's journal, and reach their segment files later."),
 
-  CLUSTER_SETTINGS(6, "The metadata log and its snapshots use format version 10.");
+  CLUSTER_SETTINGS(
+      6,
+      "The metadata log and its snapshots use format version 10.",
+      "The cluster stores broker settings and topic defaults. The floe.topic-defaults of the nodes'"
+          + " configuration take effect, also on existing topics.");
 
   /// The highest level that this release supports.
   public static final FeatureLevel HIGHEST = CLUSTER_SETTINGS;

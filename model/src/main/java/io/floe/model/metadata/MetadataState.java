@@ -37,6 +37,8 @@ public final class MetadataState {
   private final PSortedMap<String, PSortedMap<String, String>> groupConfigs;
 
   private final SecurityState security;
+  private final BrokerSettings brokerSettings;
+  private final PSortedMap<String, String> topicDefaults;
   private final long nextSegmentId;
   private final int nextEpoch;
   private final long nextProducerId;
@@ -56,6 +58,8 @@ public final class MetadataState {
     collisionForms = draft.collisionForms;
     groupConfigs = draft.groupConfigs;
     security = draft.security;
+    brokerSettings = draft.brokerSettings;
+    topicDefaults = draft.topicDefaults;
     nextSegmentId = draft.nextSegmentId;
     nextEpoch = draft.nextEpoch;
     nextProducerId = draft.nextProducerId;
@@ -125,6 +129,15 @@ public final class MetadataState {
   /// Users, ACLs and quotas.
   public SecurityState security() {
     return security;
+  }
+
+  public BrokerSettings brokerSettings() {
+    return brokerSettings;
+  }
+
+  /// See [BrokerSettings#topicDefaults].
+  public PSortedMap<String, String> topicDefaults() {
+    return topicDefaults;
   }
 
   /// Every registered node, in id order.
@@ -203,6 +216,8 @@ public final class MetadataState {
     public int nextEpoch = 1;
     public long nextProducerId;
     public SecurityState security = SecurityState.EMPTY;
+    private BrokerSettings brokerSettings = BrokerSettings.EMPTY;
+    private PSortedMap<String, String> topicDefaults = TreePMap.empty();
     private PSortedMap<String, TopicRecord> topicsByName = TreePMap.empty();
     private PSortedMap<TopicId, TopicRecord> topicsById = TreePMap.empty();
     private PSortedMap<String, String> collisionForms = TreePMap.empty();
@@ -224,6 +239,8 @@ public final class MetadataState {
       collisionForms = state.collisionForms;
       groupConfigs = state.groupConfigs;
       security = state.security;
+      brokerSettings = state.brokerSettings;
+      topicDefaults = state.topicDefaults;
       nextSegmentId = state.nextSegmentId;
       nextEpoch = state.nextEpoch;
       nextProducerId = state.nextProducerId;
@@ -239,6 +256,27 @@ public final class MetadataState {
     public void putGroupConfigs(String group, PSortedMap<String, String> configs) {
       groupConfigs =
           configs.isEmpty() ? groupConfigs.minus(group) : groupConfigs.plus(group, configs);
+    }
+
+    /// Replaces the broker settings. A topic whose settings change through its defaults gets this
+    /// draft's version, so that a trim or a rewrite that was planned by the old ones is refused.
+    public void putBrokerSettings(BrokerSettings settings) {
+      brokerSettings = settings;
+      PSortedMap<String, String> defaults = settings.topicDefaults();
+      if (defaults.equals(topicDefaults)) {
+        return;
+      }
+      topicDefaults = defaults;
+      for (TopicRecord topic : topicsByName.values()) {
+        put(
+            new TopicRecord(
+                topic.id(),
+                topic.name(),
+                topic.replicationFactor(),
+                topic.configs(),
+                topic.partitions(),
+                topic.isChangedBy(defaults) ? version : topic.version()));
+      }
     }
 
     public void putNode(NodeRecord node) {
@@ -298,7 +336,8 @@ public final class MetadataState {
       return loadChanges.computeIfAbsent(node, absent -> new int[3]);
     }
 
-    private void put(TopicRecord topic) {
+    private void put(TopicRecord changed) {
+      TopicRecord topic = changed.withDefaults(topicDefaults);
       topicsByName = topicsByName.plus(topic.name(), topic);
       topicsById = topicsById.plus(topic.id(), topic);
     }

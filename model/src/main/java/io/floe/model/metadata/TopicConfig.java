@@ -1,12 +1,14 @@
 package io.floe.model.metadata;
 
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One setting that a topic can have.
+/// One setting that a topic can have. [BrokerSettingRules] describes a node's settings this way
+/// too.
 ///
 /// @param name as Kafka names it
-/// @param defaultValue what counts when it was not set
+/// @param defaultValue the built-in default
 /// @param min smallest allowed number, of numbers only
 /// @param max largest allowed number, of numbers only
 /// @param allowed words that are allowed, of words and lists of words only
@@ -51,6 +53,11 @@ public record TopicConfig(
         Boolean.toString(defaultValue),
         List.of("true", "false"),
         describe);
+  }
+
+  /// This setting's value among values by name, or its built-in default.
+  public String valueIn(Map<String, String> values) {
+    return values.getOrDefault(name, defaultValue);
   }
 
   /// False for a setting that is accepted only for the sake of Kafka's tools.

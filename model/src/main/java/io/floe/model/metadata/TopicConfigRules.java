@@ -55,6 +55,11 @@ public abstract sealed class TopicConfigRules
         .toList();
   }
 
+  /// The same for what a topic sets or inherits from the cluster.
+  public final List<TopicConfig> shown(TopicRecord topic) {
+    return shown(topic.defaults().plusAll(topic.configs()));
+  }
+
   /// The setting, or null when there is none of this name.
   public final @Nullable TopicConfig named(String name) {
     return byName.get(name);

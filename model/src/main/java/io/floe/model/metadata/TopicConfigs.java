@@ -265,6 +265,12 @@ public final class TopicConfigs {
 
   private TopicConfigs() {}
 
+  /// A value of [#RETENTION_MS] or [#RETENTION_BYTES] as a number that grows with what is kept.
+  public static long retentionLimit(String value) {
+    long limit = Long.parseLong(value);
+    return limit < 0 ? Long.MAX_VALUE : limit;
+  }
+
   private static TopicConfig timestampLimit(String name, String describe) {
     return TopicConfig.number(
         name,

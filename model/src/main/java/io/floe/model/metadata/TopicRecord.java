@@ -3,9 +3,11 @@ package io.floe.model.metadata;
 import io.floe.model.TopicId;
 import io.floe.model.batch.Compression;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.PVector;
+import org.pcollections.TreePMap;
 
 /// A topic.
 ///
@@ -13,13 +15,27 @@ import org.pcollections.PVector;
 /// @param partitions by index, dense
 /// @param version number of the last metadata entry that changed the topic or one of its settings
 ///   (segments do not count)
+/// @param defaults the cluster's [topic defaults][BrokerSettings#topicDefaults], which
+///   [MetadataState] keeps up to date; empty for an internal topic
 public record TopicRecord(
     TopicId id,
     String name,
     int replicationFactor,
     PSortedMap<String, String> configs,
     PVector<PartitionRecord> partitions,
-    long version) {
+    long version,
+    PSortedMap<String, String> defaults) {
+
+  /// A topic with the built-in defaults.
+  public TopicRecord(
+      TopicId id,
+      String name,
+      int replicationFactor,
+      PSortedMap<String, String> configs,
+      PVector<PartitionRecord> partitions,
+      long version) {
+    this(id, name, replicationFactor, configs, partitions, version, TreePMap.empty());
+  }
 
   /// The partition, or null when the index is not one of the topic's.
   public @Nullable PartitionRecord partition(int index) {
@@ -32,12 +48,36 @@ public record TopicRecord(
   }
 
   public TopicRecord withPartitions(PVector<PartitionRecord> other) {
-    return new TopicRecord(id, name, replicationFactor, configs, other, version);
+    return new TopicRecord(id, name, replicationFactor, configs, other, version, defaults);
   }
 
-  /// The value that counts: what was set, else the default.
+  /// The topic under other cluster defaults. An internal topic takes none: they could delete its
+  /// records, or refuse them.
+  @SuppressWarnings("ReferenceEquality") // All topics of a state share one map.
+  public TopicRecord withDefaults(PSortedMap<String, String> other) {
+    return other == defaults || isInternal()
+        ? this
+        : new TopicRecord(id, name, replicationFactor, configs, partitions, version, other);
+  }
+
+  /// Whether any setting has another value under these cluster defaults.
+  public boolean isChangedBy(PSortedMap<String, String> otherDefaults) {
+    TopicRecord other = withDefaults(otherDefaults);
+    return Stream.concat(defaults.keySet().stream(), otherDefaults.keySet().stream())
+        .map(TopicConfigRules.highest()::named)
+        .anyMatch(config -> config != null && !config(config).equals(other.config(config)));
+  }
+
+  /// The value in force: the topic's own, else the cluster's default, else the built-in one.
   public String config(TopicConfig config) {
-    return configs.getOrDefault(config.name(), config.defaultValue());
+    String value = configured(config);
+    return value != null ? value : config.defaultValue();
+  }
+
+  /// Like [#config], but null instead of the built-in default.
+  public @Nullable String configured(TopicConfig config) {
+    String own = configs.get(config.name());
+    return own != null ? own : defaults.get(config.name());
   }
 
   /// The value of a setting that is a whole number.

@@ -205,6 +205,16 @@ public final class GuardedAdmin implements Admin {
   // The cluster
 
   @Override
+  public CompletionStage<AdminResult> alterBrokerSettings(
+      Caller caller, @Nullable NodeId node, List<ConfigUpdate> updates, boolean validateOnly) {
+    String detail = (node == null ? "" : "node=" + node + " ") + "configs=" + describe(updates);
+    return change(
+        guard.needOnCluster(caller, ALTER_CONFIGS),
+        new Change(caller, "alter-broker-settings", Resource.CLUSTER, validateOnly, detail),
+        () -> admin.alterBrokerSettings(caller, node, updates, validateOnly));
+  }
+
+  @Override
   public CompletionStage<ClusterView> cluster(Caller caller) {
     return report(caller, admin::cluster);
   }

@@ -217,6 +217,11 @@ class GuardRulesTest {
                   a -> a.admin().alterGroupConfigs(a.me, "billing", CONFIGS, false))
               .needs(ALTER_CONFIGS, GROUP)
               .audits("alter-group"),
+          new Rule(
+                  "Admin.alterBrokerSettings",
+                  a -> a.admin().alterBrokerSettings(a.me, null, CONFIGS, false))
+              .needs(ALTER_CONFIGS, CLUSTER)
+              .audits("alter-broker-settings"),
           new Rule("Admin.deleteRecords", a -> a.admin().deleteRecords(a.me, Map.of(PARTITION, 5L)))
               .needs(DELETE, TOPIC)
               .audits("delete-records"),

@@ -18,6 +18,7 @@ import static io.floe.consensus.metadata.core.MetadataCodec.writeReplicas;
 import static io.floe.consensus.metadata.core.MetadataCodec.writeTopicId;
 
 import io.floe.consensus.metadata.core.MetadataCommand.AllocateProducerIds;
+import io.floe.consensus.metadata.core.MetadataCommand.AlterBrokerSettings;
 import io.floe.consensus.metadata.core.MetadataCommand.AlterGroupConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.AlterTopicConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.AssignReplicas;
@@ -28,6 +29,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.CancelReassignments;
 import io.floe.consensus.metadata.core.MetadataCommand.CompactionCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.CreatePartitions;
 import io.floe.consensus.metadata.core.MetadataCommand.CreateTopic;
+import io.floe.consensus.metadata.core.MetadataCommand.DeclareTopicDefaults;
 import io.floe.consensus.metadata.core.MetadataCommand.DeleteTopic;
 import io.floe.consensus.metadata.core.MetadataCommand.ElectPreferredLeaders;
 import io.floe.consensus.metadata.core.MetadataCommand.ForceSeal;
@@ -64,7 +66,7 @@ import java.util.List;
 ///   0         1      2
 ///   +---------+------+----------------------------------------------
 ///   | version | type | fields of the type
-///   |  1 – 9  |      |
+///   | 1 – 10  |      |
 ///   +---------+------+----------------------------------------------
 ///
 ///   type  command              fields
@@ -109,6 +111,8 @@ import java.util.List;
 ///   since version 9, which is feature level 5:
 ///   30–33 compaction           see [CompactionCodec]
 ///   14    ReplaceReplica       as before, then the offer: i64 process, i32 revision
+///   since version 10, which is feature level 6:
+///   34–35 broker settings      see [BrokerSettingsCodec]
 ///
 ///   placing: u8 rule (2 spread), nodes to avoid; since version 7 also the assigned node lists.
 ///   Types 3 and 5 mean the first rule, by which those entries were judged; type 2 replaces any
@@ -176,6 +180,8 @@ public final class CommandCodec {
         out.u8(19).text(c.group()).i32(c.changes().size());
         c.changes().forEach(change -> writeChange(out, change));
       }
+      case AlterBrokerSettings c -> BrokerSettingsCodec.writeAlter(out.u8(34), c);
+      case DeclareTopicDefaults c -> BrokerSettingsCodec.writeDeclare(out.u8(35), c);
       case SealAndOpen c -> {
         out.u8(7).i32(c.items().size());
         c.items().forEach(item -> writeItem(out, item));
@@ -227,6 +233,7 @@ public final class CommandCodec {
   /// The lowest feature level at which every node can read the command.
   public static FeatureLevel levelOf(MetadataCommand command) {
     return switch (versionOf(command)) {
+      case MetadataCodec.VERSION_10 -> FeatureLevel.CLUSTER_SETTINGS;
       case MetadataCodec.VERSION_9 -> FeatureLevel.COMPACTION;
       case MetadataCodec.VERSION_8 -> FeatureLevel.SECURITY;
       case MetadataCodec.VERSION_7 -> FeatureLevel.TOPIC_SETTINGS;
@@ -257,6 +264,7 @@ public final class CommandCodec {
           alter.replicationFactor() == null ? MetadataCodec.VERSION_1 : MetadataCodec.VERSION_6;
       case SecurityCommand _ -> MetadataCodec.VERSION_8;
       case CompactionCommand _ -> MetadataCodec.VERSION_9;
+      case AlterBrokerSettings _, DeclareTopicDefaults _ -> MetadataCodec.VERSION_10;
       default -> MetadataCodec.VERSION_1;
     };
   }
@@ -376,6 +384,8 @@ public final class CommandCodec {
       case 31 -> CompactionCodec.readCommit(in);
       case 32 -> CompactionCodec.readCancel(in);
       case 33 -> CompactionCodec.readAdvance(in);
+      case 34 -> BrokerSettingsCodec.readAlter(in);
+      case 35 -> BrokerSettingsCodec.readDeclare(in);
       default -> throw new MalformedBytes("unknown type " + type + " of a metadata command");
     };
   }

@@ -2,6 +2,7 @@ package io.floe.consensus.metadata.core;
 
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
+import io.floe.consensus.metadata.core.MetadataEvent.BrokerSettingsChanged;
 import io.floe.consensus.metadata.core.MetadataEvent.ClusterFounded;
 import io.floe.consensus.metadata.core.MetadataEvent.CompactionEvent;
 import io.floe.consensus.metadata.core.MetadataEvent.FeatureLevelRaised;
@@ -76,6 +77,7 @@ final class MetadataApply {
       case NodeUnregistered unregistered -> {
         check(state.node(unregistered.node()) != null, FITS, event);
         draft.removeNode(unregistered.node());
+        draft.putBrokerSettings(state.brokerSettings().without(unregistered.node()));
         for (TopicRecord topic : state.topics()) {
           draft.replaceTopic(Assignments.without(topic, unregistered.node()), 0);
         }
@@ -88,6 +90,7 @@ final class MetadataApply {
       case GroupConfigsAltered altered ->
           draft.putGroupConfigs(
               altered.group(), withChanges(state.groupConfigs(altered.group()), altered.changes()));
+      case BrokerSettingsChanged changed -> draft.putBrokerSettings(changed.settings());
       case SegmentsSealedAndOpened sealed ->
           sealed.applied().forEach(item -> sealedAndOpened(draft, item));
       case SegmentSealingBegun begun ->
@@ -170,7 +173,8 @@ final class MetadataApply {
         topic.replicationFactor(),
         withChanges(topic.configs(), List.of(change)),
         topic.partitions(),
-        topic.version());
+        topic.version(),
+        topic.defaults());
   }
 
   /// The topic with another number of wished copies; null leaves it.
@@ -183,7 +187,8 @@ final class MetadataApply {
             replicationFactor,
             topic.configs(),
             topic.partitions(),
-            topic.version());
+            topic.version(),
+            topic.defaults());
   }
 
   private static void topicCreated(Draft draft, MetadataState state, TopicCreated created) {

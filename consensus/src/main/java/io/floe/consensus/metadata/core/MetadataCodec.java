@@ -1,6 +1,7 @@
 package io.floe.consensus.metadata.core;
 
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
+import io.floe.consensus.metadata.core.MetadataEvent.BrokerSettingsChanged;
 import io.floe.consensus.metadata.core.MetadataEvent.ClusterFounded;
 import io.floe.consensus.metadata.core.MetadataEvent.CompactionEvent;
 import io.floe.consensus.metadata.core.MetadataEvent.FeatureLevelRaised;
@@ -62,7 +63,7 @@ import org.pcollections.TreePMap;
 ///   0         1      2
 ///   +---------+------+----------------------------------------------
 ///   | version | type | fields of the type
-///   |  1 – 9  |      |
+///   | 1 – 10  |      |
 ///   +---------+------+----------------------------------------------
 ///
 ///   type  event                   fields
@@ -100,6 +101,8 @@ import org.pcollections.TreePMap;
 ///   26–30 users, ACLs and quotas  see [SecurityCodec]
 ///   since version 9, which is feature level 5:
 ///   31–34 compaction              see [CompactionCodec]
+///   since version 10, which is feature level 6:
+///   35    BrokerSettingsChanged   see [BrokerSettingsCodec]
 ///
 ///   text       u16 length, UTF-8          uuid      i64 high, i64 low
 ///   partition  uuid, i32 index            replica   i32 node, i64 store incarnation
@@ -150,6 +153,9 @@ public final class MetadataCodec {
 
   /// Only for clusters at [FeatureLevel#COMPACTION] or above.
   static final int VERSION_9 = 9;
+
+  /// Only for clusters at [FeatureLevel#CLUSTER_SETTINGS] or above.
+  static final int VERSION_10 = 10;
 
   /// Smallest size of a stored segment record: what bounds a hostile count of them.
   static final int SEGMENT_BYTES_MIN = 8 + 4 + 8 + 4 + 8 + 2 + 2 + 1;
@@ -223,6 +229,7 @@ public final class MetadataCodec {
         out.u8(16).text(e.group()).i32(e.changes().size());
         e.changes().forEach(change -> writeChange(out, change));
       }
+      case BrokerSettingsChanged e -> BrokerSettingsCodec.writeSettings(out.u8(35), e.settings());
       case SegmentsGivenUp e -> {
         writePartition(out.u8(17), e.partition());
         writeGap(out.i64(e.first().value()), e.gap());
@@ -247,6 +254,7 @@ public final class MetadataCodec {
           altered.replicationFactor() == null ? VERSION_1 : VERSION_6;
       case SecurityEvent _ -> VERSION_8;
       case CompactionEvent _ -> VERSION_9;
+      case BrokerSettingsChanged _ -> VERSION_10;
       default -> VERSION_1;
     };
   }
@@ -293,9 +301,9 @@ public final class MetadataCodec {
     if (version < VERSION_1) {
       throw new MalformedBytes("metadata of format version " + version);
     }
-    if (version > VERSION_9) {
+    if (version > VERSION_10) {
       throw new MalformedBytes(
-          "metadata of format version " + version + "; this program reads versions 1 to 9",
+          "metadata of format version " + version + "; this program reads versions 1 to 10",
           UnsupportedLevel.ofFormat(version));
     }
   }
@@ -343,6 +351,7 @@ public final class MetadataCodec {
       case 33 -> CompactionCodec.readCommitted(in);
       case 34 ->
           new MetadataEvent.CleanOffsetAdvanced(readPartition(in), CompactionCodec.readState(in));
+      case 35 -> new BrokerSettingsChanged(BrokerSettingsCodec.readSettings(in));
       default -> throw new MalformedBytes("unknown type " + type + " of a metadata event");
     };
   }

@@ -218,6 +218,26 @@ public sealed interface MetadataCommand {
     }
   }
 
+  /// Sets (value) and unsets (null value) broker settings, all or none.
+  ///
+  /// @param node null for the whole cluster
+  record AlterBrokerSettings(@Nullable NodeId node, List<ConfigChange> changes)
+      implements MetadataCommand {
+    public AlterBrokerSettings {
+      changes = List.copyOf(changes);
+    }
+  }
+
+  /// States the topic defaults in the configuration of a node's registered process.
+  ///
+  /// @param values by broker names
+  record DeclareTopicDefaults(WriterId process, SortedMap<String, String> values)
+      implements MetadataCommand {
+    public DeclareTopicDefaults {
+      values = TreePMap.from(values);
+    }
+  }
+
   record ConfigChange(String name, @Nullable String value) {}
 
   /// Seals segments and opens their successors in one entry, all or none of each partition.

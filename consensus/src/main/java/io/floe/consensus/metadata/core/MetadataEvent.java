@@ -5,6 +5,7 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.BrokerSettings;
 import io.floe.model.metadata.CompactionState;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
@@ -105,6 +106,9 @@ public sealed interface MetadataEvent {
       changes = List.copyOf(changes);
     }
   }
+
+  /// Carries all broker settings, as they are from now on.
+  record BrokerSettingsChanged(BrokerSettings settings) implements MetadataEvent {}
 
   /// Segments that became immutable, with the successors that were opened for them.
   ///

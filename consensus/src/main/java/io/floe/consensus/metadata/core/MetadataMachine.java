@@ -12,6 +12,7 @@ import static io.floe.consensus.metadata.core.Refusal.Reason.UNKNOWN_SEGMENT;
 import static io.floe.consensus.metadata.core.Refusal.Reason.UNKNOWN_TOPIC;
 
 import io.floe.consensus.metadata.core.MetadataCommand.AllocateProducerIds;
+import io.floe.consensus.metadata.core.MetadataCommand.AlterBrokerSettings;
 import io.floe.consensus.metadata.core.MetadataCommand.AlterGroupConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.AlterTopicConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.AssignReplicas;
@@ -22,6 +23,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.CompactionCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.MetadataCommand.CreatePartitions;
 import io.floe.consensus.metadata.core.MetadataCommand.CreateTopic;
+import io.floe.consensus.metadata.core.MetadataCommand.DeclareTopicDefaults;
 import io.floe.consensus.metadata.core.MetadataCommand.DeleteTopic;
 import io.floe.consensus.metadata.core.MetadataCommand.ElectPreferredLeaders;
 import io.floe.consensus.metadata.core.MetadataCommand.ForceSeal;
@@ -98,6 +100,8 @@ public final class MetadataMachine {
       case CancelReassignments cancel -> AssignmentDecision.cancel(state, cancel);
       case ElectPreferredLeaders elect -> AssignmentDecision.elect(state, elect);
       case AlterGroupConfigs alter -> alterGroupConfigs(state, alter);
+      case AlterBrokerSettings alter -> BrokerSettingsDecision.alter(state, alter);
+      case DeclareTopicDefaults declare -> BrokerSettingsDecision.declare(state, declare);
       case SealAndOpen seal -> sealAndOpen(state, seal);
       case BeginSeal begin -> beginSeal(state, begin);
       case BeginSeals begin -> BeginSealDecision.decide(state, begin);
@@ -320,12 +324,13 @@ public final class MetadataMachine {
     }
     TopicRecord topic =
         new TopicRecord(
-            command.id(),
-            command.name(),
-            command.replicationFactor(),
-            TreePMap.from(configs),
-            TreePVector.empty(),
-            0);
+                command.id(),
+                command.name(),
+                command.replicationFactor(),
+                TreePMap.from(configs),
+                TreePVector.empty(),
+                0)
+            .withDefaults(state.topicDefaults());
     String combination = rules.combinationProblem(topic);
     if (combination != null) {
       return refused(INVALID_CONFIG, combination);

@@ -5,6 +5,7 @@ import io.floe.model.TopicId;
 import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
 import io.floe.model.bytes.MalformedBytes;
+import io.floe.model.metadata.BrokerSettings;
 import io.floe.model.metadata.CompactionState;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
@@ -43,7 +44,7 @@ import org.pcollections.TreePVector;
 ///   0         1
 ///   +---------+-----------------------------------------------------
 ///   | version | pieces of this chunk …
-///   |  1 – 9  |
+///   | 1 – 10  |
 ///   +---------+-----------------------------------------------------
 ///
 ///   kind  piece       fields
@@ -65,6 +66,8 @@ import org.pcollections.TreePVector;
 ///   13    acl         acl; since version 8
 ///   14    quotas      entity, quotas; since version 8
 ///   15    compaction  of the partition before it, see [CompactionCodec]; since version 9
+///   16    settings    broker settings, see [BrokerSettingsCodec]; directly after the level; since
+///                     version 10
 /// ```
 ///
 /// Every piece begins with its kind (u8); the other forms are those of [MetadataCodec]. A chunk
@@ -88,6 +91,7 @@ public final class MetadataSnapshot {
   private static final int ACL = 13;
   private static final int QUOTAS = 14;
   private static final int COMPACTION = 15;
+  private static final int BROKER_SETTINGS = 16;
 
   private final Consumer<byte[]> chunks;
   private final int version;
@@ -106,6 +110,9 @@ public final class MetadataSnapshot {
 
   /// The lowest version that can say all of a state.
   private static int versionOf(MetadataState state) {
+    if (!state.brokerSettings().equals(BrokerSettings.EMPTY)) {
+      return MetadataCodec.VERSION_10;
+    }
     if (state.featureLevel().isAtLeast(FeatureLevel.COMPACTION)
         && (hasCompaction(state) || hasRevisions(state))) {
       return MetadataCodec.VERSION_9;
@@ -159,6 +166,9 @@ public final class MetadataSnapshot {
     head.i32(state.nextEpoch()).i64(state.nextProducerId());
     if (state.featureLevel() != FeatureLevel.INITIAL) {
       piece(LEVEL).u16(state.featureLevel().number());
+    }
+    if (!state.brokerSettings().equals(BrokerSettings.EMPTY)) {
+      BrokerSettingsCodec.writeSettings(piece(BROKER_SETTINGS), state.brokerSettings());
     }
     for (NodeRecord node : state.nodes()) {
       MetadataCodec.writeNode(piece(NODE), node, version);
@@ -280,6 +290,7 @@ public final class MetadataSnapshot {
       switch (kind) {
         case HEAD -> readHead(in);
         case LEVEL -> draft.featureLevel = MetadataCodec.readLevel(in);
+        case BROKER_SETTINGS -> draft.putBrokerSettings(BrokerSettingsCodec.readSettings(in));
         case NODE -> {
           draft.putNode(MetadataCodec.readNode(in));
         }

@@ -13,6 +13,7 @@ import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.pcollections.PSortedMap;
 
 /// Ends the pending rewrites that another change overtakes, in the same entry. A pending rewrite
 /// therefore always has its inputs, its owner and its topic's settings, and nodes learn from one
@@ -45,9 +46,11 @@ final class RewriteCancellations {
       // Even beside the inputs: the lost records may be the ones that supersede theirs.
       case MetadataEvent.SegmentsGivenUp given -> cancel(given.partition(), _ -> true);
       case MetadataEvent.TopicDeleted deleted -> cancelInTopic(deleted.id(), _ -> true);
-      // These two change the topic's version, so the commit would be refused.
+      // These three change the topic's version, so the commit would be refused.
       case MetadataEvent.TopicConfigsAltered altered -> cancelInTopic(altered.id(), _ -> true);
       case MetadataEvent.PartitionsCreated created -> cancelInTopic(created.id(), _ -> true);
+      case MetadataEvent.BrokerSettingsChanged changed ->
+          cancelWhereChanged(changed.settings().topicDefaults());
       case MetadataEvent.NodeUnregistered(NodeId node) ->
           cancelEverywhere(
               rewrite -> rewrite.targets().stream().anyMatch(each -> each.node().equals(node)));
@@ -69,6 +72,14 @@ final class RewriteCancellations {
       cancel(
           trim.partition(),
           rewrite -> partition.indexOf(rewrite.first()) < partition.indexOf(trim.first()));
+    }
+  }
+
+  private void cancelWhereChanged(PSortedMap<String, String> defaults) {
+    for (TopicRecord topic : state.topics()) {
+      if (topic.isChangedBy(defaults)) {
+        cancelInTopic(topic.id(), _ -> true);
+      }
     }
   }
 

@@ -496,14 +496,14 @@ class MetadataCodecTest {
 
   @Test
   void refusesWhatANewerProgramWrote() {
-    assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {10, 1, 0, 0}))
+    assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {11, 1, 0, 0}))
         .isInstanceOf(MalformedBytes.class)
-        .hasMessage("metadata of format version 10; this program reads versions 1 to 9");
+        .hasMessage("metadata of format version 11; this program reads versions 1 to 10");
     assertThatThrownBy(() -> CommandCodec.decode(new byte[] {0, 1, 0, 0}))
         .isInstanceOf(MalformedBytes.class);
-    assertThatThrownBy(() -> new MetadataSnapshot.Assembler().add(new byte[] {10, 1}))
+    assertThatThrownBy(() -> new MetadataSnapshot.Assembler().add(new byte[] {11, 1}))
         .isInstanceOf(MalformedBytes.class)
-        .hasMessageContaining("version 10");
+        .hasMessageContaining("version 11");
     assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {1, 77}))
         .isInstanceOf(MalformedBytes.class)
         .hasMessageContaining("unknown type 77");

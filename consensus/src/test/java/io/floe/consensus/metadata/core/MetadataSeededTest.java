@@ -111,6 +111,7 @@ class MetadataSeededTest {
     MetadataState restored = assembler.done();
     assertThat(stored(restored)).isEqualTo(stored(state));
     assertThat(List.copyOf(restored.topics())).isEqualTo(List.copyOf(state.topics()));
+    assertThat(restored.brokerSettings()).isEqualTo(state.brokerSettings());
     assertThat(restored.security()).isEqualTo(state.security());
   }
 

@@ -46,6 +46,9 @@ final class RandomMetadata {
     List<TopicRecord> topics = List.copyOf(state.topics());
     TopicRecord topic = topics.isEmpty() ? null : topics.get(random.nextInt(topics.size()));
     // Lower levels draw nothing here, because `RecordedVerdictsTest` depends on their sequences.
+    if (state.featureLevel().isAtLeast(FeatureLevel.CLUSTER_SETTINGS) && random.nextInt(20) == 0) {
+      return changeDefaults(state);
+    }
     if (state.featureLevel().isAtLeast(FeatureLevel.SECURITY) && random.nextInt(4) == 0) {
       return changeSecurity();
     }
@@ -97,6 +100,17 @@ final class RandomMetadata {
       case 22 -> giveUp(topics);
       default -> seal(state, topics);
     };
+  }
+
+  private MetadataCommand changeDefaults(MetadataState state) {
+    if (random.nextBoolean()) {
+      return new MetadataCommand.DeclareTopicDefaults(
+          any(state.nodes().toArray(NodeRecord[]::new)).writer(),
+          new TreeMap<>(Map.of("log.retention.hours", Integer.toString(random.nextInt(3)))));
+    }
+    String policy = random.nextBoolean() ? null : any(new String[] {"compact", "delete", "x"});
+    return new MetadataCommand.AlterBrokerSettings(
+        null, List.of(new ConfigChange("log.cleanup.policy", policy)));
   }
 
   MetadataCommand changeSecurity() {

@@ -241,18 +241,12 @@ final class AdminTunnel {
   }
 
   /// Starts or stops draining nodes, one at a time, up to the first refusal.
-  CompletableFuture<ApiError> alterCluster(
+  ///
+  /// @param configs changes of `floe.draining.nodes`
+  CompletableFuture<ApiError> alterDraining(
       Caller caller, List<AlterableConfig> configs, boolean validateOnly) {
     Map<NodeId, Boolean> changes = null;
     for (AlterableConfig config : configs) {
-      if (!config.name().equals(AdminConfigs.DRAINING_NODES)) {
-        if (ConfigRequests.isDelete(config)) {
-          continue;
-        }
-        return refused(
-            Errors.INVALID_REQUEST,
-            "only " + AdminConfigs.DRAINING_NODES + " can be changed for the whole cluster");
-      }
       if (changes != null) {
         return refused(Errors.INVALID_REQUEST, config.name() + " is twice in the request");
       }

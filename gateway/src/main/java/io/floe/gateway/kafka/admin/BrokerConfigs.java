@@ -3,37 +3,55 @@ package io.floe.gateway.kafka.admin;
 import com.typesafe.config.Config;
 import io.floe.api.log.MetadataView;
 import io.floe.api.transaction.TransactionConfig;
+import io.floe.gateway.kafka.admin.ConfigEntries.Described;
 import io.floe.gateway.network.Listener;
 import io.floe.gateway.settings.GatewaySettings;
+import io.floe.model.TopicId;
+import io.floe.model.batch.BatchReader;
+import io.floe.model.metadata.BrokerSettingRules;
+import io.floe.model.metadata.ConfigLayer;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.KafkaEndpoint;
+import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigRules;
+import io.floe.model.metadata.TopicConfigs;
+import io.floe.model.metadata.TopicDefaultNames;
+import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 import org.apache.kafka.common.utils.AppInfoParser;
+import org.jspecify.annotations.Nullable;
 
 /// What this node shows of its settings to tools that ask for a broker's configs: those that have a
-/// Kafka name, under that name. To look at only; they are set in the node's configuration.
+/// Kafka name, under that name. [BrokerConfigChanges] changes those that are not read-only.
 public final class BrokerConfigs {
   private final MetadataView log;
   private final List<Entry> entries;
   private final TransactionConfig transactions;
   private final Config compaction;
+  private final int batchBytesMax;
 
-  /// One setting.
-  record Entry(String name, String value, ConfigType type, String describe) {}
+  /// A setting that is fixed at the node's start.
+  private record Entry(String name, String value, ConfigType type, String describe) {
+    Described described() {
+      ConfigLayer layer = new ConfigLayer(name, value, ConfigLayer.Source.FILE);
+      return new Described(name, value, type, true, List.of(layer), describe);
+    }
+  }
 
   public BrokerConfigs(MetadataView log, GatewaySettings settings, TransactionConfig transactions) {
     this.log = log;
     this.transactions = transactions;
     compaction = settings.compaction();
+    batchBytesMax = Math.min(settings.batchBytesMax(), TopicConfigs.BATCH_BYTES_MAX);
     entries =
         List.of(
             new Entry(
@@ -91,10 +109,6 @@ public final class BrokerConfigs {
                 settings.network().connectionsPerAddressMax(),
                 "Open connections from one address (floe.gateway.connections-per-address-max)."),
             number(
-                "message.max.bytes",
-                settings.batchBytesMax(),
-                "Largest batch of any topic (floe.gateway.batch-bytes-max)."),
-            number(
                 "num.network.threads",
                 settings.network().networkThreads(),
                 "Threads that read and send (floe.gateway.network-threads)."),
@@ -105,49 +119,83 @@ public final class BrokerConfigs {
             number(
                 "socket.request.max.bytes",
                 settings.network().requestBytesMax(),
-                "Largest request (floe.gateway.request-bytes-max)."));
+                "Largest request with records (floe.gateway.request-bytes-max). Other requests are"
+                    + " also limited by floe.gateway.other-request-bytes-max."));
   }
 
-  /// Defaults of topics, and the names under which Kafka has them among a broker's settings.
-  private static final Map<String, String> BROKER_NAME_OF =
-      Map.ofEntries(
-          Map.entry("cleanup.policy", "log.cleanup.policy"),
-          Map.entry("compression.gzip.level", "compression.gzip.level"),
-          Map.entry("compression.lz4.level", "compression.lz4.level"),
-          Map.entry("compression.type", "compression.type"),
-          Map.entry("compression.zstd.level", "compression.zstd.level"),
-          Map.entry("delete.retention.ms", "log.cleaner.delete.retention.ms"),
-          Map.entry("flush.messages", "log.flush.interval.messages"),
-          Map.entry("flush.ms", "log.flush.interval.ms"),
-          Map.entry("max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"),
-          Map.entry("max.decompressed.message.bytes", "max.decompressed.message.bytes"),
-          Map.entry("message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms"),
-          Map.entry("message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms"),
-          Map.entry("message.timestamp.type", "log.message.timestamp.type"),
-          Map.entry("min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio"),
-          Map.entry("min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms"),
-          Map.entry("min.insync.replicas", "min.insync.replicas"),
-          Map.entry("retention.bytes", "log.retention.bytes"),
-          Map.entry("retention.ms", "log.retention.ms"),
-          Map.entry("segment.bytes", "log.segment.bytes"),
-          Map.entry("segment.ms", "log.roll.ms"),
-          Map.entry("unclean.leader.election.enable", "unclean.leader.election.enable"));
-
-  /// What a topic gets that does not say.
-  private List<Entry> ofTopics() {
-    List<Entry> entries = new ArrayList<>();
-    for (TopicConfig config : TopicConfigRules.at(log.metadata().featureLevel()).all()) {
-      String name = BROKER_NAME_OF.get(config.name());
-      if (name != null) {
-        entries.add(
-            new Entry(
-                name,
-                config.defaultValue(),
-                ConfigRequests.type(config.type()),
-                "Default of the topic config " + config.name() + ". " + config.describe()));
+  /// What a topic gets that sets nothing itself.
+  private List<Described> ofTopics(MetadataState state) {
+    List<Described> entries = new ArrayList<>();
+    Map<String, String> defaults = state.topicDefaults();
+    for (TopicConfig config : TopicConfigRules.at(state.featureLevel()).shown(defaults)) {
+      List<ConfigLayer> layers = state.brokerSettings().defaultLayers(config);
+      if (layers.size() == 1 && !isBrokerConfig(config)) {
+        continue;
+      }
+      String name = TopicDefaultNames.brokerName(config);
+      String documentation =
+          "Default of the topic config " + config.name() + ". " + config.describe();
+      entries.add(
+          new Described(
+              name,
+              inEffect(config, config.valueIn(defaults)),
+              ConfigEntries.typeOf(config),
+              !state.featureLevel().isAtLeast(FeatureLevel.CLUSTER_SETTINGS),
+              layers,
+              documentation));
+      for (ConfigLayer layer : layers) {
+        if (!layer.name().equals(name)) {
+          entries.add(
+              new Described(
+                  layer.name(),
+                  layer.value(),
+                  ConfigType.INT,
+                  true,
+                  List.of(layer),
+                  documentation));
+        }
       }
     }
     return entries;
+  }
+
+  /// Kafka has no default for these, so a tool that copies broker configs must not see them.
+  private static boolean isBrokerConfig(TopicConfig config) {
+    return !config.name().startsWith("remote.") && !config.name().endsWith(".throttled.replicas");
+  }
+
+  /// Clients size their batches by these values, so they are reported within the node's limits.
+  private String inEffect(TopicConfig config, String value) {
+    String name = config.name();
+    if (name.equals(TopicConfigs.MAX_MESSAGE_BYTES.name())) {
+      return Long.toString(Math.min(Long.parseLong(value), batchBytesMax));
+    }
+    if (name.equals(TopicConfigs.MAX_DECOMPRESSED_MESSAGE_BYTES.name())) {
+      return Long.toString(Math.min(Long.parseLong(value), BatchReader.DECOMPRESSED_BYTES_MAX));
+    }
+    return name.equals(TopicConfigs.SEGMENT_MS.name())
+        ? Long.toString(Math.max(Long.parseLong(value), TopicConfigs.SEGMENT_AGE_MILLIS_MIN))
+        : value;
+  }
+
+  private List<Described> perNode(MetadataState state) {
+    if (!state.featureLevel().isAtLeast(FeatureLevel.CLUSTER_SETTINGS)) {
+      return List.of();
+    }
+    return BrokerSettingRules.PER_NODE.stream()
+        .map(each -> dynamic(each, state.brokerSettings().layers(log.nodeId(), each)))
+        .toList();
+  }
+
+  private static Described dynamic(TopicConfig config, List<ConfigLayer> layers) {
+    ConfigLayer inForce = layers.getFirst();
+    return new Described(
+        inForce.name(),
+        inForce.value(),
+        ConfigEntries.typeOf(config),
+        false,
+        layers,
+        config.describe());
   }
 
   private List<Entry> ofCleaner() {
@@ -170,7 +218,8 @@ public final class BrokerConfigs {
         number("log.cleaner.threads", 1, "A node runs one compaction pass at a time."));
   }
 
-  private List<Entry> ofTransactions() {
+  /// @param topic null until the first transaction; from then on its own shape counts
+  private List<Entry> ofTransactions(@Nullable TopicRecord topic) {
     return List.of(
         number(
             "transaction.max.timeout.ms",
@@ -178,11 +227,11 @@ public final class BrokerConfigs {
             "The longest timeout of a transaction (floe.transactions.max-timeout)."),
         number(
             "transaction.state.log.num.partitions",
-            transactions.partitions(),
+            topic == null ? transactions.partitions() : topic.partitions().size(),
             "Partitions of __transaction_state (floe.transactions.partitions)."),
         number(
             "transaction.state.log.replication.factor",
-            transactions.replicationFactor(),
+            topic == null ? transactions.replicationFactor() : topic.replicationFactor(),
             "Replication factor of __transaction_state (floe.transactions.replication-factor)."),
         new Entry(
             "transactional.id.expiration.ms",
@@ -225,15 +274,33 @@ public final class BrokerConfigs {
   }
 
   /// In the order of their names.
-  List<Entry> all() {
-    List<Entry> all = new ArrayList<>(entries);
-    all.addAll(ofTopics());
-    all.addAll(ofCleaner());
-    all.addAll(ofNode(log));
-    if (log.metadata().featureLevel().isAtLeast(FeatureLevel.TRANSACTIONS)) {
-      all.addAll(ofTransactions());
+  List<Described> ofThisNode() {
+    MetadataState state = log.metadata();
+    List<Entry> fixed = new ArrayList<>(entries);
+    fixed.addAll(ofCleaner());
+    fixed.addAll(ofNode(log));
+    if (state.featureLevel().isAtLeast(FeatureLevel.TRANSACTIONS)) {
+      fixed.addAll(ofTransactions(state.topic(TopicId.TRANSACTION_STATE)));
     }
-    all.sort(Comparator.comparing(Entry::name));
+    List<Described> all = new ArrayList<>(ofTopics(state));
+    all.addAll(perNode(state));
+    fixed.forEach(entry -> all.add(entry.described()));
+    all.sort(Comparator.comparing(Described::name));
+    return all;
+  }
+
+  /// As in Kafka, only what was set at run time for the whole cluster.
+  List<Described> ofCluster() {
+    List<Described> all = new ArrayList<>();
+    log.metadata()
+        .brokerSettings()
+        .cluster()
+        .forEach(
+            (name, value) ->
+                all.add(
+                    dynamic(
+                        Objects.requireNonNull(BrokerSettingRules.definition(name)),
+                        List.of(new ConfigLayer(name, value, ConfigLayer.Source.CLUSTER)))));
     return all;
   }
 }

@@ -1,5 +1,7 @@
 package io.floe.gateway.kafka.admin;
 
+import static io.floe.gateway.kafka.admin.ConfigOperations.isDelete;
+import static io.floe.gateway.kafka.admin.ConfigOperations.isSet;
 import static io.floe.gateway.kafka.admin.Outcomes.refused;
 
 import io.floe.api.Caller;
@@ -7,13 +9,14 @@ import io.floe.api.admin.Admin;
 import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.TopicChange;
 import io.floe.api.admin.tunnel.AdminConfigs;
-import io.floe.api.admin.tunnel.NodeOperation;
 import io.floe.api.log.MetadataView;
 import io.floe.api.security.AccessDeniedException;
 import io.floe.gateway.group.GroupConfigs;
+import io.floe.gateway.kafka.admin.ConfigEntries.Described;
 import io.floe.gateway.kafka.admin.TopicStatusConfigs.Entry;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.KafkaErrors;
+import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigNames;
 import io.floe.model.metadata.TopicConfigRules;
@@ -23,19 +26,16 @@ import io.floe.model.security.Resource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
-import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
@@ -50,8 +50,8 @@ import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 import org.jspecify.annotations.Nullable;
 
-/// DescribeConfigs and IncrementalAlterConfigs: settings of topics and consumer groups, and of this
-/// node to look at.
+/// DescribeConfigs and IncrementalAlterConfigs: settings of topics, consumer groups, this node and
+/// the cluster.
 ///
 /// Thread-safety: stateless.
 public final class ConfigRequests {
@@ -59,6 +59,7 @@ public final class ConfigRequests {
   private final Admin admin;
   private final BrokerConfigs brokerConfigs;
   private final AdminTunnel tunnel;
+  private final BrokerConfigChanges brokers;
   private final GroupConfigRequests groups;
 
   public ConfigRequests(
@@ -67,15 +68,12 @@ public final class ConfigRequests {
     this.admin = admin;
     this.brokerConfigs = brokerConfigs;
     tunnel = new AdminTunnel(log, admin);
+    brokers = new BrokerConfigChanges(log, admin, brokerConfigs, tunnel);
     this.groups = new GroupConfigRequests(log, admin, groups);
   }
 
   private TopicConfigRules rules() {
     return TopicConfigRules.at(log.metadata().featureLevel());
-  }
-
-  static ConfigSource source(boolean isSet) {
-    return isSet ? ConfigSource.TOPIC_CONFIG : ConfigSource.DEFAULT_CONFIG;
   }
 
   // DescribeConfigs
@@ -178,14 +176,22 @@ public final class ConfigRequests {
       DescribeConfigsRequest request,
       DescribeConfigsResource resource,
       DescribeConfigsResult result) {
-    TopicRecord topic = log.metadata().topic(resource.resourceName());
+    MetadataState state = log.metadata();
+    TopicRecord topic = state.topic(resource.resourceName());
     if (topic == null) {
       return fail(result, Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no such topic");
     }
-    for (TopicConfig config : rules().shown(topic.configs())) {
+    for (TopicConfig config : rules().shown(topic)) {
       if (isWanted(resource, config.name())) {
-        String set = topic.configs().get(config.name());
-        result.configs().add(entry(request, config, set));
+        Described described =
+            new Described(
+                config.name(),
+                topic.config(config),
+                ConfigEntries.typeOf(config),
+                false,
+                state.brokerSettings().layers(topic, config),
+                config.describe());
+        result.configs().add(described.entry(request));
       }
     }
     for (Entry status : TopicStatusConfigs.of(topic)) {
@@ -207,29 +213,6 @@ public final class ConfigRequests {
         .setDocumentation(request.data().includeDocumentation() ? status.documentation() : null);
   }
 
-  private static DescribeConfigsResourceResult entry(
-      DescribeConfigsRequest request, TopicConfig config, @Nullable String set) {
-    DescribeConfigsResourceResult entry =
-        new DescribeConfigsResourceResult()
-            .setName(config.name())
-            .setValue(set == null ? config.defaultValue() : set)
-            .setReadOnly(false)
-            .setIsSensitive(false)
-            .setConfigSource(source(set != null).id())
-            .setConfigType(type(config.type()).id());
-    if (request.data().includeSynonyms()) {
-      if (set != null) {
-        entry.synonyms().add(synonym(config.name(), set, ConfigSource.TOPIC_CONFIG));
-      }
-      entry
-          .synonyms()
-          .add(synonym(config.name(), config.defaultValue(), ConfigSource.DEFAULT_CONFIG));
-    }
-    return request.data().includeDocumentation()
-        ? entry.setDocumentation(config.describe())
-        : entry.setDocumentation(null);
-  }
-
   private DescribeConfigsResult describeBroker(
       DescribeConfigsRequest request,
       DescribeConfigsResource resource,
@@ -238,28 +221,13 @@ public final class ConfigRequests {
     String name = resource.resourceName();
     if (name.isEmpty()) {
       result.configs().addAll(tunnel.describeCluster(resource));
-      return result;
-    }
-    if (!name.equals(log.nodeId().toString())) {
+    } else if (!name.equals(log.nodeId().toString())) {
       return fail(result, Errors.INVALID_REQUEST, "this is node " + log.nodeId() + ", not " + name);
     }
-    for (BrokerConfigs.Entry config : brokerConfigs.all()) {
+    for (Described config :
+        name.isEmpty() ? brokerConfigs.ofCluster() : brokerConfigs.ofThisNode()) {
       if (isWanted(resource, config.name())) {
-        DescribeConfigsResourceResult entry =
-            new DescribeConfigsResourceResult()
-                .setName(config.name())
-                .setValue(config.value())
-                .setReadOnly(true)
-                .setIsSensitive(false)
-                .setConfigSource(ConfigSource.STATIC_BROKER_CONFIG.id())
-                .setConfigType(config.type().id())
-                .setDocumentation(request.data().includeDocumentation() ? config.describe() : null);
-        if (request.data().includeSynonyms()) {
-          entry
-              .synonyms()
-              .add(synonym(config.name(), config.value(), ConfigSource.STATIC_BROKER_CONFIG));
-        }
-        result.configs().add(entry);
+        result.configs().add(config.entry(request));
       }
     }
     if (!verifyReport.isEmpty()) {
@@ -275,21 +243,6 @@ public final class ConfigRequests {
                       "What 'floe segment verify' found.")));
     }
     return result;
-  }
-
-  private static DescribeConfigsSynonym synonym(String name, String value, ConfigSource source) {
-    return new DescribeConfigsSynonym().setName(name).setValue(value).setSource(source.id());
-  }
-
-  static ConfigType type(TopicConfig.ValueType type) {
-    return switch (type) {
-      case BOOLEAN -> ConfigType.BOOLEAN;
-      case INT -> ConfigType.INT;
-      case LONG -> ConfigType.LONG;
-      case DOUBLE -> ConfigType.DOUBLE;
-      case STRING -> ConfigType.STRING;
-      case LIST -> ConfigType.LIST;
-    };
   }
 
   /// No list of names means all.
@@ -336,11 +289,8 @@ public final class ConfigRequests {
     }
     Caller caller = call.caller();
     ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
-    if (type == ConfigResource.Type.BROKER && resource.resourceName().isEmpty()) {
-      return tunnel.alterCluster(caller, List.copyOf(resource.configs()), validateOnly);
-    }
     if (type == ConfigResource.Type.BROKER) {
-      return alterThisNode(caller, resource, validateOnly);
+      return brokers.alter(caller, resource, validateOnly);
     }
     if (type == ConfigResource.Type.GROUP) {
       return groups.alter(caller, resource, validateOnly);
@@ -382,7 +332,7 @@ public final class ConfigRequests {
     }
     // A list is changed from what this node has seen of it; all else may cross other changes.
     long expectedVersion =
-        resource.configs().stream().anyMatch(ConfigRequests::isOfAList)
+        resource.configs().stream().anyMatch(ConfigOperations::isOfAList)
             ? topic.version()
             : TopicChange.ANY_VERSION;
     TopicChange change =
@@ -390,57 +340,6 @@ public final class ConfigRequests {
             topic.id(), expectedVersion, changes, TopicStatusConfigs.replicationFactor(status));
     return Outcomes.await(
         Outcomes.ALTER_TIMEOUT_MILLIS, () -> admin.alterTopic(caller, change, validateOnly));
-  }
-
-  private CompletableFuture<ApiError> alterThisNode(
-      Caller caller, AlterConfigsResource resource, boolean validateOnly) {
-    // No config of a node is ever set dynamically, so there is nothing to delete.
-    List<AlterableConfig> configs =
-        resource.configs().stream().filter(config -> !isDelete(config)).toList();
-    if (!resource.resourceName().equals(log.nodeId().toString())) {
-      return refused(
-          Errors.INVALID_REQUEST,
-          "this is node " + log.nodeId() + ", not " + resource.resourceName());
-    }
-    if (configs.stream().anyMatch(config -> NodeOperation.CONFIGS.contains(config.name()))) {
-      return tunnel.operate(caller, configs, validateOnly);
-    }
-    CompletableFuture<String> report =
-        configs.stream().anyMatch(config -> config.name().equals(AdminConfigs.VERIFY_REPORT))
-            ? tunnel.verifyReport(caller)
-            : CompletableFuture.completedFuture("");
-    return report.thenApply(verifyReport -> requireUnchanged(configs, verifyReport));
-  }
-
-  /// A node's configs are read-only: they can only be set to the values that they have.
-  private ApiError requireUnchanged(List<AlterableConfig> configs, String verifyReport) {
-    Map<String, String> current = new HashMap<>();
-    brokerConfigs.all().forEach(entry -> current.put(entry.name(), entry.value()));
-    current.put(AdminConfigs.VERIFY_REPORT, verifyReport);
-    for (AlterableConfig config : configs) {
-      String value = current.get(config.name());
-      if (!isSet(config) || value == null || !value.equals(config.value())) {
-        return new ApiError(
-            Errors.INVALID_REQUEST,
-            config.name()
-                + " cannot be changed: a node's own settings are given at its start: floe start"
-                + " --set KEY=VALUE");
-      }
-    }
-    return ApiError.NONE;
-  }
-
-  private static boolean isSet(AlterableConfig config) {
-    return OpType.forId(config.configOperation()) == OpType.SET;
-  }
-
-  static boolean isDelete(AlterableConfig config) {
-    return OpType.forId(config.configOperation()) == OpType.DELETE;
-  }
-
-  private static boolean isOfAList(AlterableConfig config) {
-    OpType operation = OpType.forId(config.configOperation());
-    return operation == OpType.APPEND || operation == OpType.SUBTRACT;
   }
 
   private static @Nullable ApiError add(
@@ -453,43 +352,6 @@ public final class ConfigRequests {
           Errors.INVALID_CONFIG,
           TopicConfigNames.withSuggestion(String.valueOf(rules.problem(change.name(), ""))));
     }
-    OpType operation = OpType.forId(change.configOperation());
-    if (operation == null) {
-      return new ApiError(
-          Errors.INVALID_REQUEST, "operation " + change.configOperation() + " is unknown");
-    }
-    String value = change.value();
-    if (value == null && operation != OpType.DELETE) {
-      return new ApiError(Errors.INVALID_CONFIG, change.name() + " has no value");
-    }
-    switch (operation) {
-      case SET -> changes.add(new ConfigUpdate(config.name(), value));
-      case DELETE -> changes.add(new ConfigUpdate(config.name(), null));
-      case APPEND, SUBTRACT -> {
-        if (config.type() != TopicConfig.ValueType.LIST) {
-          return new ApiError(
-              Errors.INVALID_CONFIG,
-              operation + " needs a list, " + config.name() + " is " + config.type());
-        }
-        Set<String> words = words(topic.config(config));
-        if (operation == OpType.APPEND) {
-          words.addAll(words(String.valueOf(value)));
-        } else {
-          words.removeAll(words(String.valueOf(value)));
-        }
-        changes.add(new ConfigUpdate(config.name(), String.join(",", words)));
-      }
-    }
-    return null;
-  }
-
-  private static Set<String> words(String list) {
-    Set<String> words = new LinkedHashSet<>();
-    for (String word : list.split(",", -1)) {
-      if (!word.isBlank()) {
-        words.add(word.strip());
-      }
-    }
-    return words;
+    return ConfigOperations.add(changes, change, config, topic.config(config));
   }
 }

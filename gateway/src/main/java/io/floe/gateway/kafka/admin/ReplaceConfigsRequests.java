@@ -1,7 +1,9 @@
 package io.floe.gateway.kafka.admin;
 
+import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.gateway.group.GroupConfigs;
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.model.metadata.BrokerSettingRules;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigRules;
 import java.util.ArrayList;
@@ -79,8 +81,19 @@ public final class ReplaceConfigsRequests {
     return switch (ConfigResource.Type.forId(resource.resourceType())) {
       case TOPIC -> TopicConfigRules.highest().all().stream().map(TopicConfig::name).toList();
       case GROUP -> groups.all().keySet();
+      case BROKER ->
+          isOnlyDraining(resource)
+              ? List.of()
+              : BrokerSettingRules.names(!resource.resourceName().isEmpty());
       default -> List.of();
     };
+  }
+
+  /// Draining is an operation. A tool that starts it must not reset the default retention.
+  private static boolean isOnlyDraining(AlterConfigsResource resource) {
+    return !resource.configs().isEmpty()
+        && resource.configs().stream()
+            .allMatch(config -> config.name().equals(AdminConfigs.DRAINING_NODES));
   }
 
   private static IncrementalAlterConfigsRequestData.AlterableConfig change(

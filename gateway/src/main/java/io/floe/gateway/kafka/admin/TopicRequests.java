@@ -15,6 +15,7 @@ import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.ConfigLayer;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigRules;
@@ -312,13 +313,15 @@ public final class TopicRequests {
 
   private CreatableTopicResult wouldBe(CreatableTopic topic, TopicSpec spec) {
     int replicas = lowered(spec.replicationFactor());
+    MetadataState state = log.metadata();
     return described(result(topic, ApiError.NONE), spec.partitions(), replicas)
-        .setConfigs(configs(spec.configs()));
+        .setConfigs(configs(state, spec.preview(state)));
   }
 
   private CreatableTopicResult created(CreatableTopic topic, TopicSpec spec) {
     CreatableTopicResult result = result(topic, ApiError.NONE);
-    TopicRecord made = log.metadata().topic(spec.id());
+    MetadataState state = log.metadata();
+    TopicRecord made = state.topic(spec.id());
     if (made == null) {
       // Deleted again in between.
       return result;
@@ -327,7 +330,7 @@ public final class TopicRequests {
     int replicas = made.partitions().get(0).last().replicas().size();
     return described(result, made.partitions().size(), replicas)
         .setTopicId(Topology.uuid(made.id()))
-        .setConfigs(configs(made.configs()));
+        .setConfigs(configs(state, made));
   }
 
   private static CreatableTopicResult withoutConfigs(CreatableTopicResult result) {
@@ -343,16 +346,16 @@ public final class TopicRequests {
     return result.setNumPartitions(partitions).setReplicationFactor((short) replicas);
   }
 
-  private List<CreatableTopicConfigs> configs(Map<String, String> set) {
+  private static List<CreatableTopicConfigs> configs(MetadataState state, TopicRecord topic) {
     List<CreatableTopicConfigs> configs = new ArrayList<>();
-    for (TopicConfig config : TopicConfigRules.at(log.metadata().featureLevel()).shown(set)) {
-      String value = set.get(config.name());
+    for (TopicConfig config : TopicConfigRules.at(state.featureLevel()).shown(topic)) {
+      ConfigLayer inForce = state.brokerSettings().layers(topic, config).getFirst();
       configs.add(
           new CreatableTopicConfigs()
               .setName(config.name())
-              .setValue(value == null ? config.defaultValue() : value)
+              .setValue(topic.config(config))
               .setReadOnly(false)
-              .setConfigSource(ConfigRequests.source(value != null).id())
+              .setConfigSource(ConfigEntries.source(inForce).id())
               .setIsSensitive(false));
     }
     return configs;
