@@ -12,7 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 /// can run a task that it holds.
 ///
 /// What does not fit into a short time goes to its executor, so a busy loop shares its work with
-/// the other cores.
+/// the other cores. The time is checked between tasks, so a task must limit its own.
 ///
 /// Thread-safety: an instance belongs to the thread that got it. Source: ADR 37.
 public final class InlineTasks {
@@ -50,6 +50,15 @@ public final class InlineTasks {
     return true;
   }
 
+  /// Gives the tasks that the calling thread holds to their executors. Call it before slow work
+  /// that a loop may do while it collects.
+  public static void release() {
+    InlineTasks own = OF_THREAD.get();
+    if (own != null) {
+      own.handOverAll();
+    }
+  }
+
   /// Takes tasks until [#run], which must follow even after an exception.
   public void collect() {
     isCollecting = true;
@@ -59,7 +68,8 @@ public final class InlineTasks {
   public void run() {
     try {
       long beganNanos = tasks.isEmpty() ? 0 : System.nanoTime();
-      while (!tasks.isEmpty()) {
+      // An interrupt is meant for the loop. It would end each actor's turn after one message.
+      while (!tasks.isEmpty() && !Thread.currentThread().isInterrupted()) {
         runHere(tasks.remove(), executors.remove());
         if (!tasks.isEmpty() && System.nanoTime() - beganNanos >= BUDGET_NANOS) {
           break;
@@ -67,9 +77,13 @@ public final class InlineTasks {
       }
     } finally {
       isCollecting = false;
-      while (!tasks.isEmpty()) {
-        handOver(tasks.remove(), executors.remove());
-      }
+      handOverAll();
+    }
+  }
+
+  private void handOverAll() {
+    while (!tasks.isEmpty()) {
+      handOver(tasks.remove(), executors.remove());
     }
   }
 
@@ -77,12 +91,20 @@ public final class InlineTasks {
   private static void runHere(Runnable task, Executor executor) {
     try {
       task.run();
-    } catch (RuntimeException | Error e) {
-      executor.execute(
-          () -> {
-            throw e;
-          });
+    } catch (Throwable e) {
+      // Scala throws checked exceptions without declaring them. A mailbox that finds its thread
+      // interrupted clears the flag, schedules itself again and throws this one.
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+        return;
+      }
+      executor.execute(() -> rethrow(e));
     }
+  }
+
+  @SuppressWarnings("unchecked")
+  private static <T extends Throwable> void rethrow(Throwable failure) throws T {
+    throw (T) failure;
   }
 
   private static void handOver(Runnable task, Executor executor) {

@@ -91,4 +91,32 @@ final class InlineTasksTest {
 
     assertThatThrownBy(pool.getFirst()::run).isSameAs(failure);
   }
+
+  @SuppressWarnings("unchecked")
+  private static <T extends Throwable> void throwUndeclared(Throwable failure) throws T {
+    throw (T) failure;
+  }
+
+  @Test
+  void anUndeclaredCheckedExceptionIsThrownInTheExecutorToo() {
+    Exception failure = new Exception();
+    InlineTasks.ofThisThread().collect();
+    offer(() -> throwUndeclared(failure));
+    InlineTasks.ofThisThread().run();
+
+    assertThatThrownBy(pool.getFirst()::run).isSameAs(failure);
+  }
+
+  @Test
+  void anInterruptGoesBackToTheLoopAndTheOtherTasksToTheExecutor() {
+    InlineTasks.ofThisThread().collect();
+    offer(() -> throwUndeclared(new InterruptedException()));
+    offer(() -> ran.add("second"));
+    InlineTasks.ofThisThread().run();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(ran).isEmpty();
+    pool.forEach(Runnable::run);
+    assertThat(ran).containsExactly("second");
+  }
 }

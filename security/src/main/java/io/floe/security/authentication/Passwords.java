@@ -3,6 +3,7 @@ package io.floe.security.authentication;
 import io.floe.api.limits.Limit;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.security.AuthenticationException;
+import io.floe.model.InlineTasks;
 import io.floe.model.security.ScramCredential;
 import java.security.MessageDigest;
 import java.time.InstantSource;
@@ -57,6 +58,8 @@ final class Passwords {
       cost += credential.iterations();
     }
     spend(cost);
+    // Hashing takes milliseconds, for which no partition of another client should wait.
+    InlineTasks.release();
     for (ScramCredential credential : credentials) {
       if (ScramCredentials.verifies(credential, password)) {
         remember(credential, fingerprint(credential, password), cost);

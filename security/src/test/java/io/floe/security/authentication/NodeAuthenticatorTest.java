@@ -11,6 +11,7 @@ import io.floe.api.limits.LimitRefusals;
 import io.floe.api.security.AuthenticationException;
 import io.floe.api.security.Authenticator.PendingLogin;
 import io.floe.api.security.Login;
+import io.floe.model.InlineTasks;
 import io.floe.model.security.ScramCredential;
 import io.floe.model.security.SecurityState;
 import io.floe.model.security.UserRecord;
@@ -20,6 +21,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,21 @@ final class NodeAuthenticatorTest {
     assertThatThrownBy(() -> logins.password("alice", "secret")).hasMessage(WRONG);
     assertThatThrownBy(() -> logins.password("alice", "")).hasMessage(WRONG);
     assertThatThrownBy(() -> logins.password("carol", "sécret")).hasMessage(WRONG);
+  }
+
+  @Test
+  void holdsNoActorWhileItHashesAPassword() throws Exception {
+    put("alice", 1, SECRET);
+    List<Runnable> pool = new ArrayList<>();
+    InlineTasks.ofThisThread().collect();
+    try {
+      InlineTasks.tryTake(() -> {}, pool::add);
+      authenticator("").password("alice", "sécret");
+
+      assertThat(pool).hasSize(1);
+    } finally {
+      InlineTasks.ofThisThread().run();
+    }
   }
 
   @Test
