@@ -1,35 +1,31 @@
 package io.floe.adminclient;
 
-import io.floe.adminclient.RemoteException.Kind;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import io.floe.model.Spelling;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.SaslConfigs;
 import org.jspecify.annotations.Nullable;
 
 /// How a tool connects and logs in: the connection settings of a Kafka properties file.
 ///
-/// Errors: [RemoteException] of kind INVALID. Its message names the file and quotes no secret.
+/// Errors: [RemoteException] of kind INVALID. Its message names the file and the line, and quotes
+/// no secret.
 public final class Profile {
-  private static final int BYTES_MAX = 1 << 20;
-  private static final String PROTOCOL = "security.protocol";
+  static final String PROTOCOL = "security.protocol";
+
+  private static final int UNKNOWN_KEYS_SHOWN = 5;
   private static final List<String> PROTOCOLS =
       List.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
   private static final Pattern CONNECTION_KEY =
@@ -41,86 +37,92 @@ public final class Profile {
           "sasl\\.(username|password|mechanisms)|ssl\\.(ca|certificate|key)\\.location");
 
   /// Plaintext, without a login.
-  public static final Profile NONE = new Profile(null, Map.of(), List.of());
+  public static final Profile NONE = new Profile(null, Map.of(), null);
 
   private final @Nullable Path file;
   private final Map<String, String> settings;
-  private final List<String> unused;
   private final @Nullable ProfileSecurity security;
 
-  private Profile(@Nullable Path file, Map<String, String> settings, List<String> unused) {
+  private Profile(
+      @Nullable Path file, Map<String, String> settings, @Nullable ProfileSecurity security) {
     this.file = file;
     this.settings = Map.copyOf(settings);
-    this.unused = List.copyOf(unused);
-    String protocol = settings.getOrDefault(PROTOCOL, "PLAINTEXT").toUpperCase(Locale.ROOT);
-    if (file != null && !PROTOCOLS.contains(protocol)) {
-      throw invalid(file, PROTOCOL + " must be one of " + String.join(", ", PROTOCOLS));
-    }
-    this.security =
-        file == null || protocol.equals("PLAINTEXT")
-            ? null
-            : new ProfileSecurity(
-                file, settings, protocol.endsWith("SSL"), protocol.startsWith("SASL"));
+    this.security = security;
   }
 
   /// Reads a profile, and the stores and keys that it names.
-  public static Profile load(Path file) {
-    Properties properties = new Properties();
-    try {
-      properties.load(new StringReader(text(file)));
-    } catch (IOException | IllegalArgumentException _) {
-      throw invalid(file, "it is not a properties file: a \\u escape is malformed");
+  public static Profile load(Path path) {
+    return load(path, _ -> {});
+  }
+
+  /// As [#load(Path)].
+  ///
+  /// @param onWarning gets what the file sets in vain, even if it is then refused: a misspelled key
+  ///   is often the cause
+  public static Profile load(Path path, Consumer<String> onWarning) {
+    ProfileFile file = ProfileFile.read(path);
+    Map<String, String> settings = connectionSettings(file, onWarning);
+    if (settings.isEmpty()) {
+      throw file.invalid("it has no connection settings, such as " + PROTOCOL);
     }
+    String protocol = settings.getOrDefault(PROTOCOL, "PLAINTEXT").toUpperCase(Locale.ROOT);
+    if (!PROTOCOLS.contains(protocol)) {
+      throw file.invalid(
+          PROTOCOL,
+          "%s must be one of %s, without quotes or a comment"
+              .formatted(PROTOCOL, String.join(", ", PROTOCOLS)));
+    }
+    boolean usesTls = protocol.endsWith("SSL");
+    boolean usesSasl = protocol.startsWith("SASL");
+    if (!usesSasl && settings.containsKey(SaslConfigs.SASL_JAAS_CONFIG)) {
+      onWarning.accept(
+          file.at(
+              SaslConfigs.SASL_JAAS_CONFIG,
+              "the login is ignored, because " + PROTOCOL + " is " + protocol));
+    }
+    return new Profile(
+        path,
+        settings,
+        usesTls || usesSasl ? new ProfileSecurity(file, settings, usesTls, usesSasl) : null);
+  }
+
+  private static Map<String, String> connectionSettings(
+      ProfileFile file, Consumer<String> onWarning) {
+    SortedSet<String> known = new TreeSet<>(ProducerConfig.configNames());
+    known.addAll(ConsumerConfig.configNames());
+    known.addAll(AdminClientConfig.configNames());
     Map<String, String> settings = new TreeMap<>();
-    List<String> unused = new ArrayList<>();
-    for (String key : new TreeSet<>(properties.stringPropertyNames())) {
+    List<String> ignored = new ArrayList<>();
+    int unknown = 0;
+    for (String key : file.values().keySet()) {
       if (LIBRDKAFKA_KEY.matcher(key).matches()) {
-        throw invalid(
-            file,
+        throw file.invalid(
+            key,
             key
                 + " is a setting of kcat and librdkafka; give a file in the format of Kafka's Java"
                 + " clients, such as admin.properties");
-      } else if (CONNECTION_KEY.matcher(key).matches()) {
-        settings.put(key, properties.getProperty(key).strip());
-      } else {
-        // Any other name may be a secret on a line of its own.
-        boolean isKnown =
-            ProducerConfig.configNames().contains(key)
-                || ConsumerConfig.configNames().contains(key);
-        unused.add(isKnown ? key : "a line that is not a Kafka setting");
+      }
+      // Unknown ones too, since a plugin may read them.
+      if (CONNECTION_KEY.matcher(key).matches()) {
+        settings.put(key, file.values().get(key));
+      } else if (known.contains(key)) {
+        ignored.add(key);
+      }
+      if (!known.contains(key)
+          && !key.startsWith("config.providers.")
+          && ++unknown <= UNKNOWN_KEYS_SHOWN) {
+        // The name is not quoted, because it may be a secret on a line of its own.
+        String suggestion = Spelling.suggestion(key.toLowerCase(Locale.ROOT), known);
+        onWarning.accept(file.at(key, "Kafka's clients have no such setting" + suggestion));
       }
     }
-    if (settings.isEmpty()) {
-      throw invalid(file, "it has no connection settings, such as " + PROTOCOL);
+    if (unknown > UNKNOWN_KEYS_SHOWN) {
+      onWarning.accept("%d more lines are no settings".formatted(unknown - UNKNOWN_KEYS_SHOWN));
     }
-    return new Profile(file, settings, unused.stream().distinct().toList());
-  }
-
-  /// Kafka's tools read ISO 8859-1. Editors write UTF-8, which is therefore tried first.
-  private static String text(Path file) {
-    byte[] bytes;
-    try (InputStream in = Files.newInputStream(file)) {
-      bytes = in.readNBytes(BYTES_MAX + 1);
-    } catch (NoSuchFileException _) {
-      throw invalid(file, "there is no such file");
-    } catch (AccessDeniedException _) {
-      throw invalid(file, "permission denied to user " + System.getProperty("user.name"));
-    } catch (IOException e) {
-      throw invalid(file, "it cannot be read: " + e.getMessage());
+    if (!ignored.isEmpty()) {
+      onWarning.accept("only connection settings apply; ignored: " + String.join(", ", ignored));
     }
-    if (bytes.length > BYTES_MAX) {
-      throw invalid(file, "it is larger than 1 MiB");
-    }
-    try {
-      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      return text.startsWith("\ufeff") ? text.substring(1) : text;
-    } catch (CharacterCodingException _) {
-      return new String(bytes, StandardCharsets.ISO_8859_1);
-    }
-  }
-
-  static RemoteException invalid(Path file, String problem) {
-    return new RemoteException("profile " + file + ": " + problem, Kind.INVALID);
+    return settings;
   }
 
   /// Null for [#NONE].
@@ -138,11 +140,6 @@ public final class Profile {
     return servers == null
         ? null
         : BootstrapServers.parse(servers, this).addresses().getFirst().host();
-  }
-
-  /// What the file sets besides the connection. A tool chooses those settings itself.
-  public List<String> unused() {
-    return unused;
   }
 
   public boolean usesTls() {

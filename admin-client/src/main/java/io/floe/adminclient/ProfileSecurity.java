@@ -26,7 +26,6 @@ import org.apache.kafka.common.security.authenticator.LoginManager;
 import org.apache.kafka.common.security.oauthbearer.ClientJwtValidator;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerRefreshingLogin;
-import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
 /// The TLS context and the credentials of a [Profile], made by Kafka's own classes, so that a
@@ -42,8 +41,8 @@ public final class ProfileSecurity {
   private final @Nullable SSLContext tls;
   private final @Nullable JaasContext jaas;
 
-  ProfileSecurity(Path file, Map<String, String> given, boolean usesTls, boolean usesSasl) {
-    this.file = file;
+  ProfileSecurity(ProfileFile file, Map<String, String> given, boolean usesTls, boolean usesSasl) {
+    this.file = file.path();
     this.settings = new HashMap<>(given);
     if (OAUTHBEARER.equals(given.get(SaslConfigs.SASL_MECHANISM))) {
       prepareOAuth();
@@ -53,11 +52,21 @@ public final class ProfileSecurity {
       Map<String, Object> all = new HashMap<>(settings);
       all.putAll(new AbstractConfig(keys, settings, false).values());
       this.values = all;
-      this.tls = usesTls ? tlsContext() : null;
     } catch (KafkaException e) {
-      throw Profile.invalid(file, reasons(e));
+      String reasons = reasons(e);
+      String named =
+          given.keySet().stream()
+              .filter(key -> reasons.contains("configuration " + key + ":"))
+              .findFirst()
+              .orElse("");
+      throw file.invalid(
+          named,
+          reasons.endsWith("could not be found.")
+              ? reasons + " Name its jar in FLOE_CLASSPATH."
+              : reasons);
     }
-    this.jaas = usesSasl ? jaas() : null;
+    this.tls = usesTls ? ProfileStores.load(file, values) : null;
+    this.jaas = usesSasl ? ProfileLogin.load(file, values) : null;
   }
 
   /// Kafka's clients open only the URLs and files that system properties allow, because a service
@@ -84,50 +93,6 @@ public final class ProfileSecurity {
       System.getProperties()
           .putIfAbsent("org.apache.kafka.sasl.oauthbearer.allowed." + kind, named);
     }
-  }
-
-  private SSLContext tlsContext() {
-    try (DefaultSslEngineFactory factory = new DefaultSslEngineFactory()) {
-      factory.configure(values);
-      return factory.sslContext();
-    }
-  }
-
-  private JaasContext jaas() {
-    if (!settings.containsKey(SaslConfigs.SASL_MECHANISM)) {
-      throw Profile.invalid(
-          file, "sasl.mechanism is missing; set it to SCRAM-SHA-512, for example");
-    }
-    JaasContext context;
-    try {
-      context = JaasContext.loadClientContext(values);
-    } catch (KafkaException | IllegalArgumentException | SecurityException _) {
-      throw malformedJaas();
-    }
-    // With a quote out of place, a part of the password can pass for the name of the module.
-    String module = context.configurationEntries().getFirst().getLoginModuleName();
-    try {
-      var _ = Class.forName(module, false, getClass().getClassLoader());
-    } catch (ClassNotFoundException _) {
-      throw malformedJaas();
-    }
-    if (mechanism().matches("PLAIN|SCRAM-.*")
-        && (option(context, "username") == null || option(context, "password") == null)) {
-      throw malformedJaas();
-    }
-    return context;
-  }
-
-  private RemoteException malformedJaas() {
-    return Profile.invalid(
-        file,
-        "sasl.jaas.config is missing or malformed; write it on one line, as in"
-            + " org.apache.kafka.common.security.scram.ScramLoginModule required"
-            + " username=\"NAME\" password=\"PASSWORD\";");
-  }
-
-  private static @Nullable String option(JaasContext context, String name) {
-    return JaasContext.configEntryOption(context.configurationEntries(), name, null);
   }
 
   /// Kafka wraps the reason in several exceptions, each of which may add a file name.
@@ -159,7 +124,7 @@ public final class ProfileSecurity {
 
   /// The name that goes with the password; null for a token or a certificate.
   public @Nullable String user() {
-    return jaas == null ? null : option(jaas, "username");
+    return jaas == null ? null : ProfileLogin.option(jaas, "username");
   }
 
   /// Null for plaintext.
@@ -204,7 +169,7 @@ public final class ProfileSecurity {
     if (mechanism().equals(OAUTHBEARER)) {
       return "Bearer " + token(jaas);
     }
-    String login = user() + ":" + option(jaas, "password");
+    String login = user() + ":" + ProfileLogin.option(jaas, "password");
     return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
   }
 

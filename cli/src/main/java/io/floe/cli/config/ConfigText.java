@@ -1,17 +1,17 @@
 package io.floe.cli.config;
 
+import io.floe.model.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/// Reads a configuration file as text: UTF-8, or UTF-16 with a byte order mark, with any line ends.
+/// Reads a configuration file as text: in any [TextEncoding], with any line ends.
 final class ConfigText {
   static final int BYTES_MAX = 1 << 20;
 
@@ -22,11 +22,7 @@ final class ConfigText {
   /// @throws InvalidConfigurationException that names the file
   static String read(Path file) {
     byte[] bytes = bytes(file);
-    boolean isUtf16 =
-        bytes.length >= 2
-            && ((bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe)
-                || (bytes[0] == (byte) 0xfe && bytes[1] == (byte) 0xff));
-    Charset charset = isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+    Charset charset = TextEncoding.detect(bytes).charset();
     CharBuffer decoded = CharBuffer.allocate(bytes.length);
     boolean isMalformed =
         charset.newDecoder().decode(ByteBuffer.wrap(bytes), decoded, true).isError();

@@ -5,6 +5,7 @@ import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Terminal;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -26,16 +27,12 @@ public final class ProfileOption {
   public Profile get() {
     if (loaded == null) {
       String name = file == null ? System.getenv().getOrDefault(VARIABLE, "") : file;
+      Consumer<String> warn =
+          warning -> Terminal.standardError().warn("profile " + name + ": " + warning);
       try {
-        loaded = name.isEmpty() ? Profile.NONE : Profile.load(Path.of(name));
+        loaded = name.isEmpty() ? Profile.NONE : Profile.load(Path.of(name), warn);
       } catch (InvalidPathException e) {
         throw CommandFailure.usage("profile " + e.getMessage());
-      }
-      if (!loaded.unused().isEmpty()) {
-        Terminal.standardError()
-            .warn(
-                "profile %s: only connection settings apply; ignored: %s"
-                    .formatted(name, String.join(", ", loaded.unused())));
       }
     }
     return loaded;

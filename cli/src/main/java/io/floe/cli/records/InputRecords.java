@@ -1,6 +1,7 @@
 package io.floe.cli.records;
 
 import io.floe.cli.output.Terminal;
+import io.floe.model.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// The records in the input of `floe produce`, one per line.
 ///
 /// Thread-safety: none.
-final class InputRecords {
+final class InputRecords implements ProduceInput {
   /// More than any default limit of a node; a longer line is most likely no line at all.
   private static final int LINE_BYTES_MAX = 64 << 20;
 
@@ -34,8 +35,8 @@ final class InputRecords {
     this.mayWarn = !isText;
   }
 
-  /// Moves to the next record. False at the end of the input, or at a [#problem()].
-  boolean next() throws IOException {
+  @Override
+  public boolean next() throws IOException {
     try {
       byte[] line = lines.next();
       if (line == null) {
@@ -57,20 +58,28 @@ final class InputRecords {
     }
   }
 
-  byte @Nullable [] key() {
+  @Override
+  public long lineNumber() {
+    return lines.lineNumber();
+  }
+
+  @Override
+  public byte @Nullable [] key() {
     return key;
   }
 
-  byte[] value() {
+  @Override
+  public byte[] value() {
     return value;
   }
 
-  int lineBytes() {
+  @Override
+  public int lineBytes() {
     return lineBytes;
   }
 
-  /// Why reading stopped before the end of the input; null if it did not.
-  @Nullable String problem() {
+  @Override
+  public @Nullable String problem() {
     return problem;
   }
 
@@ -101,7 +110,7 @@ final class InputRecords {
   private void warnOfTextFormat(byte[] line) {
     String finding = null;
     if (lines.lineNumber() == 1) {
-      InputEncoding encoding = InputEncoding.detect(line);
+      TextEncoding encoding = TextEncoding.detect(line);
       if (!encoding.charset().equals(StandardCharsets.UTF_8)) {
         finding = "the input looks like " + encoding.charset() + " and is stored unconverted";
       } else if (encoding.hasByteOrderMark()) {

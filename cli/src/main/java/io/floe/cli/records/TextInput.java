@@ -1,5 +1,6 @@
 package io.floe.cli.records;
 
+import io.floe.model.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -9,7 +10,7 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Text in any [InputEncoding], converted to UTF-8 with line feeds. CRLF and CR become LF. A byte
+/// Text in any [TextEncoding], converted to UTF-8 with line feeds. CRLF and CR become LF. A byte
 /// order mark is dropped at the start of any line, since files may have been concatenated.
 ///
 /// A complete line is passed on without waiting for more input. Unlike an `InputStreamReader`, this
@@ -17,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: none. Errors: [java.nio.charset.CharacterCodingException] at an invalid byte.
 final class TextInput extends InputStream {
-  static final char BYTE_ORDER_MARK = 0xfeff;
-
+  private static final char BYTE_ORDER_MARK = 0xfeff;
   private static final int BUFFER_SIZE = 64 * 1024;
 
   private final InputStream in;
@@ -71,13 +71,13 @@ final class TextInput extends InputStream {
     return true;
   }
 
-  private InputEncoding detectEncoding() throws IOException {
-    while (!isAtEnd && undecoded.limit() < InputEncoding.HEAD_BYTES && !endsWithLineFeed()) {
+  private TextEncoding detectEncoding() throws IOException {
+    while (!isAtEnd && undecoded.limit() < TextEncoding.HEAD_BYTES && !endsWithLineFeed()) {
       readMore();
     }
-    byte[] head = new byte[Math.min(undecoded.limit(), InputEncoding.HEAD_BYTES)];
+    byte[] head = new byte[Math.min(undecoded.limit(), TextEncoding.HEAD_BYTES)];
     undecoded.get(0, head);
-    return InputEncoding.detect(head);
+    return TextEncoding.detect(head);
   }
 
   private boolean endsWithLineFeed() {

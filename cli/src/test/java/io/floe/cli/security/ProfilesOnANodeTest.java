@@ -32,8 +32,11 @@ import io.floe.security.setup.ClusterSecrets;
 import io.floe.server.Server;
 import io.floe.server.ServerSettings;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
@@ -48,6 +51,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Profiles against each kind of Kafka listener: those that work, and the errors of the others.
 @Tag("full")
@@ -178,6 +183,71 @@ final class ProfilesOnANodeTest {
     assertThat(profile(oauth).security())
         .extracting(security -> security.authorization())
         .isEqualTo("Bearer " + token.serialize());
+  }
+
+  /// A profile for mutual TLS whose stores have this type. Its key has a password of its own.
+  private static String stores(String type) throws Exception {
+    var client =
+        SECRETS.clientAuthority().issue("app", List.of(), true, Instant.now().plusSeconds(3600));
+    KeyStore trust = KeyStore.getInstance(type);
+    trust.load(null, null);
+    trust.setCertificateEntry("ca", SECRETS.clientAuthority().certificate());
+    KeyStore keys = KeyStore.getInstance(type);
+    keys.load(null, null);
+    keys.setKeyEntry(
+        "app", client.key(), "MARKER-key".toCharArray(), new Certificate[] {client.certificate()});
+    return """
+        security.protocol=SSL
+        ssl.truststore.type=%1$s
+        ssl.truststore.location=%2$s
+        ssl.truststore.password=MARKER-trust
+        ssl.keystore.type=%1$s
+        ssl.keystore.location=%3$s
+        ssl.keystore.password=MARKER-store
+        ssl.key.password=MARKER-key
+        """
+        .formatted(type, save(trust, "MARKER-trust"), save(keys, "MARKER-store"));
+  }
+
+  private static Path save(KeyStore store, String password) throws Exception {
+    Path file = Files.createTempFile(dir, "", ".store");
+    try (OutputStream out = Files.newOutputStream(file)) {
+      store.store(out, password.toCharArray());
+    }
+    return file;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"JKS", "PKCS12"})
+  void connectsWithKeyAndTrustStores(String type) throws Exception {
+    String good = stores(type);
+
+    connect("mutual", good).close();
+    connect("mutual", good.replaceAll(".*\\.type=.*", "")).close();
+    connect(SECURED, good + scram("admin", SECRETS.password()).replaceAll("(?m)^ssl\\..*", ""))
+        .close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"JKS", "PKCS12"})
+  void namesTheLineOfAStoreThatCannotBeUsed(String type) throws Exception {
+    String good = stores(type);
+    Path pem = Files.writeString(dir.resolve("ca.pem"), SECRETS.clientAuthority().pem());
+
+    assertFails(() -> profile(good.replace("-trust", "")), "line 4: ssl.truststore.password is");
+    assertFails(() -> profile(good.replace("-store", "")), "line 7: ssl.keystore.password is");
+    assertFails(() -> profile(good.replace("-key", "")), "line 8: ", "ssl.key.password");
+    assertFails(() -> profile(good.replace("ssl.key.", "#")), "line 7: ", "ssl.key.password");
+    assertFails(() -> profile(good + "ssl.keystore.location=none"), "line 9: ", "no such file");
+    assertFails(() -> profile(good + "ssl.keystore.type=P12"), "line 9: ", "P12 not found");
+    assertFails(
+        () -> profile(good + "ssl.truststore.location=" + pem), "line 9: ", "truststore.type=PEM");
+    String withoutPassword = good.replace("ssl.truststore.password", "#");
+    if (type.equals("JKS")) {
+      connect("mutual", withoutPassword).close();
+    } else {
+      assertFails(() -> profile(withoutPassword), "line 3: ", "needs ssl.truststore.password");
+    }
   }
 
   @Test

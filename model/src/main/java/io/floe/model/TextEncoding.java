@@ -1,39 +1,39 @@
-package io.floe.cli.records;
+package io.floe.model;
 
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /// The encoding of a text, as far as its first bytes reveal it.
-record InputEncoding(Charset charset, boolean hasByteOrderMark) {
+public record TextEncoding(Charset charset, boolean hasByteOrderMark) {
   /// How many bytes [#detect] needs at most.
-  static final int HEAD_BYTES = 4;
+  public static final int HEAD_BYTES = 4;
 
   /// Goes by the byte order mark, or else by the zero bytes that UTF-16 puts next to ASCII
   /// characters. Everything else counts as UTF-8.
-  static InputEncoding detect(byte[] head) {
+  public static TextEncoding detect(byte[] head) {
     // UTF-32LE comes first because its mark begins with that of UTF-16LE.
     for (Charset charset :
         new Charset[] {
-          StandardCharsets.UTF_32LE,
-          StandardCharsets.UTF_32BE,
+          Charset.forName("UTF-32LE"),
+          Charset.forName("UTF-32BE"),
           StandardCharsets.UTF_16LE,
           StandardCharsets.UTF_16BE,
           StandardCharsets.UTF_8
         }) {
-      byte[] mark = Character.toString(TextInput.BYTE_ORDER_MARK).getBytes(charset);
+      byte[] mark = "\ufeff".getBytes(charset);
       if (head.length >= mark.length && Arrays.equals(head, 0, mark.length, mark, 0, mark.length)) {
-        return new InputEncoding(charset, true);
+        return new TextEncoding(charset, true);
       }
     }
     if (head.length >= HEAD_BYTES) {
       if (head[0] > 0 && head[1] == 0 && head[2] > 0 && head[3] == 0) {
-        return new InputEncoding(StandardCharsets.UTF_16LE, false);
+        return new TextEncoding(StandardCharsets.UTF_16LE, false);
       }
       if (head[0] == 0 && head[1] > 0 && head[2] == 0 && head[3] > 0) {
-        return new InputEncoding(StandardCharsets.UTF_16BE, false);
+        return new TextEncoding(StandardCharsets.UTF_16BE, false);
       }
     }
-    return new InputEncoding(StandardCharsets.UTF_8, false);
+    return new TextEncoding(StandardCharsets.UTF_8, false);
   }
 }
