@@ -11,12 +11,15 @@ import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
 import io.floe.adminclient.GroupDescription.Progress;
 import io.floe.adminclient.ProduceOptions;
+import io.floe.adminclient.RemoteHeader;
 import io.floe.adminclient.RemoteProducer;
+import io.floe.adminclient.RemoteRecord;
 import io.floe.cli.output.ExitCodes;
 import io.floe.cli.start.RunningNode;
 import io.floe.server.ServerSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -97,6 +100,50 @@ final class TypedCommandsTest {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly();
     }
+  }
+
+  @Test
+  @Tag("full")
+  void copiesRecordsThroughJson() throws Exception {
+    log.topics().create("original", 3, 1, Map.of());
+    log.topics().create("copy", 3, 1, Map.of());
+    log.topics().create("narrow", 1, 1, Map.of("cleanup.policy", "compact"));
+    byte[] binary = {0, -1, '\n'};
+    List<RemoteHeader> headers =
+        List.of(new RemoteHeader("h", binary), new RemoteHeader("h", null));
+    long time = System.currentTimeMillis() - 60_000;
+    try (RemoteProducer producer = log.producer(ProduceOptions.defaults())) {
+      producer.send("original", 2, binary, binary, headers, time).join();
+      producer.send("original", 2, binary, null, List.of(), time + 1).join();
+      producer.send("original", 1, new byte[0], new byte[0], List.of(), time + 2).join();
+    }
+
+    Result result =
+        shell(
+            """
+            floe consume original --until-end --json -b $NODE >"$0.json"
+            floe produce copy --from-json --keep-partitions -b $NODE <"$0.json"
+            floe produce narrow --from-json -H added=1 -b $NODE <"$0.json"
+            printf '\\n{"value":"no key"}' | floe produce narrow --from-json -b $NODE
+            """);
+
+    assertThat(recordsOf("copy"))
+        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("topic")
+        .containsExactlyInAnyOrderElementsOf(recordsOf("original"));
+    assertThat(recordsOf("narrow"))
+        .hasSize(3)
+        .allMatch(record -> record.headers().getLast().name().equals("added"));
+    assertThat(result.exitCode()).isEqualTo(ExitCodes.FAILURE);
+    assertThat(result.err()).contains("(line 2)");
+  }
+
+  private static List<RemoteRecord> recordsOf(String topic) {
+    var start = new ConsumeOptions.Start.Earliest();
+    List<RemoteRecord> all = new ArrayList<>();
+    try (var records = log.consume(new ConsumeOptions(topic, null, Set.of(), start, -1, true))) {
+      records.forEachRemaining(all::add);
+    }
+    return all;
   }
 
   @Test

@@ -36,7 +36,8 @@ import picocli.CommandLine.Parameters;
       "",
       "Order is kept within each partition. Plain output ends each record with a",
       "line feed, so take --json for values that may hold one. JSON shows bytes that",
-      "are not UTF-8 as keyBase64 and valueBase64.",
+      "are not UTF-8 as keyBase64 and valueBase64. 'floe produce --from-json' reads",
+      "this JSON back.",
     })
 public final class ConsumeCommand implements Runnable {
   @Mixin HelpOption help = new HelpOption();

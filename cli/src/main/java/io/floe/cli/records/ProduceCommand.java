@@ -1,7 +1,6 @@
 package io.floe.cli.records;
 
 import io.floe.adminclient.ClusterConnection;
-import io.floe.adminclient.Position;
 import io.floe.adminclient.ProduceOptions;
 import io.floe.adminclient.RemoteException;
 import io.floe.adminclient.RemoteHeader;
@@ -17,6 +16,7 @@ import io.floe.cli.output.Terminal;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.ClosedChannelException;
@@ -29,6 +29,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,8 +46,10 @@ import picocli.CommandLine.Parameters;
       "  seq 1000 | floe produce numbers",
       "  printf 'alice:42\\nbob:7\\n' | floe produce scores --key-separator :",
       "  floe produce orders --text < saved-on-windows.csv",
+      "  floe consume orders --until-end --json | floe produce copy --from-json",
       "",
-      "Without --text, each line is stored byte for byte, without its line feed.",
+      "Without --text or --from-json, each line is stored byte for byte, without its",
+      "line feed.",
       "",
       "With --acks all (the default) the command exits with 0 only when every record",
       "is synced on a quorum of disks (only written, for topics with",
@@ -74,6 +77,18 @@ public final class ProduceCommand implements Runnable {
           "Treat the input as text and store it as UTF-8: accept CRLF and CR as line ends, drop a"
               + " byte order mark, and convert UTF-16.")
   boolean isText;
+
+  @Option(
+      names = "--from-json",
+      description =
+          "Read each line as a record in the format of 'floe consume --json', with its key, value,"
+              + " headers and timestamp.")
+  boolean isFromJson;
+
+  @Option(
+      names = "--keep-partitions",
+      description = "With --from-json, write each record to the partition that its line names.")
+  boolean keepsPartitions;
 
   @Option(
       names = "--acks",
@@ -122,6 +137,7 @@ public final class ProduceCommand implements Runnable {
     if (keySeparator != null && keySeparator.isEmpty()) {
       throw CommandFailure.usage("--key-separator: must not be empty");
     }
+    requireCompatibleOptions();
     List<RemoteHeader> recordHeaders = parsedHeaders();
     ProduceOptions options =
         ProduceOptions.defaults()
@@ -141,12 +157,33 @@ public final class ProduceCommand implements Runnable {
       FileChannel input = new FileInputStream(FileDescriptor.in).getChannel();
       try (RemoteProducer producer = log.producer(options)) {
         end.stopBy(() -> close(input));
-        send(producer, input, recordHeaders, outcome, terminal);
+        send(producer, records(input, log, terminal), recordHeaders, outcome, terminal);
         producer.flush();
       }
       terminal.clearProgress();
       report(outcome, terminal, System.nanoTime() - beganNanos);
     }
+  }
+
+  private void requireCompatibleOptions() {
+    if (isFromJson && keySeparator != null) {
+      throw CommandFailure.usage("--key-separator: with --from-json the lines name their keys");
+    }
+    if (keepsPartitions && !isFromJson) {
+      throw CommandFailure.usage("--keep-partitions: needs --from-json");
+    }
+    if (keepsPartitions && partition != -1) {
+      throw CommandFailure.usage("--keep-partitions: contradicts --partition");
+    }
+  }
+
+  private ProduceInput records(FileChannel input, ClusterConnection log, Terminal terminal) {
+    InputStream in = Channels.newInputStream(input);
+    if (!isFromJson) {
+      return new InputRecords(in, isText, keySeparator, terminal);
+    }
+    return new JsonInput(
+        in, keepsPartitions ? number -> log.topics().requirePartition(topic, number) : null);
   }
 
   private static void close(FileChannel input) {
@@ -159,21 +196,26 @@ public final class ProduceCommand implements Runnable {
 
   private void send(
       RemoteProducer producer,
-      FileChannel input,
+      ProduceInput records,
       List<RemoteHeader> recordHeaders,
       Outcome outcome,
       Terminal terminal) {
-    InputRecords records =
-        new InputRecords(Channels.newInputStream(input), isText, keySeparator, terminal);
     try {
       while (outcome.firstFailure.get() == null && records.next()) {
         outcome.read++;
         outcome.bytes += records.lineBytes();
+        long line = records.lineNumber();
         // Blocks while too much is unsent: memory stays bounded however fast the input is.
         var _ =
             producer
-                .send(topic, partition, records.key(), records.value(), recordHeaders, -1)
-                .whenComplete(outcome::add);
+                .send(
+                    topic,
+                    partition == -1 ? records.partition() : partition,
+                    records.key(),
+                    records.value(),
+                    concat(records.headers(), recordHeaders),
+                    records.timestamp())
+                .whenComplete((_, failure) -> outcome.add(line, failure));
         if (terminal.isTerminal() && (outcome.read & 0xff) == 0) {
           terminal.progress(
               String.format(
@@ -186,6 +228,10 @@ public final class ProduceCommand implements Runnable {
     } catch (IOException e) {
       throw new CommandFailure("cannot read standard input: " + e.getMessage(), e);
     }
+  }
+
+  private static List<RemoteHeader> concat(List<RemoteHeader> first, List<RemoteHeader> second) {
+    return first.isEmpty() ? second : Stream.concat(first.stream(), second.stream()).toList();
   }
 
   private void report(Outcome outcome, Terminal terminal, long tookNanos) {
@@ -204,23 +250,24 @@ public final class ProduceCommand implements Runnable {
             });
       }
     }
-    RemoteException failure = outcome.firstFailure.get();
+    Failure failure = outcome.firstFailure.get();
     if (outcome.isInterrupted) {
       // Said here, since the process may be gone before an exception is shown.
       terminal.say(
           String.format(Locale.ROOT, "floe: interrupted; %,d records %s", acked, acknowledged())
-              + (failure == null ? "" : ", " + failed + " failed: " + failure.getMessage()));
+              + (failure == null ? "" : ", " + failed + " failed: " + failure.describe()));
       return;
     }
     if (outcome.inputProblem != null) {
       throw new CommandFailure(
           String.format(
               Locale.ROOT,
-              "%s; stopped there, with %,d %s %s",
+              "%s; stopped there, with %,d %s %s%s",
               outcome.inputProblem,
               acked,
               acked == 1 ? "record" : "records",
-              acknowledged()));
+              acknowledged(),
+              failure == null ? "" : ", and " + failed + " failed: " + failure.describe()));
     }
     if (failure != null) {
       throw new CommandFailure(
@@ -229,8 +276,8 @@ public final class ProduceCommand implements Runnable {
               "%,d records failed and %,d were acknowledged; the first failure: %s",
               failed,
               acked,
-              failure.getMessage()),
-          failure);
+              failure.describe()),
+          failure.cause());
     }
     if (terminal.isTerminal() && !isJson) {
       double seconds = Math.max(1e-3, tookNanos / 1e9);
@@ -273,6 +320,12 @@ public final class ProduceCommand implements Runnable {
     return parsed;
   }
 
+  private record Failure(long line, RemoteException cause) {
+    String describe() {
+      return cause.getMessage() + " (line " + line + ")";
+    }
+  }
+
   /// What became of the records. The reading thread owns the plain fields.
   private static final class Outcome {
     long read;
@@ -281,9 +334,9 @@ public final class ProduceCommand implements Runnable {
     boolean isInterrupted;
     final AtomicLong acked = new AtomicLong();
     final AtomicLong failed = new AtomicLong();
-    final AtomicReference<@Nullable RemoteException> firstFailure = new AtomicReference<>();
+    final AtomicReference<@Nullable Failure> firstFailure = new AtomicReference<>();
 
-    void add(@Nullable Position position, @Nullable Throwable failure) {
+    void add(long line, @Nullable Throwable failure) {
       if (failure == null) {
         acked.incrementAndGet();
         return;
@@ -292,9 +345,12 @@ public final class ProduceCommand implements Runnable {
       Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
       firstFailure.compareAndSet(
           null,
-          cause instanceof RemoteException remote
-              ? remote
-              : new RemoteException(String.valueOf(cause), RemoteException.Kind.FAILED, failure));
+          new Failure(
+              line,
+              cause instanceof RemoteException remote
+                  ? remote
+                  : new RemoteException(
+                      String.valueOf(cause), RemoteException.Kind.FAILED, failure)));
     }
   }
 }
