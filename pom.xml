@@ -50,6 +50,7 @@
     <module>multi-jvm-tests</module>
     <module>bench</module>
     <module>compatibility</module>
+    <module>tooling/checks</module>
   </modules>
 
   <properties>
@@ -59,7 +60,6 @@
     <!-- Modules that are not shipped set this to true. -->
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- JVMs that run the test classes of a module at the same time. -->
-    <floe.javac.fork>true</floe.javac.fork>
     <floe.test.forks>1</floe.test.forks>
     <!-- Test classes that run at the same time in each of those JVMs: for modules whose tests mostly wait. -->
     <floe.test.threads>1</floe.test.threads>
@@ -70,7 +70,6 @@
     <floe.test.full>false</floe.test.full>
     <!-- How far the JVM of a module's tests compiles: 1 is cheaper where they run too short for more to pay. -->
     <floe.test.jit>4</floe.test.jit>
-    <floe.errorprone>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/target/generated-(test-)?sources/.*</floe.errorprone>
     <floe.jvm.options>${maven.multiModuleProjectDirectory}/config/jvm.options</floe.jvm.options>
 
     <scala.suffix>2.13</scala.suffix>
@@ -240,6 +239,21 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.5.4</version></plugin>
+        <plugin>
+          <!-- google-java-format runs in Maven's own JVM and needs a recent one; ./floe runs Maven on JDK 25. -->
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.4.0</version>
+          <configuration>
+            <java>
+              <includes>
+                <include>src/main/java/**/*.java</include>
+                <include>src/test/java/**/*.java</include>
+              </includes>
+              <googleJavaFormat><version>1.36.1</version></googleJavaFormat>
+            </java>
+          </configuration>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -259,36 +273,30 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.0</version>
         <configuration>
-          <!-- Error Prone needs the -J flags below. `floe test` gives them to Maven's own JVM, and does not fork. -->
-          <fork>${floe.javac.fork}</fork>
+          <!-- Error Prone and NullAway run in tooling/checks. -->
           <showWarnings>true</showWarnings>
           <parameters>true</parameters>
-          <!-- Error Prone checks all code. NullAway checks main code only. -->
-          <compilerArgument>${floe.errorprone} -Xep:NullAway:ERROR</compilerArgument>
-          <testCompilerArgument>${floe.errorprone} -Xep:NullAway:OFF</testCompilerArgument>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-classfile</arg>
             <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-            <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-          </annotationProcessorPaths>
         </configuration>
+      </plugin>
+      <plugin>
+        <!-- The class path with which tooling/checks analyses the module. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>checks-class-path</id>
+            <phase>process-test-classes</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <outputFile>${project.build.directory}/checks-classpath</outputFile>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -364,35 +372,6 @@
             </configuration>
             <executions>
               <execution><goals><goal>jar</goal></goals></execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- google-java-format runs in Maven's own JVM and needs a recent one; ./floe always runs Maven on JDK 25. -->
-      <id>format</id>
-      <activation><jdk>[21,)</jdk></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.4.0</version>
-            <configuration>
-              <java>
-                <includes>
-                  <include>src/main/java/**/*.java</include>
-                  <include>src/test/java/**/*.java</include>
-                </includes>
-                <googleJavaFormat><version>1.36.1</version></googleJavaFormat>
-              </java>
-            </configuration>
-            <executions>
-              <execution>
-                <phase>validate</phase>
-                <goals><goal>check</goal></goals>
-              </execution>
             </executions>
           </plugin>
         </plugins>

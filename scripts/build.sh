@@ -11,10 +11,10 @@ exec_maven() {
     fail "$FOUND_JDK has no compiler: building needs a JDK, not a JRE" \
       "set FLOE_JAVA_HOME to a JDK $JDK_MAJOR"
   # JDK 25 warns about the Unsafe calls of Maven's own libraries; older JVMs refuse the flag.
-  # Maven mostly waits for the JVMs that it forks, so optimising its code does not pay.
+  # Its JVM runs too briefly for the optimising JIT compiler to pay.
   cd -- "$CHECKOUT" || exit
   exec env JAVA_HOME="$FOUND_JDK" \
-    MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" \
+    MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:TieredStopAtLevel=1 ${MAVEN_OPTS:--XX:+UseSerialGC -Xms512m}" \
     mvn -B -Dstyle.color=never "$@"
 }
 
@@ -56,20 +56,28 @@ is_stale() {
   [[ -n $(find "${sources[@]}" -newer "$1" -print -quit 2>/dev/null) ]]
 }
 
-# Waits for Maven (process $1), and shows the progress on a terminal.
-watch_build() {
-  local pid=$1 log=$2 title=$3 module=''
-  if [[ ! -t 2 ]]; then
-    printf '%s … ' "$title" >&2
-    wait "$pid"
-    return
+# Shows that the build titled $1 has reached step $2, or has ended if that is empty. A terminal gets
+# one line that is rewritten; a log gets a line for each step.
+show_step() {
+  if [[ -t 2 ]]; then
+    printf '\r\033[K%s … %s' "$1" "${2:+$((SECONDS - build_began)) s $2}" >&2
+  elif [[ -z $2 ]]; then
+    printf '%s … ' "$1" >&2
+  elif [[ $2 != "${shown_step:-}" ]]; then
+    printf '%s … %s\n' "$1" "$2" >&2
   fi
+  shown_step=$2
+}
+
+# Waits for Maven (process $1), and shows the progress from its log.
+watch_build() {
+  local pid=$1 log=$2 title=$3 step
   while kill -0 "$pid" 2>/dev/null; do
-    module=$(sed -n 's/^\[INFO\] Building floe-\([a-z-]*\) .*\(\[[0-9]*\/[0-9]*\]\)$/\2 \1/p' "$log" | tail -1)
-    printf '\r\033[K%s … %d s %s' "$title" "$((SECONDS - build_began))" "$module" >&2
-    sleep 0.5
+    step=$(sed -n -e 's/^\[INFO\] Building floe-\([a-z-]*\) .*\(\[[0-9]*\/[0-9]*\]\)$/\2 \1/p' \
+      -e 's/^\[INFO\] Downloading from .*/downloading libraries/p' "$log" | tail -1)
+    [[ -z $step ]] || show_step "$title" "$step"
+    sleep 0.25
   done
-  printf '\r\033[K%s … ' "$title" >&2
   wait "$pid"
 }
 
@@ -84,24 +92,26 @@ build() {
     return
   fi
   title='building Floe'
-  [[ -f $stamp ]] || title='building Floe (first time takes a few minutes)'
+  [[ -f $stamp ]] || title='building Floe (the first time takes about a minute)'
   # Marks when the build began: what changes from now on is newer than it.
   touch -- "$stamp.new"
   build_began=$SECONDS
-  # Only `floe test` checks the format and runs tests.
-  exec_maven package -pl "$1" -am -Dmaven.test.skip=true -Dspotless.check.skip=true \
-    >"$log" 2>&1 9>&- &
+  : >"$log"
+  exec_maven package -T 2 -pl "$1" -am -Dmaven.test.skip=true >"$log" 2>&1 9>&- &
   pid=$!
   # The lock is held until Maven has ended: two of them would write the same files.
   trap 'kill "$pid" 2>/dev/null || true; wait "$pid" || true; printf "\n" >&2; exit 130' INT
   trap 'kill "$pid" 2>/dev/null || true; wait "$pid" || true; exit 143' TERM
   if watch_build "$pid" "$log" "$title"; then
     trap - INT TERM
+    [[ ${FLOE_NO_AOT:-0} == 1 ]] || show_step "$title" 'startup cache'
     make_aot_cache
+    show_step "$title" ''
     mv -- "$stamp.new" "$stamp"
     printf 'done in %d s\n' "$((SECONDS - build_began))" >&2
   else
     trap - INT TERM
+    show_step "$title" ''
     printf 'failed after %d s\n' "$((SECONDS - build_began))" >&2
     {
       grep -E '^\[ERROR\] .|^\[WARNING\] .*\.java:' "$log" |

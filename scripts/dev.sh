@@ -10,8 +10,9 @@ Tasks for contributors; each prints the command that it runs.
 
   format                  format all Java sources
   docs                    regenerate docs/reference/cli.md and configuration.md
-  compile [MODULE]        compile with all checks, run no tests
+  compile [MODULE]        compile, and check with Error Prone and NullAway; run no tests
   test MODULE [TEST]      tests of one module, or of one class or Class#method
+  retest MODULE           tests of one module as it was last built: one job of `floe test`
   processes [TEST]        tests with real processes (multi-jvm-tests)
   console                 type-check, lint and unit-test the web console (needs Node.js 20)
   sim [--raft|--cluster] --seed N
@@ -66,7 +67,14 @@ command_dev() {
       maven_shown -q test -pl cli -am -Dsurefire.failIfNoSpecifiedTests=false \
         -Dtest=ReferencePagesTest -Dfloe.docs.write=true
       ;;
-    compile) maven_shown -Dorg.slf4j.simpleLogger.defaultLogLevel=warn test-compile ${1:+-pl "$1" -am} ;;
+    compile)
+      maven_shown -q process-test-classes ${1:+-pl "$1" -am}
+      maven_shown -q test -pl tooling/checks ${1:+-Dfloe.checks.module="$1"}
+      ;;
+    retest)
+      [[ $# -ge 1 ]] || { dev_usage >&2; exit 2; }
+      run_test_job "$@"
+      ;;
     test)
       [[ $# -ge 1 ]] || { dev_usage >&2; exit 2; }
       local module=$1

@@ -62,8 +62,7 @@ final class DeployedArtifactsTest {
         "-DaltDeploymentRepository=test::" + repository.toUri(),
         "-Dmaven.main.skip",
         "-Dmaven.test.skip",
-        "-Dmaven.install.skip",
-        "-Dspotless.check.skip");
+        "-Dmaven.install.skip");
   }
 
   @AfterAll

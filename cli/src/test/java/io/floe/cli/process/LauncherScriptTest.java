@@ -1,5 +1,6 @@
 package io.floe.cli.process;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,8 +35,10 @@ final class LauncherScriptTest {
       """
       #!/bin/sh
       echo "$*" >>"$FAKES/builds"
+      echo "[INFO] Building floe-storage 1.0   [5/19]"
       until [ ! -e "$FAKES/hold" ]; do sleep 0.01; done
       if [ -e "$FAKES/broken" ]; then echo "[ERROR] Floe.java:[1,2] ';' expected"; exit 1; fi
+      if [ -e "$FAKES/failing" ] && echo "$*" | grep -qFf "$FAKES/failing"; then exit 1; fi
       mkdir -p cli/target/floe
       echo lib/a.jar:lib/b.jar >cli/target/floe/classpath
       if [ -e "$FAKES/tested" ]; then ./floe topic list >"$FAKES/tested"; fi
@@ -295,12 +299,12 @@ final class LauncherScriptTest {
   @Test
   void buildsOnceAfterEachChange() throws Exception {
     assertThat(floe("topic", "list").err())
-        .startsWith("building Floe (first time takes a few minutes) … done in ");
+        .contains("building Floe (the first time takes about a minute) … done in ");
     assertThat(floe("topic", "list").err()).isEmpty();
     assertThat(builds()).isEqualTo(1);
 
     Files.setLastModifiedTime(source, FileTime.from(Instant.now()));
-    assertThat(floe("topic", "list").err()).startsWith("building Floe … done in ");
+    assertThat(floe("topic", "list").err()).contains("building Floe … done in ");
     assertThat(floe("topic", "list").err()).isEmpty();
     assertThat(builds()).isEqualTo(2);
 
@@ -308,6 +312,43 @@ final class LauncherScriptTest {
     floe("topic", "list");
     floe("topic", "list");
     assertThat(builds()).isEqualTo(3);
+  }
+
+  @Test
+  void showsTheProgressOfABuild() throws Exception {
+    write("fakes/hold", "");
+    Call call = start(Map.of("JAVA_HOME", jdk.toString()), "topic", "list");
+
+    await(() -> call.errorsSoFar().endsWith(" … [5/19] storage\n"));
+    Files.delete(fakes.resolve("hold"));
+
+    assertThat(call.result().err()).containsOnlyOnce("[5/19]").contains(" … done in ");
+  }
+
+  @Test
+  void testRunsEveryJobAndFailsIfOneDoes() throws Exception {
+    List<String> modules =
+        Pattern.compile("<module>(.+)</module>")
+            .matcher(Files.readString(Launcher.home().resolve("pom.xml")))
+            .results()
+            .map(module -> module.group(1))
+            .filter(module -> Files.isDirectory(Launcher.home().resolve(module + "/src/test/java")))
+            .toList();
+    Files.copy(Launcher.home().resolve("pom.xml"), root.resolve("pom.xml"), REPLACE_EXISTING);
+    for (String module : modules) {
+      Files.createDirectories(root.resolve(module + "/src/test/java"));
+    }
+    Map<String, String> environment = Map.of("JAVA_HOME", jdk.toString(), "FLOE_NO_INSTALL", "1");
+
+    assertThat(start(environment, "test").result().exitCode()).isZero();
+    for (String module : modules) {
+      assertThat(noted("builds")).filteredOn(call -> call.contains("-pl " + module + " ")).hasSize(1);
+    }
+
+    write("fakes/failing", "-pl embedded ");
+    Result result = start(environment, "test").result();
+    assertThat(result.exitCode()).isEqualTo(1);
+    assertThat(result.out()).containsPattern("embedded +FAILED").containsPattern("journal +passed");
   }
 
   @Test
