@@ -1,28 +1,24 @@
 package io.floe.compatibility;
 
+import io.floe.actors.node.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// Addresses in 127.0.0.0/8, with a random host for each node.
 ///
-/// A port on a host of its own stays free between the probe and the node's start. The addresses
-/// that a fixture stores are not those of any other test either.
+/// The addresses that a fixture stores are then not those of any other test.
 final class Loopback {
   private Loopback() {}
 
   /// A `host:port` that is free.
-  static String freeAddress() throws IOException {
+  static String freeAddress() {
     ThreadLocalRandom random = ThreadLocalRandom.current();
     String host =
         "127.%d.%d.%d"
             .formatted(random.nextInt(1, 255), random.nextInt(1, 255), random.nextInt(1, 255));
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getByName(host))) {
-      return host + ":" + probe.getLocalPort();
-    }
+    return host + ":" + FreePorts.next();
   }
 
   /// The host of `address` with port 0.

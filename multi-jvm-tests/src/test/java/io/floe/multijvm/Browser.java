@@ -2,6 +2,7 @@ package io.floe.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.node.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,7 +72,7 @@ final class Browser implements AutoCloseable {
     ChromeDriverService service =
         new ChromeDriverService.Builder()
             .usingDriverExecutable(chromedriver.orElseThrow().toFile())
-            .usingAnyFreePort()
+            .usingPort(FreePorts.next())
             .build();
     return new Browser(new ChromeDriver(service, options));
   }

@@ -37,8 +37,11 @@ public final class FreePorts {
     IOException last = null;
     for (int i = 0; i < TRIES; i++) {
       int port = ThreadLocalRandom.current().nextInt(FIRST, END);
-      try (ServerSocket _ = new ServerSocket(port, 1, loopback)) {
+      try {
+        // The claim comes first: probing a port that another process has claimed could make that
+        // process's node fail to listen on it.
         CLAIMS.add(new DatagramSocket(port, loopback));
+        new ServerSocket(port, 1, loopback).close();
         return port;
       } catch (IOException taken) {
         last = taken;
