@@ -304,7 +304,7 @@ final class CompactedReadersMultiJvmTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void nativeClientReadsTheSurvivorsAndLaterRecords(boolean isFirstRelease) throws Exception {
-    Path launcher = isFirstRelease ? FirstRelease.launcher() : Launcher.find();
+    Path launcher = isFirstRelease ? Release.V0_1_0.launcher() : Launcher.find();
     assertReads(
         starts().subList(0, 1),
         node.nativeClients(),

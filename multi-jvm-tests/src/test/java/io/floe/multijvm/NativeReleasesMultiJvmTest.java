@@ -133,7 +133,7 @@ final class NativeReleasesMultiJvmTest {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-cp"));
-    command.add(FirstRelease.launcher().resolveSibling("cli/target/floe/lib/*").toString());
+    command.add(Release.V0_1_0.launcher().resolveSibling("cli/target/floe/lib/*").toString());
     command.add(Files.writeString(directory.resolve("OldClient.java"), source).toString());
     command.addAll(List.of(arguments));
     return Commands.run("", command, Duration.ofMinutes(3));
@@ -189,7 +189,7 @@ final class NativeReleasesMultiJvmTest {
   void aNewClientWorksWithAnOldNodeUnlessItAsksForSecurityOrTransactions() throws Exception {
     NodeProcess node =
         nodes.launchThrough(
-            FirstRelease.launcher(), directory.resolve("old"), "--native", "127.0.0.1:0");
+            Release.V0_1_0.launcher(), directory.resolve("old"), "--native", "127.0.0.1:0");
     String address = Objects.requireNonNull(node.awaitReady(Nodes.READY_LIMIT).nativeClients());
     try (var producer =
         new KafkaProducer<>(

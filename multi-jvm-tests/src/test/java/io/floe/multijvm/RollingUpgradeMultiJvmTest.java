@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Real nodes of release f4bb073f and of today's code in one cluster.
+/// Real nodes of an earlier release and of today's code in one cluster.
 @Tag("full")
 final class RollingUpgradeMultiJvmTest {
   private static final String LEVEL_2_SETTING = "message.timestamp.type=LogAppendTime";
@@ -51,13 +51,15 @@ final class RollingUpgradeMultiJvmTest {
 
   /// Outside the tests, whose time limit is not meant for a build.
   @BeforeAll
-  static void buildRelease() throws Exception {
-    FirstRelease.launcher();
+  static void buildReleases() throws Exception {
+    for (Release release : Release.values()) {
+      release.launcher();
+    }
   }
 
   @Test
   void upgradesRollsBackAndFinalizesUnderLoadWithoutLosingARecord() throws Exception {
-    Path old = FirstRelease.launcher();
+    Path old = Release.V0_1_0.launcher();
     Path today = Launcher.find();
     TestCluster cluster = fixture.onLoopback(OPTIONS);
     Stream.of(1, 2, 3).forEach(node -> cluster.install(node, old));
@@ -127,9 +129,40 @@ final class RollingUpgradeMultiJvmTest {
   }
 
   @Test
+  void upgradesThePreviousReleaseUnderLoadAndRollsAKilledNodeBack() throws Exception {
+    Path old = Release.V0_2_0.launcher();
+    Path today = Launcher.find();
+    TestCluster cluster = fixture.onLoopback(OPTIONS);
+    Stream.of(1, 2, 3).forEach(node -> cluster.install(node, old));
+    cluster.form(3);
+
+    Workload workload = new BothWorkload(new TopicWorkload(200), new LogWorkload(100));
+    try (History history = History.to(fixture.directory().resolve("history.ndjson"))) {
+      Workload.Running load = workload.start(cluster, history, 1);
+      load.awaitAcknowledged(PROGRESS, READY_LIMIT);
+      replace(cluster, load, 2, today);
+      replace(cluster, load, 3, today);
+      rollBackAfterCrash(cluster, load, 2, old);
+      replace(cluster, load, 1, today);
+      assertThat(floe(cluster, "cluster", "upgrade", "finalize", "--yes").err())
+          .contains("node 2 supports only");
+      replace(cluster, load, 2, today);
+      assertThat(floe(cluster, "cluster", "upgrade", "finalize", "--yes", "--json").ok().out())
+          .contains("\"previousLevel\":5,\"level\":" + HIGHEST);
+      load.awaitAcknowledged(PROGRESS, READY_LIMIT);
+      assertThat(refusedStart(cluster, 4, old))
+          .contains("the cluster is at feature level " + HIGHEST);
+
+      assertThat(load.finish()).isEmpty();
+      assertThat(cluster.deaths()).isNull();
+      assertThat(workload.check(history.events())).isEmpty();
+    }
+  }
+
+  @Test
   void foundsAClusterAtALevelThatAnOldSeedCanRead() throws Exception {
     TestCluster cluster = fixture.onLoopback(ClusterOptions.of(2));
-    cluster.install(2, FirstRelease.launcher());
+    cluster.install(2, Release.V0_1_0.launcher());
     cluster.form(2);
     floe(cluster, "topic", "create", "plain").ok();
     assertThat(floe(cluster, "cluster", "upgrade", "status", "--json").ok().out())

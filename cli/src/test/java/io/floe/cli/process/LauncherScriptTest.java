@@ -342,7 +342,9 @@ final class LauncherScriptTest {
 
     assertThat(start(environment, "test").result().exitCode()).isZero();
     for (String module : modules) {
-      assertThat(noted("builds")).filteredOn(call -> call.contains("-pl " + module + " ")).hasSize(1);
+      assertThat(noted("builds"))
+          .filteredOn(call -> call.contains("-pl " + module + " "))
+          .hasSize(1);
     }
 
     write("fakes/failing", "-pl embedded ");
