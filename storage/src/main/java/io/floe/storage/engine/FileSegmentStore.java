@@ -116,7 +116,7 @@ final class FileSegmentStore implements SegmentStore {
         new FileAllocator(
             layout, tuning, thread, maintenance, disk, journal, bootMarker, openFiles, pool);
     allocator.makeDirectory(layout.pool());
-    pool.load();
+    pool.deleteLeftovers();
 
     tailContext =
         new SegmentTail.Context(thread, allocator::prepare, settings.indexIntervalBytes());
@@ -238,7 +238,7 @@ final class FileSegmentStore implements SegmentStore {
   public OpenSegment open(
       SegmentSpec spec, byte[] producerStateAtBase, DurabilityListener listener) {
     StoredSegment segment =
-        new StoredSegment(spec.id(), layout.log(spec.id()), new TailCache(chunks));
+        StoredSegment.ofNewFile(spec.id(), layout.log(spec.id()), new TailCache(chunks));
     SegmentTail tail =
         SegmentTail.create(spec, producerStateAtBase, segment, listener, tailContext);
     if (!held.add(tail)) {

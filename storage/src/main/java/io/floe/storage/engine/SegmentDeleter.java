@@ -120,8 +120,7 @@ final class SegmentDeleter {
       // First, or recovery would find a journal record without a file and report damage.
       Disk.awaitValue(thread.release(id.value()));
     }
-    boolean hasFooter = Files.exists(layout.footer(id));
-    Path name = hasFooter ? layout.footer(id) : layout.open(id);
+    Path name = Files.exists(layout.footer(id)) ? layout.footer(id) : layout.open(id);
     if (Files.exists(name)) {
       disk.rename(name, layout.deleted(id));
     }
@@ -130,16 +129,14 @@ final class SegmentDeleter {
       disk.syncDirectory(layout.segmentDirectory(id));
     }
     pinned.add(id);
-    stored.delete(() -> maintenance.enqueue(() -> recycle(id, stored.path, hasFooter)));
+    stored.delete(() -> maintenance.enqueue(() -> recycle(stored)));
   }
 
-  private void recycle(SegmentId id, Path log, boolean hasFooter)
-      throws StoreException, IOException {
-    pinned.remove(id);
-    // Only a footer says where the records end. Blocks past that may never have been written.
-    if (Files.exists(log) && !(hasFooter && pool.offer(id, log))) {
-      disk.delete(log);
+  private void recycle(StoredSegment segment) throws StoreException, IOException {
+    pinned.remove(segment.id);
+    if (Files.exists(segment.path) && !pool.offer(segment)) {
+      disk.delete(segment.path);
     }
-    disk.delete(layout.deleted(id));
+    disk.delete(layout.deleted(segment.id));
   }
 }

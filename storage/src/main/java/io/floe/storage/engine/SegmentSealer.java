@@ -103,7 +103,7 @@ final class SegmentSealer {
     SegmentFooter footer = footer(spec, endOffset, producerState);
     disk.replace(layout.footer(id), footer.encode());
     disk.syncDirectory(layout.segmentDirectory(id));
-    Disk.truncate(layout.log(id), footer.sizeBytes());
+    Disk.truncate(layout.log(id), segment.beginTruncation(footer.sizeBytes()));
     boolean wasInDoubt = marks.forgetDoubt(id);
     segment.show(spec.baseOffset(), endOffset, footer.sizeBytes(), footer.index());
     segment.becomeSealed();

@@ -3,8 +3,8 @@ package io.floe.storage.files;
 import io.floe.model.SegmentId;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
-import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.StoreLayout;
+import io.floe.storage.read.StoredSegment;
 import io.floe.storage.write.Disk;
 import io.floe.storage.write.SegmentTail;
 import java.io.IOException;
@@ -15,16 +15,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The data files of deleted segments, kept for hot segments to overwrite. Their blocks are already
-/// written, so reusing them saves writing zeros.
+/// written, so reusing them saves writing zeros. It takes no file that a socket may refer to
+/// ([StoredSegment#isRecyclable]).
 ///
 /// Thread-safety: the maintenance thread.
 public final class FilePool implements MaintenanceThread.Duty {
-  private static final Logger LOG = LoggerFactory.getLogger(FilePool.class);
-
   private record Pooled(Path path, long sinceNanos) {}
 
   private final StoreLayout layout;
@@ -47,18 +44,12 @@ public final class FilePool implements MaintenanceThread.Duty {
     this.disk = disk;
   }
 
-  /// Adopts the files that earlier runs left in the pool directory.
-  public void load() throws StoreException, IOException {
-
+  /// Deletes the files that earlier runs left. Earlier releases also pooled files that they had
+  /// sent from.
+  public void deleteLeftovers() throws StoreException, IOException {
     try (Stream<Path> files = Files.list(layout.pool())) {
-      for (Path file : files.sorted().toList()) {
-        var number = StoreLayout.number(file.getFileName().toString(), StoreLayout.LOG);
-        if (number.isPresent() && pool.size() < settings.poolFilesMax()) {
-          pool.addLast(new Pooled(file, System.nanoTime()));
-          nextPoolNumber = Math.max(nextPoolNumber, number.getAsLong() + 1);
-        } else {
-          disk.delete(file);
-        }
+      for (Path file : files.toList()) {
+        disk.delete(file);
       }
     }
   }
@@ -109,14 +100,14 @@ public final class FilePool implements MaintenanceThread.Duty {
     }
   }
 
-  /// Moves the data file of a deleted, sealed segment into the pool. Returns false if the pool is
-  /// full or the file does not suit.
-  public boolean offer(SegmentId segment, Path log) throws StoreException, IOException {
+  /// Moves the data file of a deleted segment into the pool. Returns false if the pool is full or
+  /// the file does not suit.
+  public boolean offer(StoredSegment segment) throws StoreException, IOException {
     return pool.size() < settings.poolFilesMax()
-        && tryTruncateToFooter(segment, log)
-        && Files.size(log) >= settings.hotFileBytes() / 2
-        && Files.size(log) <= settings.hotFileBytes() * 2
-        && tryMove(segment, log);
+        && segment.isRecyclable()
+        && Files.size(segment.path) >= settings.hotFileBytes() / 2
+        && Files.size(segment.path) <= settings.hotFileBytes() * 2
+        && tryMove(segment.id, segment.path);
   }
 
   /// Returns false if the disk has no space for the new name.
@@ -134,21 +125,5 @@ public final class FilePool implements MaintenanceThread.Duty {
     disk.syncDirectory(layout.segmentDirectory(segment));
     pool.addLast(new Pooled(pooled, System.nanoTime()));
     return true;
-  }
-
-  /// Truncates the file after its last record, which a crash during the seal may have prevented.
-  /// Returns false if the footer is unreadable.
-  private boolean tryTruncateToFooter(SegmentId segment, Path log) {
-    Path footer = layout.deleted(segment);
-    try {
-      Disk.truncate(log, SegmentFooter.decode(Files.readAllBytes(footer), footer).sizeBytes());
-      return true;
-    } catch (StoreException | IOException e) {
-      LOG.atWarn()
-          .addKeyValue("segment", segment)
-          .addKeyValue("cause", e.getMessage())
-          .log("cannot recycle the file of a deleted segment");
-      return false;
-    }
   }
 }

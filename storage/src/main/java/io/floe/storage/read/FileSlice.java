@@ -50,6 +50,9 @@ final class FileSlice implements LogSlice {
     if (isDetached) {
       return target.write(asBuffer().position((int) from));
     }
+    if (!segment.trySend(position + sizeBytes)) {
+      throw ended();
+    }
     // Asked for each time: an interrupted reader closes the channel for all of them.
     FileChannel channel = segment.channel();
     long sent;

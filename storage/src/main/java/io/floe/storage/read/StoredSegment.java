@@ -13,7 +13,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A segment as readers see it: its file, its readable end and its cached bytes. Readers pin it,
-/// and its file is not reused until the last pin is released.
+/// and its file is not deleted until the last pin is released.
+///
+/// `sendfile` gives a socket references to the file's cached pages, which outlive the pin and even
+/// the process. The kernel does not report when they end. Bytes that were sent are therefore never
+/// overwritten or truncated; only unlinking the file leaves those pages as they are.
 ///
 /// Thread-safety: any thread.
 public final class StoredSegment {
@@ -59,10 +63,48 @@ public final class StoredSegment {
   /// One bit for each piece of the file that a large read has covered.
   private @Nullable BitSet readPieces;
 
+  /// Whether no other process or instance can have sent from the file.
+  private boolean isNewFile;
+
+  /// The end of the bytes that sockets may refer to.
+  private long sentPosition;
+
+  private long truncatedPosition = Long.MAX_VALUE;
+
   public StoredSegment(SegmentId id, Path path, TailCache cache) {
     this.id = id;
     this.path = path;
     this.cache = cache;
+  }
+
+  /// A segment that has no file yet.
+  public static StoredSegment ofNewFile(SegmentId id, Path path, TailCache cache) {
+    StoredSegment segment = new StoredSegment(id, path, cache);
+    segment.isNewFile = true;
+    return segment;
+  }
+
+  /// Notes that the bytes before `endPosition` are about to go to a socket. Returns false if a
+  /// truncation takes some of them.
+  synchronized boolean trySend(long endPosition) {
+    if (endPosition > truncatedPosition) {
+      return false;
+    }
+    sentPosition = Math.max(sentPosition, endPosition);
+    return true;
+  }
+
+  /// Returns the size to which the caller may truncate the file: `sizeBytes`, or more if more was
+  /// sent. Truncation zeroes the rest of a cached page.
+  public synchronized long beginTruncation(long sizeBytes) {
+    truncatedPosition = Math.max(sizeBytes, sentPosition);
+    return truncatedPosition;
+  }
+
+  /// Whether another segment may overwrite the file once the last pin is gone: no socket refers to
+  /// it, and the seal has cut off the blocks that were never written.
+  public synchronized boolean isRecyclable() {
+    return isNewFile && isSealed && sentPosition == 0;
   }
 
   /// How far a segment may be read.

@@ -15,9 +15,6 @@ import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.Transfer;
-import java.io.File;
-import java.io.RandomAccessFile;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -74,44 +71,5 @@ class BlocksInAdvanceTest {
         assertThat(syncs.get()).as("syncs of the file for group " + i).isGreaterThan(before);
       }
     }
-  }
-
-  /// A crash during a seal, between the footer and the cut, leaves them behind the last record.
-  @Test
-  void areCutOffBeforeTheFileOfADeletedSegmentIsUsedAgain() throws Exception {
-    StoreSettings settings =
-        new StoreSettings(
-            directory, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 16, 4096, 64 << 10, 2);
-    StoreTuning tuning = new StoreTuning(64 << 10, 30_000_000_000L, 16);
-    Path segments = directory.resolve("segments/00");
-    long sealedBytes = 0;
-    try (SegmentStore store =
-        SegmentStores.open(settings, tuning, () -> FileChannelIo.create(16))) {
-      for (int id = 1; id <= 2; id++) {
-        TestLog log = TestLog.open(store, TestLog.spec(id));
-        log.append(TestLog.batch(50_000, id, 1));
-        log.awaitDurable();
-        store.seal(new SegmentId(id), 101, new byte[0]).toCompletableFuture().join();
-        sealedBytes = log.segment().sizeBytes();
-      }
-    }
-    for (int id = 1; id <= 2; id++) {
-      try (var log = new RandomAccessFile(segments.resolve(id + ".log").toFile(), "rw")) {
-        log.setLength(100_000);
-      }
-    }
-    // Nobody knows where the second one ends.
-    Files.write(segments.resolve("2.footer"), new byte[10]);
-    try (SegmentStore store =
-        SegmentStores.open(settings, tuning, () -> FileChannelIo.create(16))) {
-      // The last deletion waits for the task that the one before it left.
-      for (int id : new int[] {1, 2, 99}) {
-        store.delete(new SegmentId(id)).toCompletableFuture().join();
-      }
-      File[] pooled = directory.resolve("pool").toFile().listFiles();
-      assertThat(pooled).hasSize(1);
-      assertThat(pooled[0]).hasSize(sealedBytes);
-    }
-    assertThat(segments).isEmptyDirectory();
   }
 }
