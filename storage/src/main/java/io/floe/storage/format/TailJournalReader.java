@@ -57,7 +57,7 @@ public final class TailJournalReader {
   private int currentFile;
   private boolean isAmbiguous;
   private boolean isDamaged;
-  private boolean hasAppendedRecords;
+  private boolean hasGap;
   private boolean firstFrameIsWhole;
 
   private TailJournalReader(StoreLayout layout, long incarnation, ByteBuffer[] files) {
@@ -119,9 +119,10 @@ public final class TailJournalReader {
     return isDamaged;
   }
 
-  /// Whether a lost frame may have held acknowledged appends of which their files have nothing.
-  public boolean mayHaveLostAppends() {
-    return isDamaged && hasAppendedRecords;
+  /// Whether a frame is missing before a whole one. If that is no damage, the frame named only
+  /// segments that are synced later.
+  public boolean hasGap() {
+    return hasGap;
   }
 
   /// Positions of garbage blocks in one of the files.
@@ -238,6 +239,7 @@ public final class TailJournalReader {
         if (isBroken) {
           firstMissing = Math.min(firstMissing, last + 1);
           brokenByGarbage = false;
+          hasGap = true;
         }
         last = frame.group;
         lastSynced = Math.max(lastSynced, frame.group - frame.unsyncedBefore - 1);
@@ -273,7 +275,8 @@ public final class TailJournalReader {
     for (int next = block; next < blocks; next++) {
       int nextAt = next * TailJournal.BLOCK_BYTES;
       if (kind(file, generation, nextAt) == BlockKind.CURRENT) {
-        count = file.getInt(nextAt + 36);
+        // A block of a later frame says nothing about this one.
+        count = file.getInt(nextAt + 32) == next - block ? file.getInt(nextAt + 36) : 1;
         break;
       }
       if (kind(file, generation, nextAt) == BlockKind.OLDER) {
@@ -392,7 +395,6 @@ public final class TailJournalReader {
         List<TailRecord> known =
             records.computeIfAbsent(record.spec().id().value(), id -> new ArrayList<>(4));
         add(known, record);
-        hasAppendedRecords |= record.isAppended();
       } else {
         throw StoreException.unsupported(
             layout.journal(file), TailJournal.VERSION.undefined("record kind " + kind));

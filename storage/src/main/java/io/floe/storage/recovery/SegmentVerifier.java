@@ -415,8 +415,10 @@ final class SegmentVerifier {
       }
       if (isUnsyncedLost()) {
         doubtWhatFollows(end, "the machine crashed with unsynced records");
-      } else if (journal.mayHaveLostAppends()) {
+      } else if (journal.isDamaged() || (journal.hasGap() && spec.isSyncedLater())) {
         doubtWhatFollows(end, "the tail journal is damaged");
+      } else if (journal.isAmbiguous()) {
+        doubtWhatFollows(end, "the last frame of the tail journal is torn or damaged");
       }
       return new Verdict(
           spec,
@@ -536,12 +538,16 @@ final class SegmentVerifier {
     /// range is rewritten and durable.
     private boolean wasInDoubt(TailRecord record) {
       StoreMarks.Marks known = oldMarks.bySegment().get(spec.id());
-      return known != null
-          && !known.inDoubt().isEmpty()
-          && known.inDoubt().from() >= record.fromEnd()
-          && (spec.isSyncedLater()
-              ? known.inDoubt().to() >= record.end()
-              : known.inDoubt().to() == record.end());
+      if (known == null || known.inDoubt().isEmpty()) {
+        return false;
+      }
+      OffsetRange doubt = known.inDoubt();
+      // A lost frame extends the doubt past the group that was torn.
+      boolean mayExtend =
+          spec.isSyncedLater()
+              || (record.group() == journal.lastGroup() && doubt.from() < record.end());
+      return doubt.from() >= record.fromEnd()
+          && (mayExtend ? doubt.to() >= record.end() : doubt.to() == record.end());
     }
 
     private void addDamage(SegmentScan.Finding finding, long end, long position, long digest)

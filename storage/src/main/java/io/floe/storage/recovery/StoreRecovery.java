@@ -331,7 +331,8 @@ public final class StoreRecovery {
     OffsetRange inDoubt = now.inDoubt();
     if (old.inDoubt().to() > old.inDoubt().from()) {
       boolean both = inDoubt.to() > inDoubt.from();
-      long from = both ? Math.min(inDoubt.from(), old.inDoubt().from()) : old.inDoubt().from();
+      // A new doubt begins at the verified end, so what lies before it has been rewritten.
+      long from = both ? inDoubt.from() : old.inDoubt().from();
       inDoubt = new OffsetRange(from, Math.max(inDoubt.to(), old.inDoubt().to()));
     }
     List<OffsetRange> damaged = new ArrayList<>(now.damaged());

@@ -22,7 +22,11 @@ class TailJournalReaderTest {
 
   /// Writes a frame and returns its place.
   private int write(boolean isSynced) {
-    journal.begin(0);
+    return write(isSynced, 0);
+  }
+
+  private int write(boolean isSynced, int payloadBytes) {
+    journal.begin(payloadBytes).position(payloadBytes);
     MemorySegment frame = journal.seal();
     int position = (int) journal.framePosition();
     files[0].put(position, frame.asByteBuffer(), 0, (int) frame.byteSize());
@@ -71,5 +75,17 @@ class TailJournalReaderTest {
     assertThat(isDamaged()).as("synced, and nothing says so yet").isFalse();
     write(false);
     assertThat(isDamaged()).isTrue();
+  }
+
+  @Test
+  void aDamagedFrameIsNotExcusedByAnIncompleteOneBehindIt() throws StoreException {
+    write(true);
+    int damaged = write(true);
+    int incomplete = write(true, 3 * TailJournal.BLOCK_PAYLOAD_BYTES);
+    files[0].put(damaged + 100, (byte) 1);
+    lose(incomplete + TailJournal.BLOCK_BYTES);
+    assertThat(
+            TailJournalReader.read(new StoreLayout(Path.of("store")), STORE, files).isAmbiguous())
+        .isTrue();
   }
 }

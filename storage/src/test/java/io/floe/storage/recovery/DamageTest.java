@@ -21,6 +21,7 @@ import io.floe.storage.format.StoreMarks;
 import io.floe.storage.format.TailJournal;
 import io.floe.storage.format.TailRecord;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.storage.write.SegmentTail;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -274,18 +275,49 @@ class DamageTest {
     try (SegmentStore store = open(path)) {
       assertThat(recovered(store, VICTIM).inDoubt()).isEqualTo(inDoubt);
     }
+    for (int opening = 0; opening < 2; opening++) {
+      tearFirstFrameOfNextGeneration(path);
+      try (SegmentStore store = open(path)) {
+        RecoveredSegment found = recovered(store, VICTIM);
+        assertThat(found.damaged()).as("opening " + opening).isEmpty();
+        assertThat(found.inDoubt())
+            .isEqualTo(
+                new OffsetRange(inDoubt.from(), made.end + SegmentTail.UNSYNCED_RECORDS_MAX));
+        assertThat(found.endOffset()).isEqualTo(made.lastGroupOffset);
+      }
+    }
+  }
+
+  /// The range in doubt reaches far past the records that follow, so it outlives them.
+  @Test
+  void aGroupThatIsTornInsideAnOlderDoubtDoesNotBecomeDamageEither() throws Exception {
+    Path path = directory.resolve("original");
+    make(path);
+    tearFirstFrameOfNextGeneration(path);
+    long size;
+    try (SegmentStore store = open(path)) {
+      TestLog log = TestLog.resume(store, TestLog.spec(1));
+      for (int i = 0; i < 2; i++) {
+        log.append(TestLog.batch(10, i, 1));
+        log.awaitDurable();
+      }
+      size = log.segment().sizeBytes();
+    }
+    withoutImages(path);
+    flip(log(path), size - 1, 1);
+    open(path).close();
+    tearFirstFrameOfNextGeneration(path);
+    try (SegmentStore store = open(path)) {
+      assertThat(recovered(store, VICTIM).damaged()).isEmpty();
+      assertThat(recovered(store, VICTIM).inDoubt().from()).isEqualTo(105);
+    }
+  }
+
+  private static void tearFirstFrameOfNextGeneration(Path path) throws IOException {
     Path next = path.resolve(generation(path, 0) > generation(path, 1) ? JOURNAL_1 : JOURNAL_0);
     byte[] torn = Files.readAllBytes(next);
     Arrays.fill(torn, 0, TailJournal.BLOCK_BYTES, (byte) 0x5A);
     Files.write(next, torn);
-    for (int opening = 0; opening < 2; opening++) {
-      try (SegmentStore store = open(path)) {
-        RecoveredSegment found = recovered(store, VICTIM);
-        assertThat(found.damaged()).as("opening " + opening).isEmpty();
-        assertThat(found.inDoubt()).isEqualTo(inDoubt);
-        assertThat(found.endOffset()).isEqualTo(made.lastGroupOffset);
-      }
-    }
   }
 
   private static long generation(Path store, int journal) throws IOException {

@@ -25,12 +25,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Small appends are durable in the tail journal, and reach their files later in larger writes.
@@ -241,6 +244,63 @@ class JournaledAppendsTest {
       try (LogSlice slice = store.reads().read(ID, 9, 10, 1)) {
         assertThat(slice.asBuffer()).isEqualTo(appended.getLast());
       }
+    }
+  }
+
+  private void crashAfter(int batches, boolean journalsAppends, int valueBytes) throws Exception {
+    FaultyIo io = faulty();
+    try (SegmentStore store = open(io, Long.MAX_VALUE)) {
+      if (journalsAppends) {
+        store.journalSmallAppends();
+      }
+      TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
+      for (int i = 0; i < batches; i++) {
+        log.append(TestLog.batch(valueBytes, i, 1));
+        log.awaitDurable();
+      }
+      io.cutPower();
+    }
+  }
+
+  /// Changes the file that a new store writes first.
+  private void changeJournal(Consumer<byte[]> change) throws Exception {
+    Path journal = new StoreLayout(directory.resolve("store")).journal(1);
+    byte[] bytes = Files.readAllBytes(journal);
+    change.accept(bytes);
+    Files.write(journal, bytes);
+  }
+
+  /// Without journaled appends, the frame holds the only image of the segment's last block.
+  @ParameterizedTest
+  @CsvSource({"1, true", "5, true", "5, false"})
+  void damageToTheLastFrameLeavesItsRecordsInDoubt(int batches, boolean journalsAppends)
+      throws Exception {
+    crashAfter(batches, journalsAppends, 100);
+    changeJournal(bytes -> bytes[(batches - 1) * TailJournal.BLOCK_BYTES + 200] ^= 1);
+    TestLogging.forget();
+
+    for (int opening = 0; opening < 2; opening++) {
+      try (SegmentStore store = open(FileChannelIo.create(16), Long.MAX_VALUE)) {
+        RecoveredSegment found = store.recovered().getFirst();
+        assertThat(found.endOffset()).isEqualTo(batches - 1);
+        assertThat(found.inDoubt().contains(batches - 1)).as("opening " + opening).isTrue();
+      }
+    }
+    assertThat(TestLogging.logged()).contains("last frame of the tail journal");
+  }
+
+  /// A killed process leaves whole blocks, so its last frame was certainly not acknowledged.
+  @Test
+  void aLastFrameThatLacksABlockLeavesNoDoubt() throws Exception {
+    crashAfter(2, true, 6_000);
+    changeJournal(
+        bytes ->
+            Arrays.fill(bytes, 3 * TailJournal.BLOCK_BYTES, 4 * TailJournal.BLOCK_BYTES, (byte) 0));
+
+    try (SegmentStore store = open(FileChannelIo.create(16), Long.MAX_VALUE)) {
+      RecoveredSegment found = store.recovered().getFirst();
+      assertThat(found.endOffset()).isEqualTo(1);
+      assertThat(found.inDoubt().isEmpty()).isTrue();
     }
   }
 }
