@@ -6,6 +6,7 @@ import io.floe.model.batch.ChainDigest;
 import io.floe.model.bytes.FormatVersion;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
+import io.floe.storage.io.UnreadableBlocks;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -21,6 +22,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A memory-mapped file that holds the newest batches of a log with [Sync#WRITTEN] until the store
 /// has written them. A copy into it outlives the process, and needs no system call and no other
@@ -46,6 +49,7 @@ final class AppendJournal implements AutoCloseable {
   static final int SLAB_BYTES = 64 << 10;
   static final int ENTRY_HEADER_BYTES = 16;
 
+  private static final Logger LOG = LoggerFactory.getLogger(AppendJournal.class);
   private static final FormatVersion VERSION = new FormatVersion("embedded append journal", 1);
   private static final int MAGIC = 0x4641504A;
   private static final int VERSION_AT = 4;
@@ -106,7 +110,14 @@ final class AppendJournal implements AutoCloseable {
     Path path = directory.resolve(NAME);
     ByteBuffer file;
     try {
-      file = ByteBuffer.wrap(Files.readAllBytes(path));
+      UnreadableBlocks.Contents contents = UnreadableBlocks.readFile(path);
+      if (contents.unreadableBlocks() > 0) {
+        LOG.atWarn()
+            .addKeyValue("path", path)
+            .addKeyValue("blocks", contents.unreadableBlocks())
+            .log("cannot read blocks of the append journal; the last appends may be lost");
+      }
+      file = contents.bytes();
     } catch (NoSuchFileException e) {
       return Map.of();
     } catch (IOException e) {

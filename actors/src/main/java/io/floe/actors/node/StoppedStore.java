@@ -18,6 +18,7 @@ import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.engine.SegmentStores;
+import io.floe.storage.format.ChecksummedFile;
 import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.StoreLayout;
 import java.io.IOException;
@@ -119,7 +120,7 @@ final class StoppedStore implements AutoCloseable {
     }
     SegmentFooter footer;
     try {
-      footer = SegmentFooter.decode(Files.readAllBytes(layout.footer(id)), layout.footer(id));
+      footer = SegmentFooter.decode(ChecksummedFile.readWithRetries(layout.footer(id)), layout.footer(id));
     } catch (StoreException e) {
       if (e.category() != StoreException.Category.DAMAGED) {
         throw e;

@@ -59,6 +59,11 @@ public final class FileNames {
         || reason.contains(OUT_OF_DESCRIPTORS);
   }
 
+  /// Whether the disk could not transfer the bytes: EIO, for which the JDK has no exception.
+  public static boolean isDiskError(IOException cause) {
+    return reason(cause).contains("input/output error");
+  }
+
   /// Without the path, which may hold any word.
   private static String reason(IOException cause) {
     String reason =

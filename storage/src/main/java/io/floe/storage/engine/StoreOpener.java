@@ -10,6 +10,7 @@ import io.floe.storage.StoreSettings;
 import io.floe.storage.StoreTuning;
 import io.floe.storage.files.BootMarker;
 import io.floe.storage.files.OpenFileBudget;
+import io.floe.storage.format.ChecksummedFile;
 import io.floe.storage.format.StoreCheckpoint;
 import io.floe.storage.format.StoreFences;
 import io.floe.storage.format.StoreLayout;
@@ -103,7 +104,7 @@ final class StoreOpener {
       create(tuning);
     }
     StoreIncarnation incarnation =
-        StoreMeta.decode(Files.readAllBytes(layout.meta()), layout.meta()).incarnation();
+        StoreMeta.decode(ChecksummedFile.readWithRetries(layout.meta()), layout.meta()).incarnation();
     JournalRecovery journal = new JournalRecovery(layout, disk, incarnation.value());
     StoreMarks oldMarks =
         Files.exists(layout.marks()) ? readMarks() : new StoreMarks(new TreeMap<>());
@@ -175,7 +176,7 @@ final class StoreOpener {
 
   private StoreMarks readMarks() throws StoreException, IOException {
     try {
-      return StoreMarks.decode(Files.readAllBytes(layout.marks()), layout.marks());
+      return StoreMarks.decode(ChecksummedFile.readWithRetries(layout.marks()), layout.marks());
     } catch (StoreException e) {
       e.throwIfUnsupported();
       throw new StoreException(

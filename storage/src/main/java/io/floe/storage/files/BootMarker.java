@@ -41,7 +41,7 @@ public final class BootMarker {
       return false;
     }
     try {
-      byte[] file = Files.readAllBytes(layout.boot());
+      byte[] file = ChecksummedFile.readWithRetries(layout.boot());
       String noted =
           StandardCharsets.UTF_8
               .decode(ChecksummedFile.decode(ChecksummedFile.Kind.BOOT, file, layout.boot()))

@@ -2,7 +2,12 @@ package io.floe.storage.format;
 
 import io.floe.model.bytes.FormatVersion;
 import io.floe.storage.StoreException;
+import io.floe.storage.io.FileNames;
+import io.floe.storage.io.UnreadableBlocks;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /// The envelope of every small file of a store: what it is, and a checksum over all of it.
@@ -57,6 +62,34 @@ public final class ChecksummedFile {
     file.putInt(payload.length).put(payload);
     file.putInt(8, crc(file));
     return file.array();
+  }
+
+  /// The bytes of a file.
+  ///
+  /// @throws StoreException DAMAGED if the disk cannot read them
+  public static byte[] read(Path file) throws StoreException, IOException {
+    return read(file, 1);
+  }
+
+  /// As [#read(Path)], for callers whose verdict of damage is permanent. It may take seconds.
+  public static byte[] readWithRetries(Path file) throws StoreException, IOException {
+    return read(file, UnreadableBlocks.READ_TRIES);
+  }
+
+  private static byte[] read(Path file, int tries) throws StoreException, IOException {
+    for (int i = 1; ; i++) {
+      try {
+        return Files.readAllBytes(file);
+      } catch (IOException e) {
+        if (!FileNames.isDiskError(e)) {
+          throw e;
+        }
+        if (i == tries) {
+          throw damaged(file, "cannot be read: " + e.getMessage());
+        }
+        UnreadableBlocks.pause();
+      }
+    }
   }
 
   /// The payload.

@@ -7,6 +7,7 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
 import io.floe.storage.format.ByteWindow;
+import io.floe.storage.format.ChecksummedFile;
 import io.floe.storage.format.SegmentDescriptor;
 import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.SegmentScan;
@@ -14,6 +15,7 @@ import io.floe.storage.format.StoreLayout;
 import io.floe.storage.format.StoreMeta;
 import io.floe.storage.format.TailJournalReader;
 import io.floe.storage.format.TailRecord;
+import io.floe.storage.io.UnreadableBlocks;
 import io.floe.storage.log.FramedLog;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -243,10 +245,10 @@ public final class SegmentInspection {
 
   private static Store read(StoreLayout layout) throws IOException {
     try {
-      StoreMeta meta = StoreMeta.decode(Files.readAllBytes(layout.meta()), layout.meta());
+      StoreMeta meta = StoreMeta.decode(ChecksummedFile.read(layout.meta()), layout.meta());
       ByteBuffer[] files = new ByteBuffer[2];
       for (int i = 0; i < 2; i++) {
-        files[i] = ByteBuffer.wrap(Files.readAllBytes(layout.journal(i)));
+        files[i] = UnreadableBlocks.readFile(layout.journal(i)).bytes();
       }
       return new Store(TailJournalReader.read(layout, meta.incarnation().value(), files), null);
     } catch (StoreException | NoSuchFileException e) {
@@ -319,7 +321,7 @@ public final class SegmentInspection {
         return null;
       }
       try {
-        return SegmentFooter.decode(Files.readAllBytes(path), path.getFileName());
+        return SegmentFooter.decode(ChecksummedFile.read(path), path.getFileName());
       } catch (StoreException e) {
         problems.add("footer: " + e.getMessage());
         return null;
@@ -332,7 +334,7 @@ public final class SegmentInspection {
         return null;
       }
       try {
-        return SegmentDescriptor.decode(Files.readAllBytes(path), path.getFileName()).spec();
+        return SegmentDescriptor.decode(ChecksummedFile.read(path), path.getFileName()).spec();
       } catch (StoreException e) {
         problems.add("descriptor: " + e.getMessage());
         return null;

@@ -4,10 +4,14 @@ import io.floe.storage.StoreException;
 import io.floe.storage.io.AlignedMemory;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
+import io.floe.storage.io.UnreadableBlocks;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.BitSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Walks the files of a log from the oldest on and finds its end.
 ///
@@ -24,8 +28,12 @@ import java.nio.file.Path;
 /// or a next file whose header says that the log had come further. Frames that an earlier run left
 /// behind a tear have an older run and prove nothing.
 ///
+/// Damage to the last group looks like a tear, so a cut is logged. A block that the disk cannot
+/// read counts as garbage, unless it may belong to the last group: a crash does not cause that.
+///
 /// Thread-safety: one thread.
 final class LogRecovery {
+  private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
   private static final int UNKNOWN = -1;
 
   private final LogFiles files;
@@ -39,6 +47,9 @@ final class LogRecovery {
   private int run;
   private long nextSequence;
   private int oldestNeeded;
+
+  /// The unreadable blocks of the loaded file.
+  private BitSet unreadable = new BitSet();
 
   /// What the walk found.
   ///
@@ -98,15 +109,32 @@ final class LogRecovery {
     StorageFile file = files.open(number, StorageIo.Mode.READ);
     try {
       int length = (int) files.sizeBytes(number);
-      int read =
-          transfers.read(
-              file, 0, memory.asSlice(0, AlignedMemory.roundUp(length, FrameFormat.BLOCK_BYTES)));
-      if (read != length) {
-        throw damaged(number, read, "ends there, it should have " + length + " bytes");
+      int whole = (int) AlignedMemory.roundDown(length, FrameFormat.BLOCK_BYTES);
+      if (whole != length) {
+        throw damaged(number, whole, "ends there, it should have " + length + " bytes");
+      }
+      unreadable =
+          UnreadableBlocks.readAround(
+              (position, target) -> read(file, position, target),
+              memory.asSlice(0, length));
+      if (!unreadable.isEmpty()) {
+        LOG.atWarn()
+            .addKeyValue("path", file.path())
+            .addKeyValue("blocks", unreadable)
+            .log("cannot read blocks of the journal; treating them as damaged");
       }
       return length;
     } finally {
       io.close(file);
+    }
+  }
+
+  private void read(StorageFile file, long position, MemorySegment target) throws StoreException {
+    int read = transfers.read(file, position, target);
+    if (read != target.byteSize()) {
+      throw new StoreException(
+          StoreException.Category.DAMAGED,
+          "log file " + file.path() + " ends early, at byte " + (position + read));
     }
   }
 
@@ -158,6 +186,9 @@ final class LogRecovery {
       int frame = nextFrame(number, at, length);
       if (frame == UNKNOWN) {
         refuseLaterGroup(number, end, length);
+        if (number == files.newest()) {
+          checkLastGroup(number, at, end, length);
+        }
         return end;
       }
       int entryBytes = buffer.getInt(frame + FrameFormat.LENGTH);
@@ -230,6 +261,42 @@ final class LogRecovery {
         }
       }
     }
+  }
+
+  /// Looks at what follows the last valid frame of the log.
+  ///
+  /// @param at where the next frame of the same group would be
+  /// @param end where the next group would be
+  private void checkLastGroup(int number, int at, int end, int length) throws StoreException {
+    int cut = hasNextHeader(number, at, length) ? at : end;
+    boolean isCut = hasNextHeader(number, cut, length);
+    long entryBytes = isCut ? Math.clamp(buffer.getInt(cut + FrameFormat.LENGTH), 0, length) : 0;
+    long frameEnd = cut + FrameFormat.HEADER_BYTES + entryBytes;
+    int block = unreadable.nextSetBit(end / FrameFormat.BLOCK_BYTES);
+    if (block >= 0 && (long) block * FrameFormat.BLOCK_BYTES < frameEnd) {
+      throw damaged(
+          number,
+          block * FrameFormat.BLOCK_BYTES,
+          "has an unreadable block that may hold sequence " + nextSequence);
+    }
+    if (isCut) {
+      LOG.atWarn()
+          .addKeyValue("path", files.path(number))
+          .addKeyValue("position", cut)
+          .addKeyValue("sequence", nextSequence)
+          .log("dropping the journal's last write, which is torn by a crash or damaged");
+    }
+  }
+
+  /// Whether the header at a position looks like that of the next frame. One of its identifying
+  /// fields may be the damaged one.
+  private boolean hasNextHeader(int number, int at, int length) {
+    if (length - at < FrameFormat.HEADER_BYTES) {
+      return false;
+    }
+    long sequence = buffer.getLong(at + FrameFormat.SEQUENCE);
+    boolean isOfFile = buffer.getInt(at + FrameFormat.FILE) == number;
+    return sequence == nextSequence || (isOfFile && buffer.getInt(at + FrameFormat.RUN) == run);
   }
 
   private StoreException damaged(int number, int position, String problem) {

@@ -1,6 +1,7 @@
 package io.floe.storage.read;
 
 import io.floe.model.LogSlice;
+import io.floe.storage.io.FileNames;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,7 +61,7 @@ final class FileSlice implements LogSlice {
       sent = channel.transferTo(position + from, sizeBytes - from, target);
     } catch (IOException e) {
       // Most errors here are those of a client that went away.
-      if (isOfDisk(e)) {
+      if (FileNames.isDiskError(e)) {
         segment.couldNotRead(position, position + sizeBytes);
       }
       throw e;
@@ -70,11 +71,6 @@ final class FileSlice implements LogSlice {
       throw ended();
     }
     return sent;
-  }
-
-  /// Whether the disk could not read: EIO, for which the JDK has no exception of its own.
-  static boolean isOfDisk(IOException failure) {
-    return String.valueOf(failure.getMessage()).contains("Input/output error");
   }
 
   private EOFException ended() {
@@ -97,7 +93,7 @@ final class FileSlice implements LogSlice {
         }
       }
     } catch (IOException e) {
-      if (isOfDisk(e)) {
+      if (FileNames.isDiskError(e)) {
         segment.couldNotRead(position, position + sizeBytes);
       }
       throw e;

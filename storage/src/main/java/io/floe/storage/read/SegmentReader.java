@@ -6,10 +6,12 @@ import io.floe.model.batch.ChainDigest;
 import io.floe.storage.OffsetRange;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.StoreException;
+import io.floe.storage.format.ChecksummedFile;
 import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.SparseIndex;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.inspect.SegmentInspection;
+import io.floe.storage.io.FileNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -78,7 +80,7 @@ public final class SegmentReader implements SegmentReads {
       return use.with(segment, view, index == null ? new SparseIndex() : index);
     } catch (IOException e) {
       throw new StoreException(
-          FileSlice.isOfDisk(e) ? StoreException.Category.UNREADABLE : StoreException.Category.IO,
+          FileNames.isDiskError(e) ? StoreException.Category.UNREADABLE : StoreException.Category.IO,
           "read of " + segment.path + " failed: " + e.getMessage(),
           e);
     } finally {
@@ -153,7 +155,7 @@ public final class SegmentReader implements SegmentReads {
     try {
       SegmentFooter footer =
           SegmentFooter.decode(
-              Files.readAllBytes(layout.footer(segment.id)), layout.footer(segment.id));
+              ChecksummedFile.read(layout.footer(segment.id)), layout.footer(segment.id));
       if (Files.size(segment.path) >= footer.sizeBytes()) {
         return footer;
       }
@@ -375,7 +377,7 @@ public final class SegmentReader implements SegmentReads {
       try {
         check.run();
       } catch (IOException e) {
-        if (FileSlice.isOfDisk(e)) {
+        if (FileNames.isDiskError(e)) {
           segment.couldNotRead(check.position(), to);
         }
         if (check.position() == from) {

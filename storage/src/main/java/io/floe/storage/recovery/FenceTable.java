@@ -3,11 +3,11 @@ package io.floe.storage.recovery;
 import io.floe.model.SegmentId;
 import io.floe.storage.Fence;
 import io.floe.storage.StoreException;
+import io.floe.storage.format.ChecksummedFile;
 import io.floe.storage.format.StoreFences;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.write.Disk;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ public final class FenceTable {
     for (int i = 0; i < StoreLayout.FENCES; i++) {
       Path path = layout.fences(i);
       try {
-        byte[] bytes = Files.readAllBytes(path);
+        byte[] bytes = ChecksummedFile.readWithRetries(path);
         StoreFences.decode(bytes, path)
             .bySegment()
             .forEach((id, entry) -> all.merge(id, entry, FenceTable::higher));

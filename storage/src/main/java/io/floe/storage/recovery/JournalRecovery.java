@@ -7,18 +7,24 @@ import io.floe.storage.format.TailJournalReader;
 import io.floe.storage.io.AlignedMemory;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
+import io.floe.storage.io.UnreadableBlocks;
 import io.floe.storage.write.Disk;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.util.BitSet;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Reads the two files of the tail journal at startup and makes them ready for its next generation.
 ///
 /// Thread-safety: the thread that opens the store.
 public final class JournalRecovery {
+  private static final Logger LOG = LoggerFactory.getLogger(JournalRecovery.class);
+
   private final StoreLayout layout;
   private final Disk disk;
   private final long incarnation;
@@ -68,7 +74,14 @@ public final class JournalRecovery {
       return ByteBuffer.allocate(0);
     }
     MemorySegment memory = AlignedMemory.allocate(Arena.ofAuto(), sizeBytes);
-    disk.read(file, 0, memory);
+    BitSet unreadable =
+        UnreadableBlocks.readAround((position, into) -> disk.read(file, position, into), memory);
+    if (!unreadable.isEmpty()) {
+      LOG.atWarn()
+          .addKeyValue("path", file.path())
+          .addKeyValue("blocks", unreadable)
+          .log("cannot read blocks of the tail journal; treating them as damaged");
+    }
     return memory.asByteBuffer();
   }
 

@@ -6,6 +6,7 @@ import io.floe.storage.OffsetRange;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
 import io.floe.storage.format.ByteWindow;
+import io.floe.storage.format.ChecksummedFile;
 import io.floe.storage.format.SegmentDescriptor;
 import io.floe.storage.format.SegmentScan;
 import io.floe.storage.format.SparseIndex;
@@ -17,6 +18,7 @@ import io.floe.storage.format.TailRecord;
 import io.floe.storage.io.AlignedMemory;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
+import io.floe.storage.io.UnreadableBlocks;
 import io.floe.storage.write.Disk;
 import io.floe.storage.write.SegmentTail;
 import java.io.IOException;
@@ -32,7 +34,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,8 +53,6 @@ final class SegmentVerifier {
   /// Up to this many segments, threads would cost more than they save.
   private static final int SEQUENTIAL_MAX = 64;
 
-  private static final int READ_TRIES = 4;
-  private static final long READ_PAUSE_NANOS = 500_000_000;
   private static final OffsetRange NOTHING = new OffsetRange(0, 0);
 
   /// What the verification of one segment found.
@@ -158,7 +157,7 @@ final class SegmentVerifier {
     String lost = null;
     if (descriptors.contains(number)) {
       try {
-        descriptor = SegmentDescriptor.decode(Files.readAllBytes(layout.open(id)), layout.open(id));
+        descriptor = SegmentDescriptor.decode(ChecksummedFile.readWithRetries(layout.open(id)), layout.open(id));
       } catch (StoreException e) {
         e.throwIfUnsupported();
         lost = e.getMessage();
@@ -296,8 +295,8 @@ final class SegmentVerifier {
     private long readAgain(long position, MemorySegment target, StoreException first)
         throws StoreException {
       LOG.atWarn().addKeyValue("cause", first.getMessage()).log("read failed; retrying");
-      for (int i = 1; i < READ_TRIES; i++) {
-        LockSupport.parkNanos(READ_PAUSE_NANOS);
+      for (int i = 1; i < UnreadableBlocks.READ_TRIES; i++) {
+        UnreadableBlocks.pause();
         try {
           return disk.read(file, position, target);
         } catch (StoreException e) {

@@ -5,6 +5,7 @@ import io.floe.storage.OffsetRange;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.StoreException;
 import io.floe.storage.format.ByteWindow;
+import io.floe.storage.format.ChecksummedFile;
 import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.StoreCheckpoint;
 import io.floe.storage.format.StoreLayout;
@@ -12,6 +13,7 @@ import io.floe.storage.format.StoreMarks;
 import io.floe.storage.format.TailJournalReader;
 import io.floe.storage.inspect.SegmentInspection;
 import io.floe.storage.io.AlignedMemory;
+import io.floe.storage.io.FileNames;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.read.ChunkPool;
@@ -195,7 +197,7 @@ public final class StoreRecovery {
     boolean isDataMoved = !copies.contains(id.value());
     boolean isReadable = true;
     try {
-      SegmentFooter.decode(Files.readAllBytes(layout.copied(id)), layout.copied(id));
+      SegmentFooter.decode(ChecksummedFile.readWithRetries(layout.copied(id)), layout.copied(id));
     } catch (StoreException e) {
       e.throwIfUnsupported();
       isReadable = false;
@@ -253,12 +255,23 @@ public final class StoreRecovery {
     orphans.removeAll(journal.segments());
     for (long number : orphans) {
       SegmentId id = new SegmentId(number);
-      if (SegmentInspection.beginsWithBatch(layout.log(id))) {
+      if (mayHoldRecords(layout.log(id))) {
         LOG.atError()
             .addKeyValue("segment", id)
             .log("footer and descriptor are lost; keeping the data");
         footers.add(number);
       }
+    }
+  }
+
+  private static boolean mayHoldRecords(Path log) throws IOException {
+    try {
+      return SegmentInspection.beginsWithBatch(log);
+    } catch (IOException e) {
+      if (!FileNames.isDiskError(e)) {
+        throw e;
+      }
+      return true;
     }
   }
 

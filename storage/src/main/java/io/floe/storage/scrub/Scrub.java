@@ -4,6 +4,7 @@ import io.floe.storage.OffsetRange;
 import io.floe.storage.ScrubResult;
 import io.floe.storage.StoreException;
 import io.floe.storage.format.ByteWindow;
+import io.floe.storage.format.ChecksummedFile;
 import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.SegmentScan;
 import io.floe.storage.format.SparseIndex;
@@ -62,7 +63,7 @@ final class Scrub {
   ScrubResult run() throws StoreException, IOException {
     SegmentFooter footer;
     try {
-      footer = SegmentFooter.decode(Files.readAllBytes(footerPath), footerPath);
+      footer = SegmentFooter.decode(ChecksummedFile.readWithRetries(footerPath), footerPath);
     } catch (NoSuchFileException e) {
       return withoutFooter("footer is missing");
     } catch (StoreException e) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
+import io.floe.storage.TestLogging;
 import io.floe.storage.engine.StorageIos;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.StorageIo;
@@ -29,11 +30,13 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.opentest4j.TestAbortedException;
 
 @Timeout(60)
@@ -95,6 +98,53 @@ class FramedLogTest {
       assertThat(log.log.fileCount()).isGreaterThan(2);
       assertThat(reads[0]).isLessThan(50);
     }
+  }
+
+  @Test
+  void warnsOfAnyChangeToTheLastGroupButNotOfACleanEnd() throws StoreException, IOException {
+    TestLogging.quiet();
+    for (int at = 0; at < FrameFormat.HEADER_BYTES + "three".length(); at += 4) {
+      crashAfter("a" + at, "one", "two", "three");
+      damage(path("a" + at, 1), 4 * BLOCK + at);
+      TestLogging.forget();
+      open("a" + at).close();
+      assertThat(TestLogging.logged()).as("byte " + at).contains("dropping the journal's last");
+      TestLogging.forget();
+      open("a" + at).close();
+      assertThat(TestLogging.logged()).doesNotContain("dropping the journal's last");
+    }
+  }
+
+  private FaultyIo withUnreadableBlock(int block) {
+    FaultyIo io = faulty();
+    io.add(
+        Fault.failIf(
+            transfer ->
+                transfer.kind() == Transfer.Kind.READ
+                    && transfer.position() <= (long) block * BLOCK
+                    && (long) block * BLOCK < transfer.position() + transfer.sizeBytes(),
+            Errno.EIO));
+    return io;
+  }
+
+  @Test
+  void opensDespiteAnUnreadableBlockPastItsEnd() throws StoreException, IOException {
+    crashAfter("a", "one", "two", "three");
+    try (Opened log = open("a", withUnreadableBlock(6))) {
+      assertThat(log.recovered).containsExactly("one", "two", "three");
+    }
+  }
+
+  /// The blocks 3 and 4 hold the last group.
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 4})
+  void refusesAnUnreadableBlockThatMayHoldAnEntry(int block) throws StoreException, IOException {
+    crashAfter("a", "one", "x".repeat(BLOCK));
+    assertThatThrownBy(() -> open("a", withUnreadableBlock(block)))
+        .isInstanceOfSatisfying(
+            StoreException.class,
+            e -> assertThat(e.category()).isEqualTo(StoreException.Category.DAMAGED));
   }
 
   @Test
