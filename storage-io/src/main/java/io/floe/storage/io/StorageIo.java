@@ -65,6 +65,17 @@ public interface StorageIo extends AutoCloseable {
     return BootId.CURRENT;
   }
 
+  /// Names the mount that holds a directory, within one [#bootId()]. A volume that was detached or
+  /// shut down has lost its unsynced writes, and has another name once it is mounted again.
+  default String mountId(Path directory) {
+    return Volumes.mountId(directory);
+  }
+
+  /// Whether overwriting a written block of a file in this directory never needs free space.
+  default boolean overwritesInPlace(Path directory) {
+    return Volumes.overwritesInPlace(directory);
+  }
+
   /// Opens a file.
   ///
   /// @param direct whether to bypass the page cache; granted only where the filesystem can, see

@@ -86,6 +86,9 @@ final class StoreOpener {
                 .recover(settings, tuning);
         return new FileSegmentStore(directory, settings, tuning, state);
       } catch (StoreException | IOException | RuntimeException e) {
+        if (directory.thread.failure() != null) {
+          distrustUnsynced(directory, e);
+        }
         directory.stopIo();
         directory.unlock();
         throw e;
@@ -95,6 +98,14 @@ final class StoreOpener {
           StoreException.Category.IO,
           "store " + settings.directory() + " cannot be opened: " + e.getMessage(),
           e);
+    }
+  }
+
+  private static void distrustUnsynced(StoreDirectory directory, Exception cause) {
+    try {
+      new BootMarker(directory.layout, directory.disk, directory.disk.io()).distrust();
+    } catch (IOException e) {
+      cause.addSuppressed(e);
     }
   }
 

@@ -13,13 +13,14 @@ import java.util.List;
 
 /// Tells recovery whether written but unsynced bytes may have been lost.
 ///
-/// The file `boot` holds the machine's boot id. It exists from before the first unsynced write
-/// until the store closes cleanly. If the next process finds the current boot id, only a process
-/// died and the kernel still has every byte. After a failed write or sync the kernel may drop those
-/// bytes, so the file is renamed to `unsynced` and the next recovery puts them in doubt.
+/// The file `boot` holds the ids of the machine's boot and of the volume's mount. It exists from
+/// before the first unsynced write until the store closes cleanly. If the next process finds the
+/// current ids, only a process died and the kernel still has every byte. After a failed write or
+/// sync the kernel may drop those bytes, so the file is renamed to `unsynced` and the next recovery
+/// puts them in doubt. A volume that refuses this rename must be mounted again, which changes its id.
 ///
-/// Thread-safety: [#wasMachineDown()] during recovery, [#begin()] the maintenance thread, [#fail()]
-/// and [#end()] the store thread.
+/// Thread-safety: [#wasMachineDown()] and [#distrust()] during recovery, [#begin()] the maintenance
+/// thread, [#fail()] and [#end()] the store thread.
 public final class BootMarker {
   private final StoreLayout layout;
   private final Disk disk;
@@ -46,17 +47,21 @@ public final class BootMarker {
           StandardCharsets.UTF_8
               .decode(ChecksummedFile.decode(ChecksummedFile.Kind.BOOT, file, layout.boot()))
               .toString();
-      return !noted.equals(io.bootId());
+      return !noted.equals(currentIds());
     } catch (StoreException e) {
       e.throwIfUnsupported();
       return true;
     }
   }
 
+  private String currentIds() {
+    return io.bootId() + " " + io.mountId(layout.directory());
+  }
+
   /// Bytes are about to be written that are synced later. What was doubted before is marked by now.
   void begin() throws StoreException {
     if (!isNoted) {
-      byte[] id = io.bootId().getBytes(StandardCharsets.UTF_8);
+      byte[] id = currentIds().getBytes(StandardCharsets.UTF_8);
       disk.replace(layout.boot(), ChecksummedFile.encode(ChecksummedFile.Kind.BOOT, id));
       disk.delete(layout.unsynced());
       disk.syncDirectory(layout.directory());
@@ -67,6 +72,14 @@ public final class BootMarker {
   /// A write or a sync failed.
   public void fail() throws IOException {
     if (isNoted) {
+      distrust();
+    }
+  }
+
+  /// A sync failed that was to cover the writes of the process before. The kernel reports such an
+  /// error only once, so the next recovery would not see it.
+  public void distrust() throws IOException {
+    if (Files.exists(layout.boot())) {
       io.rename(layout.boot(), layout.unsynced());
       io.syncDirectory(layout.directory());
     }

@@ -413,7 +413,7 @@ final class SegmentVerifier {
         }
       }
       if (isUnsyncedLost()) {
-        doubtWhatFollows(end, "the machine crashed with unsynced records");
+        doubtWhatFollows(end, "the machine or its volume went down with unsynced records");
       } else if (journal.isDamaged() || (journal.hasGap() && spec.isSyncedLater())) {
         doubtWhatFollows(end, "the tail journal is damaged");
       } else if (journal.isAmbiguous()) {

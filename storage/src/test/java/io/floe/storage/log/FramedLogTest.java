@@ -105,7 +105,7 @@ class FramedLogTest {
     TestLogging.quiet();
     for (int at = 0; at < FrameFormat.HEADER_BYTES + "three".length(); at += 4) {
       crashAfter("a" + at, "one", "two", "three");
-      damage(path("a" + at, 1), 4 * BLOCK + at);
+      damage(path("a" + at, 1), 4 * BLOCK + at + 10);
       TestLogging.forget();
       open("a" + at).close();
       assertThat(TestLogging.logged()).as("byte " + at).contains("dropping the journal's last");

@@ -20,7 +20,9 @@ import io.floe.storage.TestLog;
 import io.floe.storage.TestLogging;
 import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.format.StoreMarks;
+import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.disk.Fault;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.ForwardingIo;
 import io.floe.testsupport.disk.PowerLoss;
@@ -175,6 +177,77 @@ class SyncedLaterTest {
     try (SegmentStore store = open(again)) {
       assertThat(store.recovered().getFirst().inDoubt().isEmpty()).isFalse();
     }
+  }
+
+  /// Leaves reported records, the boot marker, and no trace of a failure.
+  private void killWithUnsyncedRecord() throws Exception {
+    FaultyIo io = sameBoot();
+    try (SegmentStore store = openNeverIdle(io)) {
+      TestLog log = TestLog.open(store, spec(1, true));
+      appendOne(log);
+      appendOne(log);
+      appendOne(log);
+      io.cutPower();
+    }
+  }
+
+  private FaultyIo sameBoot() {
+    FaultyIo io = faulty();
+    io.bootId("the same");
+    return io;
+  }
+
+  private boolean isInDoubt(StorageIo io) throws StoreException {
+    try (SegmentStore store =
+        SegmentStores.open(StoreSettings.of(directory.resolve("store")), NEVER_IDLE, () -> io)) {
+      return !store.recovered().getFirst().inDoubt().isEmpty();
+    }
+  }
+
+  @Test
+  void aKilledProcessLeavesNoDoubtOnTheSameMount() throws Exception {
+    killWithUnsyncedRecord();
+    assertThat(isInDoubt(sameBoot())).isFalse();
+  }
+
+  @Test
+  void aVolumeThatWasMountedAgainLeavesDoubtWithoutAReboot() throws Exception {
+    killWithUnsyncedRecord();
+    StorageIo remounted =
+        new ForwardingIo(sameBoot()) {
+          @Override
+          public String mountId(Path path) {
+            return "another";
+          }
+        };
+    assertThat(isInDoubt(remounted)).isTrue();
+  }
+
+  @Test
+  void aSyncThatFailsDuringRecoveryLeavesDoubtForTheNextOne() throws Exception {
+    killWithUnsyncedRecord();
+    FaultyIo failing = sameBoot();
+    failing.add(Fault.failSync(1));
+    assertThatThrownBy(() -> isInDoubt(failing)).isInstanceOf(StoreException.class);
+    assertThat(isInDoubt(sameBoot())).isTrue();
+  }
+
+  @Test
+  void aDamagedUnsyncedFrameLeavesDoubtThoughTheMachineStayedUp() throws Exception {
+    FaultyIo io = sameBoot();
+    try (SegmentStore store = openNeverIdle(io)) {
+      TestLog log = TestLog.open(store, spec(1, true));
+      TestLog other = TestLog.open(store, spec(2, true));
+      appendOne(other);
+      appendOne(log);
+      appendOne(other);
+      io.cutPower();
+    }
+    Path journal = directory.resolve("store/tail-1.journal");
+    byte[] bytes = Files.readAllBytes(journal);
+    bytes[Disk.BLOCK_BYTES + 100] ^= 1;
+    Files.write(journal, bytes);
+    assertThat(isInDoubt(sameBoot())).isTrue();
   }
 
   @Test

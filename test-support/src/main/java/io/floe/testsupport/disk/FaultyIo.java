@@ -267,6 +267,18 @@ public final class FaultyIo implements StorageIo {
     return bootId;
   }
 
+  /// Only [#bootId(String)] decides, whatever the real file system is.
+  @Override
+  public String mountId(Path directory) {
+    return "faulty";
+  }
+
+  /// See [#limitSpace].
+  @Override
+  public boolean overwritesInPlace(Path directory) {
+    return true;
+  }
+
   @Override
   public int depth() {
     return real.depth();

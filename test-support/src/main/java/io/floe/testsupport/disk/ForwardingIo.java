@@ -65,6 +65,16 @@ public class ForwardingIo implements StorageIo {
   }
 
   @Override
+  public String mountId(Path directory) {
+    return io.mountId(directory);
+  }
+
+  @Override
+  public boolean overwritesInPlace(Path directory) {
+    return io.overwritesInPlace(directory);
+  }
+
+  @Override
   public boolean allocate(StorageFile file, long from, long to) throws IOException {
     return io.allocate(file, from, to);
   }
