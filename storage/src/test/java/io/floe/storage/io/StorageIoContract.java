@@ -66,6 +66,7 @@ public abstract class StorageIoContract {
       assertThat(Completions.one(io)).isEqualTo(2 * BLOCK);
       assertThat(bytes(target)).containsOnly(0);
     } else {
+      assertThat(Files.getFileStore(path).type()).isNotIn("ext4", "xfs", "btrfs", "tmpfs");
       assertThat(Files.size(path)).isEqualTo(BLOCK);
     }
     io.close(file);

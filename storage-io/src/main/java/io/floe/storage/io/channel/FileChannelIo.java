@@ -7,6 +7,7 @@ import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.TransferRules;
 import io.floe.storage.io.uring.DirectRules;
+import io.floe.storage.io.uring.Fallocate;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -151,6 +152,11 @@ public final class FileChannelIo implements StorageIo {
       files.remove(own);
       closeChannel(own);
     }
+  }
+
+  @Override
+  public boolean allocate(StorageFile file, long from, long to) throws IOException {
+    return Fallocate.tryAllocate(own(file).path(), from, to);
   }
 
   @Override
