@@ -7,27 +7,24 @@ import io.floe.model.bytes.FormatVersion;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
 import io.floe.storage.io.UnreadableBlocks;
+import io.floe.storage.io.Volumes;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.RandomAccessFile;
-import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A memory-mapped file that holds the newest batches of a log with [Sync#WRITTEN] until the store
-/// has written them. A copy into it outlives the process, and needs no system call and no other
-/// thread. The file is never synced. It exists only while the log is open, or after a crash.
+/// A file that holds the newest batches of a log with [Sync#WRITTEN] until the store has written
+/// them. A copy into it ([JournalFile]) outlives the process and needs no other thread. The file is
+/// never synced. It exists only while the log is open, or after a crash.
 ///
 /// The file is a header and then slabs, each of [#SLAB_BYTES]. A slab belongs to one segment at a
 /// time, and is filled with entries from its start.
@@ -56,51 +53,61 @@ final class AppendJournal implements AutoCloseable {
   private static final int SALT_AT = 8;
   private static final int SLABS = 255;
 
-  /// These overwrite in place. Elsewhere a store into the mapping can need new space, and a full
-  /// disk would end the process with a bus error.
-  private static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs", "tmpfs");
-
-  private final Arena arena;
+  private final JournalFile file;
   private final long salt;
-  private final ConcurrentLinkedDeque<ByteBuffer> free = new ConcurrentLinkedDeque<>();
+  private final ConcurrentLinkedDeque<Slab> free = new ConcurrentLinkedDeque<>();
 
   /// Where a batch belongs.
   record Place(SegmentId segment, int epoch, long baseOffset) {}
 
-  private AppendJournal(Arena arena, ByteBuffer file, long salt) {
-    this.arena = arena;
-    this.salt = salt;
-    file.putInt(VERSION_AT, VERSION.number()).putLong(SALT_AT, salt).putInt(0, MAGIC);
-    for (int slab = 1; slab <= SLABS; slab++) {
-      free.addLast(file.slice(slab * SLAB_BYTES, SLAB_BYTES));
+  /// A part of the file, and how much of it is in use.
+  static final class Slab {
+    private final int position;
+    private int usedBytes;
+
+    private Slab(int position) {
+      this.position = position;
+    }
+
+    int freeBytes() {
+      return SLAB_BYTES - usedBytes;
     }
   }
 
-  /// Creates an empty journal. Null if the file system does not suit or has no room; appends then
-  /// wait for the store.
-  @SuppressWarnings("MustBeClosedChecker") // The arena lives as long as the journal.
+  private AppendJournal(JournalFile file, long salt) {
+    this.file = file;
+    this.salt = salt;
+    for (int slab = 1; slab <= SLABS; slab++) {
+      free.addLast(new Slab(slab * SLAB_BYTES));
+    }
+  }
+
+  /// Creates an empty journal. Null if the disk has no room; appends then wait for the store.
   static @Nullable AppendJournal tryCreate(Path directory) {
+    return tryCreate(directory, Volumes.overwritesInPlace(directory));
+  }
+
+  /// @param isMapped see [JournalFile]
+  static @Nullable AppendJournal tryCreate(Path directory, boolean isMapped) {
     Path path = directory.resolve(NAME);
-    Arena arena = Arena.ofShared();
+    long salt = new SecureRandom().nextLong();
+    ByteBuffer header = ByteBuffer.allocate(SLAB_BYTES);
+    header.putInt(0, MAGIC).putInt(VERSION_AT, VERSION.number()).putLong(SALT_AT, salt);
     try {
-      if (FILE_SYSTEMS.contains(Files.getFileStore(directory).type())) {
-        // Written and not sparse, so that its space is reserved.
-        try (OutputStream zeros = Files.newOutputStream(path)) {
-          for (int slab = 0; slab <= SLABS; slab++) {
-            zeros.write(new byte[SLAB_BYTES]);
-          }
-        }
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-          var mapped =
-              file.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, file.length(), arena);
-          return new AppendJournal(arena, mapped.asByteBuffer(), new SecureRandom().nextLong());
+      // Written and not sparse, so that its space is reserved.
+      try (OutputStream out = Files.newOutputStream(path)) {
+        out.write(header.array());
+        byte[] zeros = new byte[SLAB_BYTES];
+        for (int slab = 1; slab <= SLABS; slab++) {
+          out.write(zeros);
         }
       }
+      return new AppendJournal(
+          isMapped ? JournalFile.mapped(path) : JournalFile.written(path, SLAB_BYTES), salt);
     } catch (IOException e) {
       delete(directory);
+      return null;
     }
-    arena.close();
-    return null;
   }
 
   /// The intact batches of the journal that a crash left, if it did.
@@ -175,29 +182,41 @@ final class AppendJournal implements AutoCloseable {
   }
 
   /// An empty slab, or null if all are in use.
-  @Nullable ByteBuffer take() {
+  @Nullable Slab take() {
     return free.pollFirst();
   }
 
   /// The slab is the next to be taken, so that a light load touches few pages.
-  void giveBack(ByteBuffer slab) {
-    free.addFirst(slab.clear());
+  void giveBack(Slab slab) {
+    slab.usedBytes = 0;
+    free.addFirst(slab);
   }
 
-  /// Adds an entry at the position of a slab that has room for it.
-  void put(ByteBuffer slab, SegmentSpec segment, ByteBuffer batch, long baseOffset) {
-    int at = slab.position() + ENTRY_HEADER_BYTES;
+  /// Adds an entry to a slab that has room for it. Returns false if the file did not take it.
+  boolean tryPut(Slab slab, SegmentSpec segment, ByteBuffer batch, long baseOffset) {
+    int position = slab.position + slab.usedBytes;
+    int sizeBytes = ENTRY_HEADER_BYTES + batch.remaining();
     long id = segment.id().value();
-    slab.put(at, batch, batch.position(), batch.remaining());
-    BatchHeader.stamp(slab, at, baseOffset, segment.epoch());
-    slab.putLong(id).putLong(check(salt, id, slab, at)).position(at + batch.remaining());
+    int entry = file.begin(position);
+    try {
+      ByteBuffer bytes = file.bytes();
+      int at = entry + ENTRY_HEADER_BYTES;
+      bytes.put(at, batch, batch.position(), batch.remaining());
+      BatchHeader.stamp(bytes, at, baseOffset, segment.epoch());
+      bytes.putLong(entry, id).putLong(entry + Long.BYTES, check(salt, id, bytes, at));
+      if (!file.tryStore(position, sizeBytes)) {
+        return false;
+      }
+      slab.usedBytes += sizeBytes;
+      return true;
+    } finally {
+      file.end();
+    }
   }
 
-  /// Unmaps the file. Nobody may append any more.
+  /// Closes the file. Nobody may append any more.
   @Override
-  public synchronized void close() {
-    if (arena.scope().isAlive()) {
-      arena.close();
-    }
+  public void close() {
+    file.close();
   }
 }

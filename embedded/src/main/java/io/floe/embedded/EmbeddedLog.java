@@ -366,10 +366,17 @@ public final class EmbeddedLog implements AutoCloseable {
       // Never the catalog. Each of its syncs covers all that was written before, so it never speaks
       // of records that a loss of power takes.
       boolean isSyncedLater = settings.sync() == Sync.WRITTEN && !topic.equals(CATALOG);
-      return new Lane(
-          store,
-          new SegmentSpec(id, new PartitionId(topic, 0), baseOffset, epoch, false, isSyncedLater),
-          isSyncedLater ? journal : null);
+      Lane lane =
+          new Lane(
+              store,
+              new SegmentSpec(
+                  id, new PartitionId(topic, 0), baseOffset, epoch, false, isSyncedLater),
+              isSyncedLater ? journal : null);
+      if (topic.equals(CATALOG)) {
+        // A deletion, which frees space, is a record of the catalog.
+        lane.allowReserve();
+      }
+      return lane;
     } finally {
       lock.unlock();
     }

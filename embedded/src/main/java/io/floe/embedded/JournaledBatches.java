@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: [#tryAdd] from the appending thread, [#written] from any.
 final class JournaledBatches {
   private static final class Slab {
-    final ByteBuffer bytes;
+    final AppendJournal.Slab space;
     long endOffset;
 
-    Slab(ByteBuffer bytes) {
-      this.bytes = bytes;
+    Slab(AppendJournal.Slab space) {
+      this.space = space;
     }
   }
 
@@ -37,7 +37,7 @@ final class JournaledBatches {
   }
 
   /// Copies a batch into the journal, before the store gets it. Returns false if it is too large,
-  /// if no slab is free, or if a crash could leave a gap before it.
+  /// if no slab is free, if the disk is full, or if a crash could leave a gap before it.
   ///
   /// @param writtenEnd up to where the store has written the segment
   boolean tryAdd(ByteBuffer batch, long baseOffset, long nextOffset, long writtenEnd) {
@@ -48,10 +48,9 @@ final class JournaledBatches {
     lock.lock();
     try {
       Slab slab = slabWithRoom(entryBytes);
-      if (slab == null) {
+      if (slab == null || !journal.tryPut(slab.space, segment, batch, baseOffset)) {
         return false;
       }
-      journal.put(slab.bytes, segment, batch, baseOffset);
       slab.endOffset = nextOffset;
       endOffset = nextOffset;
       return true;
@@ -62,10 +61,10 @@ final class JournaledBatches {
 
   private @Nullable Slab slabWithRoom(int entryBytes) {
     Slab last = slabs.peekLast();
-    if (last != null && last.bytes.remaining() >= entryBytes) {
+    if (last != null && last.space.freeBytes() >= entryBytes) {
       return last;
     }
-    ByteBuffer empty = journal.take();
+    AppendJournal.Slab empty = journal.take();
     if (empty == null) {
       return null;
     }
@@ -79,7 +78,7 @@ final class JournaledBatches {
     if (lock.tryLock()) {
       try {
         while (!slabs.isEmpty() && slabs.getFirst().endOffset <= writtenEnd) {
-          journal.giveBack(slabs.removeFirst().bytes);
+          journal.giveBack(slabs.removeFirst().space);
         }
       } finally {
         lock.unlock();

@@ -43,11 +43,17 @@ final class Lane implements DurabilityListener {
     segment = store.open(spec, NO_PRODUCERS, this);
   }
 
-  /// Goes on with a segment that the store found.
+  /// Goes on with a segment that the store found. An opening does that, also on a full disk.
   Lane(SegmentStore store, SegmentId found) throws StoreException {
     journaled = null;
     segment = store.resume(found, this);
+    segment.allowReserve();
     durableEnd = segment.durableEnd();
+  }
+
+  /// See [OpenSegment#allowReserve].
+  void allowReserve() {
+    segment.allowReserve();
   }
 
   SegmentSpec spec() {

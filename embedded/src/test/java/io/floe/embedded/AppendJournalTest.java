@@ -3,7 +3,6 @@ package io.floe.embedded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.floe.model.LogSlice;
 import io.floe.model.PartitionId;
@@ -22,9 +21,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a crash leaves in the append journal, and what the next opening makes of it.
 final class AppendJournalTest {
@@ -43,6 +45,7 @@ final class AppendJournalTest {
           + "65636f7264203100";
 
   @TempDir Path directory;
+  private boolean isMapped = true;
 
   private static ByteBuffer batch(long offset) {
     return batchOf(("record " + offset).getBytes(UTF_8));
@@ -60,9 +63,7 @@ final class AppendJournalTest {
   }
 
   private AppendJournal create() {
-    AppendJournal journal = AppendJournal.tryCreate(directory);
-    assumeTrue(journal != null, "the temporary directory's file system gets no journal");
-    return journal;
+    return Objects.requireNonNull(AppendJournal.tryCreate(directory, isMapped));
   }
 
   private SegmentStore openStore() throws StoreException {
@@ -82,9 +83,9 @@ final class AppendJournalTest {
 
   private void journal(long... offsets) {
     try (AppendJournal journal = create()) {
-      ByteBuffer slab = journal.take();
+      AppendJournal.Slab slab = journal.take();
       for (long offset : offsets) {
-        journal.put(slab, SEGMENT, batch(offset), offset);
+        assertThat(journal.tryPut(slab, SEGMENT, batch(offset), offset)).isTrue();
       }
     }
   }
@@ -112,7 +113,19 @@ final class AppendJournalTest {
   }
 
   @Test
-  void replaysWhatTheStoreLacksUpToTheFirstGap() throws Exception {
+  void aBatchThatTheFileDoesNotTakeWaitsForTheStore() {
+    isMapped = false;
+    AppendJournal journal = create();
+    JournaledBatches batches = new JournaledBatches(journal, SEGMENT);
+    journal.close();
+    assertThat(batches.tryAdd(batch(0), 0, 1, 0)).isFalse();
+    assertThat(batches.endOffset()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void replaysWhatTheStoreLacksUpToTheFirstGap(boolean isMapped) throws Exception {
+    this.isMapped = isMapped;
     store(2);
     journal(1, 2, 3, 5);
     assertReplayEndsAt(4);

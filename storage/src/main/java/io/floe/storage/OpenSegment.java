@@ -33,6 +33,10 @@ public interface OpenSegment {
   /// Asks for room, before an offset is assigned. Never blocks.
   Space reserve(int sizeBytes);
 
+  /// Lets this segment use the space that a store holds back on a nearly full disk. It is for the
+  /// few records without which nothing can be deleted or recovered.
+  default void allowReserve() {}
+
   /// Gives back what was reserved and is not going to be appended: until then the segment stays
   /// ready for it, with an open file and its last block in memory, however long it is idle.
   void giveBack();

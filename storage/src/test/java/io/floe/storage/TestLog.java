@@ -140,6 +140,13 @@ public final class TestLog implements DurabilityListener {
     }
   }
 
+  /// Waits until the store says that a reservation may get another answer than the last one.
+  public void awaitSpaceNotice() throws InterruptedException {
+    if (!space.tryAcquire(60, TimeUnit.SECONDS)) {
+      throw new IllegalStateException("no notice of space within a minute");
+    }
+  }
+
   /// Waits until everything appended is durable.
   public void awaitDurable() throws InterruptedException {
     awaitDurable(segment().endOffset());

@@ -120,7 +120,9 @@ final class StoppedStore implements AutoCloseable {
     }
     SegmentFooter footer;
     try {
-      footer = SegmentFooter.decode(ChecksummedFile.readWithRetries(layout.footer(id)), layout.footer(id));
+      footer =
+          SegmentFooter.decode(
+              ChecksummedFile.readWithRetries(layout.footer(id)), layout.footer(id));
     } catch (StoreException e) {
       if (e.category() != StoreException.Category.DAMAGED) {
         throw e;

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// - the full length;
 /// - less for a read: the file ends there, which a further read has confirmed;
 /// - less for a write, or EAGAIN or EINTR: [#STALLS_MAX] attempts in a row made no progress;
+/// - ENOSPC or EDQUOT, unless the caller's [SpaceWait] has the write resubmitted;
 /// - any other error, at once. A short write on a full disk thus ends with ENOSPC.
 ///
 /// A sync is never resubmitted: after a failed one the kernel may have dropped the dirty pages, and
@@ -28,6 +29,17 @@ public final class ResubmittingTransfers {
 
   /// The pause grows by this much with each attempt that makes no progress, from the second on.
   private static final long PAUSE_STEP_NANOS = 100_000;
+
+  /// The pause before a write that found no space is attempted again.
+  private static final long SPACE_PAUSE_NANOS = 20_000_000;
+
+  /// Decides whether a write that found no space is resubmitted. Unlike a failed sync, it has
+  /// dropped nothing that the next attempt does not write again.
+  @FunctionalInterface
+  public interface SpaceWait {
+    /// Asked after each attempt, with the time since this write first found no space.
+    boolean shouldRetry(long operation, long waitedNanos);
+  }
 
   private enum Kind {
     WRITE,
@@ -51,6 +63,8 @@ public final class ResubmittingTransfers {
     int doneBytes;
 
     int stalls;
+    boolean lacksSpace;
+    long lacksSpaceSinceNanos;
 
     Slot(int index) {
       this.index = index;
@@ -59,6 +73,7 @@ public final class ResubmittingTransfers {
 
   private final StorageIo io;
   private final StorageIo.Completion completion;
+  private final SpaceWait spaceWait;
   private final StorageIo.Completion onAttempt = this::onAttempt;
   private final Slot[] slots;
   private final ArrayDeque<Slot> free;
@@ -70,7 +85,13 @@ public final class ResubmittingTransfers {
   ///
   /// @param completion receives the final result of each operation, during [#reap]
   public ResubmittingTransfers(StorageIo io, StorageIo.Completion completion) {
+    this(io, completion, (operation, waitedNanos) -> false);
+  }
+
+  /// As above, for a caller whose writes may wait for space.
+  public ResubmittingTransfers(StorageIo io, StorageIo.Completion completion, SpaceWait spaceWait) {
     this.io = io;
+    this.spaceWait = spaceWait;
     this.completion = completion;
     slots = new Slot[io.depth()];
     free = new ArrayDeque<>(slots.length);
@@ -129,6 +150,7 @@ public final class ResubmittingTransfers {
     slot.startBytes = 0;
     slot.doneBytes = 0;
     slot.stalls = 0;
+    slot.lacksSpace = false;
     submit(slot);
     // Only now: a submission that is refused keeps no slot.
     free.removeFirst();
@@ -148,12 +170,28 @@ public final class ResubmittingTransfers {
   private void onAttempt(long index, int result) {
     Slot slot = slots[(int) index];
     boolean isTransient = result == -Errno.EAGAIN || result == -Errno.EINTR;
-    if (slot.kind == Kind.SYNC || (result < 0 && !isTransient)) {
+    if (slot.kind == Kind.WRITE && (result == -Errno.ENOSPC || result == -Errno.EDQUOT)) {
+      foundNoSpace(slot, result);
+    } else if (slot.kind == Kind.SYNC || (result < 0 && !isTransient)) {
       end(slot, result);
     } else if (isTransient) {
       stalled(slot, result);
     } else {
       transferred(slot, slot.startBytes + result);
+    }
+  }
+
+  private void foundNoSpace(Slot slot, int result) {
+    long now = System.nanoTime();
+    if (!slot.lacksSpace) {
+      slot.lacksSpace = true;
+      slot.lacksSpaceSinceNanos = now;
+    }
+    if (spaceWait.shouldRetry(slot.operation, now - slot.lacksSpaceSinceNanos)) {
+      pauseNanos = Math.max(pauseNanos, SPACE_PAUSE_NANOS);
+      resubmit(slot, result);
+    } else {
+      end(slot, result);
     }
   }
 

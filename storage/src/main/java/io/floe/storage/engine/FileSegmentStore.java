@@ -25,6 +25,7 @@ import io.floe.storage.files.FilePool;
 import io.floe.storage.files.JournalAllocator;
 import io.floe.storage.files.MaintenanceThread;
 import io.floe.storage.files.OpenFileCache;
+import io.floe.storage.files.ReserveWatch;
 import io.floe.storage.format.SegmentDescriptor;
 import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.StoreLayout;
@@ -42,6 +43,7 @@ import io.floe.storage.write.Disk;
 import io.floe.storage.write.HeldSegments;
 import io.floe.storage.write.RecoveredTail;
 import io.floe.storage.write.SegmentTail;
+import io.floe.storage.write.SpaceReserve;
 import io.floe.storage.write.StoreThread;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,6 +78,7 @@ final class FileSegmentStore implements SegmentStore {
   private final FenceTable fences;
   private final MaintenanceThread maintenance;
   private final FileAllocator allocator;
+  private final SpaceReserve reserve;
   private final SegmentTail.Context tailContext;
   private final SegmentReader reader;
   private final Fencing fencing;
@@ -117,9 +120,11 @@ final class FileSegmentStore implements SegmentStore {
             layout, tuning, thread, maintenance, disk, journal, bootMarker, openFiles, pool);
     allocator.makeDirectory(layout.pool());
     pool.deleteLeftovers();
+    reserve = new SpaceReserve(disk.io(), layout.directory(), layout.reserve());
+    reserve.poll();
 
     tailContext =
-        new SegmentTail.Context(thread, allocator::prepare, settings.indexIntervalBytes());
+        new SegmentTail.Context(thread, allocator::prepare, reserve, settings.indexIntervalBytes());
     reader =
         new SegmentReader(
             layout,
@@ -159,6 +164,7 @@ final class FileSegmentStore implements SegmentStore {
         state.journal(),
         held.unsealed(),
         tuning.writeLaterNanos(),
+        reserve,
         this::onFailure,
         this::onCleanEnd);
     maintenance.start(
@@ -166,6 +172,7 @@ final class FileSegmentStore implements SegmentStore {
             allocator,
             openFiles,
             pool,
+            new ReserveWatch(reserve, pool, thread, held.tails()),
             new Checkpointer(layout, tuning, thread, disk, held.unsealed())));
     LOG.atInfo()
         .addKeyValue("path", layout.directory())
@@ -441,7 +448,8 @@ final class FileSegmentStore implements SegmentStore {
 
   @Override
   public @Nullable String shortage() {
-    return allocator.shortage();
+    String ofReserve = reserve.shortage();
+    return ofReserve != null ? ofReserve : allocator.shortage();
   }
 
   @Override

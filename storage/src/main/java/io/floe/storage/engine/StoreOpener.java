@@ -115,7 +115,8 @@ final class StoreOpener {
       create(tuning);
     }
     StoreIncarnation incarnation =
-        StoreMeta.decode(ChecksummedFile.readWithRetries(layout.meta()), layout.meta()).incarnation();
+        StoreMeta.decode(ChecksummedFile.readWithRetries(layout.meta()), layout.meta())
+            .incarnation();
     JournalRecovery journal = new JournalRecovery(layout, disk, incarnation.value());
     StoreMarks oldMarks =
         Files.exists(layout.marks()) ? readMarks() : new StoreMarks(new TreeMap<>());

@@ -17,7 +17,8 @@ import java.util.List;
 /// before the first unsynced write until the store closes cleanly. If the next process finds the
 /// current ids, only a process died and the kernel still has every byte. After a failed write or
 /// sync the kernel may drop those bytes, so the file is renamed to `unsynced` and the next recovery
-/// puts them in doubt. A volume that refuses this rename must be mounted again, which changes its id.
+/// puts them in doubt. A volume that refuses this rename must be mounted again, which changes its
+/// id.
 ///
 /// Thread-safety: [#wasMachineDown()] and [#distrust()] during recovery, [#begin()] the maintenance
 /// thread, [#fail()] and [#end()] the store thread.

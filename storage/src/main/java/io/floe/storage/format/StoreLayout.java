@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 /// unsynced                 the same after a write or a sync failed: those bytes may be gone
 /// fences-0, fences-1       which segments are fenced, twice
 /// checkpoint               how far unsealed segments need not be read by the next opening
+/// reserve.tmp              disk space that is held back; unlinked as soon as it is allocated
 /// tail-0.journal, tail-1…  the tail journal
 /// segments/<2 hex>/<id>.log      batches, nothing else
 /// segments/<2 hex>/<id>.open     spec and producer table of a segment without a footer
@@ -61,6 +62,10 @@ public record StoreLayout(Path directory) {
 
   public Path checkpoint() {
     return directory.resolve("checkpoint");
+  }
+
+  public Path reserve() {
+    return directory.resolve("reserve" + TEMPORARY);
   }
 
   public Path fences(int number) {

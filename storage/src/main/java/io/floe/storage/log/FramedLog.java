@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Errors: [StoreException]. A failed write or sync is final: the log refuses every further append
 /// until it is opened again, because the kernel may have dropped the bytes and would report success
-/// on the next sync. When there is no space for a next file, the waiting appends fail with
-/// `NO_SPACE`, nothing of them was written, and the log lives.
+/// on the next sync. When there is no space for a next file, or for an overwrite on a file system
+/// that copies on write, the waiting appends fail with `NO_SPACE`, none of them is stored, and the
+/// log lives.
 ///
 /// Ownership: the log uses the [StorageIo] and does not close it.
 public final class FramedLog implements AutoCloseable {
@@ -60,6 +61,10 @@ public final class FramedLog implements AutoCloseable {
   private int endPosition;
   private long pendingBytes;
   private boolean hasEntriesAfterMark;
+
+  /// Whether the current run has no mark and no file header yet.
+  private boolean isMarkDue;
+
   private @Nullable StoreException failure;
   private boolean isClosed;
 
@@ -153,8 +158,8 @@ public final class FramedLog implements AutoCloseable {
       if (e.category() != StoreException.Category.NO_SPACE) {
         throw e;
       }
-      // The newest file is full and the disk too. What is there can be read; the next group begins
-      // a file, whose header says what the mark would.
+      // What is there can be read, and the first commit with space writes the mark.
+      isMarkDue = true;
     }
   }
 
@@ -195,13 +200,17 @@ public final class FramedLog implements AutoCloseable {
           roll(FrameFormat.blocks(size));
           continue;
         }
+        if (isMarkDue) {
+          writeMark();
+          continue;
+        }
         done = writeGroup(done, size);
       }
       if (failure != null) {
         failFrom(done, refusal(failure));
       }
     } catch (StoreException e) {
-      // Without space for a next file nothing was begun; anything else is not known to be whole.
+      // Without space nothing was stored; anything else is not known to be whole.
       if (e.category() != StoreException.Category.NO_SPACE && failure == null) {
         failure = e;
       }
@@ -391,6 +400,7 @@ public final class FramedLog implements AutoCloseable {
     writeAndSync(FrameFormat.frameBytes(FrameFormat.MARK_BYTES));
     nextSequence++;
     hasEntriesAfterMark = false;
+    isMarkDue = false;
   }
 
   private void finishFrame(int at, int length, long sequence, int indexInGroup, int flags) {
@@ -413,15 +423,43 @@ public final class FramedLog implements AutoCloseable {
     }
     int blocks = FrameFormat.blocks(size);
     group.asSlice(size, blocks - size).fill((byte) 0);
+    boolean isWritten = false;
     try {
       transfers.write(file, endPosition, group.asSlice(0, blocks));
+      isWritten = true;
       transfers.sync(file);
     } catch (StoreException e) {
+      if (!isWritten && e.category() == StoreException.Category.NO_SPACE && tryAbandon(file)) {
+        throw e;
+      }
       failure =
           new StoreException(StoreException.Category.FAILED, String.valueOf(e.getMessage()), e);
       throw failure;
     }
     endPosition += blocks;
+  }
+
+  /// Gives up a group whose write found no space. Returns false unless it is certain that no
+  /// recovery will show an entry of it.
+  private boolean tryAbandon(StorageFile file) {
+    int firstBytes = FrameFormat.frameBytes(groupBuffer.getInt(FrameFormat.LENGTH));
+    MemorySegment found = AlignedMemory.allocate(Arena.ofAuto(), FrameFormat.blocks(firstBytes));
+    try {
+      // Settles the part that was written, so that a crash cannot change what is read here.
+      transfers.sync(file);
+      if (transfers.read(file, endPosition, found) != found.byteSize()
+          || found.asSlice(0, firstBytes).mismatch(group.asSlice(0, firstBytes)) < 0) {
+        return false;
+      }
+    } catch (StoreException e) {
+      return false;
+    }
+    if (!isMarkDue) {
+      // Its later frames may be in the file. A new run disowns them, as after a torn write.
+      run++;
+      isMarkDue = true;
+    }
+    return true;
   }
 
   /// Begins a file in which a group of `groupBytes` has room.
@@ -447,6 +485,7 @@ public final class FramedLog implements AutoCloseable {
     activeNumber = number;
     activeBytes = fileBytes;
     endPosition = FrameFormat.BLOCK_BYTES;
+    isMarkDue = false;
   }
 
   /// Room for a group of `size`, and no more than usual: a large entry must not keep its memory for

@@ -115,8 +115,7 @@ final class LogRecovery {
       }
       unreadable =
           UnreadableBlocks.readAround(
-              (position, target) -> read(file, position, target),
-              memory.asSlice(0, length));
+              (position, target) -> read(file, position, target), memory.asSlice(0, length));
       if (!unreadable.isEmpty()) {
         LOG.atWarn()
             .addKeyValue("path", file.path())

@@ -80,7 +80,9 @@ public final class SegmentReader implements SegmentReads {
       return use.with(segment, view, index == null ? new SparseIndex() : index);
     } catch (IOException e) {
       throw new StoreException(
-          FileNames.isDiskError(e) ? StoreException.Category.UNREADABLE : StoreException.Category.IO,
+          FileNames.isDiskError(e)
+              ? StoreException.Category.UNREADABLE
+              : StoreException.Category.IO,
           "read of " + segment.path + " failed: " + e.getMessage(),
           e);
     } finally {

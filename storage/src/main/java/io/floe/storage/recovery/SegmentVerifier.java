@@ -157,7 +157,9 @@ final class SegmentVerifier {
     String lost = null;
     if (descriptors.contains(number)) {
       try {
-        descriptor = SegmentDescriptor.decode(ChecksummedFile.readWithRetries(layout.open(id)), layout.open(id));
+        descriptor =
+            SegmentDescriptor.decode(
+                ChecksummedFile.readWithRetries(layout.open(id)), layout.open(id));
       } catch (StoreException e) {
         e.throwIfUnsupported();
         lost = e.getMessage();

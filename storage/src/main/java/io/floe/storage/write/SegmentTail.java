@@ -61,11 +61,15 @@ public final class SegmentTail implements OpenSegment, Journaled {
   ///
   /// @param allocator asked to create, extend or reopen a tail's file; answers by [#notifySpace]
   public record Context(
-      StoreThread thread, Consumer<SegmentTail> allocator, int indexIntervalBytes) {}
+      StoreThread thread,
+      Consumer<SegmentTail> allocator,
+      SpaceReserve reserve,
+      int indexIntervalBytes) {}
 
   private final SegmentSpec spec;
   private final StoreThread thread;
   private final Consumer<SegmentTail> allocator;
+  private final SpaceReserve spaceReserve;
   private final StoredSegment stored;
   private final AppendBuffer buffer;
   private final CommitState commits;
@@ -79,6 +83,7 @@ public final class SegmentTail implements OpenSegment, Journaled {
   private volatile DurabilityListener listener;
   private volatile @Nullable Fence fence;
   private volatile boolean isWaitingInflight;
+  private volatile boolean mayUseReserve;
 
   /// The end of a range in doubt that has not been rewritten yet, or 0. Store thread only.
   private long doubtEnd;
@@ -148,6 +153,7 @@ public final class SegmentTail implements OpenSegment, Journaled {
     this.spec = segment.spec();
     this.thread = context.thread;
     this.allocator = context.allocator;
+    this.spaceReserve = context.reserve;
     this.stored = found.stored();
     this.buffer =
         new AppendBuffer(
@@ -204,6 +210,10 @@ public final class SegmentTail implements OpenSegment, Journaled {
       if (state == State.CLOSED || !admits(attempt)) {
         return Space.FAILED;
       }
+      // Recovery writes go on: a partition needs its seal to move to a node with space.
+      if (spaceReserve.shortage() != null && attempt == NORMAL && !mayUseReserve) {
+        return Space.NO_SPACE;
+      }
       lastUseNanos = System.nanoTime();
       long needed = buffer.position() + sizeBytes;
       if (state == State.WARM && needed <= file.allocatedBytes()) {
@@ -219,6 +229,11 @@ public final class SegmentTail implements OpenSegment, Journaled {
       allocator.accept(this);
     }
     return answer;
+  }
+
+  @Override
+  public void allowReserve() {
+    mayUseReserve = true;
   }
 
   @Override

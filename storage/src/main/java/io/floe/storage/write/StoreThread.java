@@ -20,9 +20,10 @@ import org.slf4j.LoggerFactory;
 
 /// The only thread of a store that submits I/O. Its loop drives [GroupCommit] and [TransferQueue].
 ///
-/// Errors: interrupted and short transfers are resubmitted ([ResubmittingTransfers]). A failed
-/// write of a commit group, or any failed sync, fails the store: it writes nothing more, every
-/// listener is notified, and it must be reopened.
+/// Errors: interrupted and short transfers are resubmitted ([ResubmittingTransfers]), and so is a
+/// commit group's write that the [SpaceReserve] can make room for. Any other failed write of a
+/// commit group, or any failed sync, fails the store: it writes nothing more, every listener is
+/// notified, and it must be reopened.
 ///
 /// Thread-safety: [#run] is the thread; any thread may call the other non-private methods.
 public final class StoreThread implements Runnable {
@@ -30,6 +31,12 @@ public final class StoreThread implements Runnable {
 
   /// The longest wait for a completion. The value does not matter: new work wakes the thread.
   private static final long WAIT_NANOS = 1_000_000_000L;
+
+  /// How long a commit group waits for space, if something else took what the reserve freed.
+  private static final long SPACE_WAIT_NANOS = 30_000_000_000L;
+
+  /// The same while the store closes.
+  private static final long CLOSING_SPACE_WAIT_NANOS = 2_000_000_000L;
 
   private final StorageIo io;
   private final ResubmittingTransfers device;
@@ -47,12 +54,13 @@ public final class StoreThread implements Runnable {
   private volatile boolean isStopping;
   private volatile @Nullable StoreException failure;
 
+  private @Nullable SpaceReserve reserve;
   private Runnable onFailure = () -> {};
   private Runnable onCleanEnd = () -> {};
 
   public StoreThread(StorageIo io, long inflightBytesMax) {
     this.io = io;
-    this.device = new ResubmittingTransfers(io, this::onComplete);
+    this.device = new ResubmittingTransfers(io, this::onComplete, this::shouldWaitForSpace);
     this.transfers = new TransferQueue(device, io.depth(), this::failNow);
     this.commit = new GroupCommit(device, deferred, inflightBytesMax, this::failNow);
   }
@@ -65,12 +73,14 @@ public final class StoreThread implements Runnable {
       TailJournal journal,
       Iterable<? extends Journaled> unsealed,
       long writeLaterNanos,
+      SpaceReserve reserve,
       Runnable onFailure,
       Runnable onCleanEnd) {
     execute(
         () -> {
           commit.adopt(journal, unsealed);
           deferred.writeDelayNanos(writeLaterNanos);
+          this.reserve = reserve;
           this.onFailure = onFailure;
           this.onCleanEnd = onCleanEnd;
         });
@@ -318,6 +328,14 @@ public final class StoreThread implements Runnable {
     } else {
       commit.onComplete(operation, result);
     }
+  }
+
+  /// Other writers handle a full disk themselves.
+  private boolean shouldWaitForSpace(long operation, long waitedNanos) {
+    return (operation & GroupCommit.OPERATION_FLAG) != 0
+        && reserve != null
+        && reserve.tryMakeRoom()
+        && waitedNanos < (isStopping ? CLOSING_SPACE_WAIT_NANOS : SPACE_WAIT_NANOS);
   }
 
   /// Describes a failed write or sync that fails the store.

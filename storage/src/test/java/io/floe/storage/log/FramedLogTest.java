@@ -8,15 +8,20 @@ import io.floe.storage.StoreSettings;
 import io.floe.storage.TestLogging;
 import io.floe.storage.engine.StorageIos;
 import io.floe.storage.io.Errno;
+import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.testsupport.disk.Fault;
 import io.floe.testsupport.disk.FaultyIo;
+import io.floe.testsupport.disk.ForwardingIo;
 import io.floe.testsupport.disk.PowerLoss;
 import io.floe.testsupport.disk.Transfer;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.Serial;
+import java.io.UncheckedIOException;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
@@ -489,6 +494,89 @@ class FramedLogTest {
                     }))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("as the test wants");
+  }
+
+  private static Fault noSpaceToOverwrite() {
+    return Fault.failIf(transfer -> transfer.kind() == Transfer.Kind.WRITE, Errno.ENOSPC);
+  }
+
+  @Test
+  void opensAndGoesOnWhenOverwritesFindNoSpace() throws StoreException {
+    crashAfter("a", "one");
+    FaultyIo io = faulty();
+    io.add(noSpaceToOverwrite());
+    try (Opened log = open("a", io)) {
+      for (String entry : List.of("two", "three")) {
+        io.add(noSpaceToOverwrite());
+        log.append("refused");
+        log.log.commit();
+        io.heal();
+        log.append(entry);
+        log.log.commit();
+      }
+    }
+    assertThat(failures)
+        .extracting(StoreException::category)
+        .containsExactly(StoreException.Category.NO_SPACE, StoreException.Category.NO_SPACE);
+    try (Opened log = open("a")) {
+      assertThat(log.recovered).containsExactly("one", "two", "three");
+    }
+  }
+
+  /// Each entry fills a block, so the refused ones lie where the next sequence is looked for.
+  @Test
+  void neverShowsWhatAWriteWithoutSpaceLeftInLaterBlocks() throws StoreException {
+    String filler = "x".repeat(BLOCK - FrameFormat.HEADER_BYTES - 1);
+    FaultyIo faulty = faulty();
+    boolean[] isFull = {false};
+    StorageIo io =
+        new ForwardingIo(faulty) {
+          @Override
+          public void write(StorageFile file, long position, MemorySegment source, long operation) {
+            if (isFull[0]) {
+              try (RandomAccessFile raw = new RandomAccessFile(file.path().toFile(), "rw")) {
+                raw.seek(position + BLOCK);
+                raw.write(source.asSlice(BLOCK).toArray(ValueLayout.JAVA_BYTE));
+                raw.getFD().sync();
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            }
+            super.write(file, position, source, operation);
+          }
+        };
+    try (Opened log = open("a", io)) {
+      isFull[0] = true;
+      faulty.add(noSpaceToOverwrite());
+      List.of("1", "2", "3", "4").forEach(entry -> log.append(entry + filler));
+      log.log.commit();
+      isFull[0] = false;
+      faulty.heal();
+      log.append("kept");
+      log.log.commit();
+      faulty.cutPower();
+    }
+    try (Opened log = open("a")) {
+      assertThat(log.recovered).containsExactly("kept");
+    }
+  }
+
+  @Test
+  void failsWhenAWriteWithoutSpaceHasStoredAnEntry() throws StoreException {
+    FaultyIo io = faulty();
+    try (Opened log = open("a", io)) {
+      io.add(
+          transfer ->
+              transfer.kind() != Transfer.Kind.WRITE
+                  ? OptionalInt.empty()
+                  : OptionalInt.of(transfer.sizeBytes() > BLOCK ? BLOCK : -Errno.ENOSPC));
+      log.append("stored");
+      log.append("x".repeat(BLOCK));
+      log.log.commit();
+    }
+    assertThat(failures)
+        .extracting(StoreException::category)
+        .containsExactly(StoreException.Category.FAILED, StoreException.Category.FAILED);
   }
 
   @Test

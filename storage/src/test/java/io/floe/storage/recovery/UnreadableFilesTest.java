@@ -46,7 +46,8 @@ class UnreadableFilesTest {
 
   private StoreLayout layout;
 
-  /// Leaves three records of the open segment in the frames 2 to 4 of the journal, and nowhere else.
+  /// Leaves three records of the open segment in the frames 2 to 4 of the journal, and nowhere
+  /// else.
   @BeforeEach
   void crash() throws Exception {
     TestLogging.quiet();

@@ -1,0 +1,225 @@
+package io.floe.storage.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.storage.FenceRequest;
+import io.floe.storage.MemoryDirectory;
+import io.floe.storage.OpenSegment;
+import io.floe.storage.SegmentStore;
+import io.floe.storage.StoreException;
+import io.floe.storage.StoreSettings;
+import io.floe.storage.StoreTuning;
+import io.floe.storage.TestLog;
+import io.floe.storage.TestLogging;
+import io.floe.storage.engine.SegmentStores;
+import io.floe.storage.io.Errno;
+import io.floe.storage.io.StorageFile;
+import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.disk.Fault;
+import io.floe.testsupport.disk.FaultyIo;
+import io.floe.testsupport.disk.ForwardingIo;
+import io.floe.testsupport.disk.Transfer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A full disk on which overwrites need space too.
+@Timeout(120)
+class SpaceReserveTest {
+  private static final StoreTuning TUNING = new StoreTuning(64 << 10, 3_600_000_000_000L, 16);
+  private static final long PLENTY = 1L << 40;
+
+  @TempDir(factory = MemoryDirectory.class)
+  Path directory;
+
+  @BeforeAll
+  static void quiet() {
+    TestLogging.quiet();
+  }
+
+  /// No write succeeds without free bytes. Only the reserve changes their number.
+  private static final class CopyOnWriteIo extends ForwardingIo {
+    final AtomicLong freeBytes = new AtomicLong(PLENTY);
+    final CountDownLatch refused = new CountDownLatch(1);
+
+    /// Makes the free space look ample, so that only a write finds the disk full.
+    volatile boolean isFillingSuddenly;
+
+    volatile boolean isFreedSpaceTaken;
+
+    CopyOnWriteIo(FaultyIo io) {
+      super(io);
+      io.add(Fault.failIf(this::refuses, Errno.ENOSPC));
+    }
+
+    private boolean refuses(Transfer transfer) {
+      if (transfer.kind() != Transfer.Kind.WRITE || freeBytes.get() > 0) {
+        return false;
+      }
+      isFillingSuddenly = false;
+      refused.countDown();
+      return true;
+    }
+
+    void fill() {
+      isFillingSuddenly = true;
+      freeBytes.set(0);
+    }
+
+    @Override
+    public boolean overwritesInPlace(Path directory) {
+      return false;
+    }
+
+    @Override
+    public long usableBytes(Path directory) {
+      long free = freeBytes.get();
+      return isFillingSuddenly ? PLENTY : free;
+    }
+
+    @Override
+    public boolean allocate(StorageFile file, long from, long to) throws IOException {
+      if (!isReserve(file)) {
+        return super.allocate(file, from, to);
+      }
+      freeBytes.addAndGet(from - to);
+      return true;
+    }
+
+    @Override
+    public void close(StorageFile file) {
+      super.close(file);
+      if (isReserve(file) && !isFreedSpaceTaken) {
+        freeBytes.addAndGet(SpaceReserve.SIZE_BYTES);
+      }
+    }
+
+    private static boolean isReserve(StorageFile file) {
+      return file.path().endsWith("reserve.tmp");
+    }
+  }
+
+  private FaultyIo faulty() {
+    return FaultyIo.around(FileChannelIo.create(16), directory.resolve("attic"), 1);
+  }
+
+  private SegmentStore open(SegmentStores.IoFactory io) throws StoreException {
+    return SegmentStores.open(StoreSettings.of(directory.resolve("store")), TUNING, io);
+  }
+
+  private static TestLog withOneRecord(SegmentStore store) throws InterruptedException {
+    TestLog log = TestLog.open(store, TestLog.spec(1));
+    log.append(TestLog.batch(10, 1, 1));
+    log.awaitDurable();
+    return log;
+  }
+
+  @Test
+  void finishesAdmittedAppendsRefusesOthersAndResumesWithSpace() throws Exception {
+    CopyOnWriteIo io = new CopyOnWriteIo(faulty());
+    try (SegmentStore store = open(() -> io)) {
+      TestLog log = withOneRecord(store);
+      assertThat(store.directory().resolve("reserve.tmp")).doesNotExist();
+      assertThat(log.reserve(1_000)).isEqualTo(OpenSegment.Space.READY);
+      io.fill();
+      log.segment().append(TestLog.batch(10, 2, 1), 101);
+      log.awaitDurable();
+      assertThat(io.refused.getCount()).isZero();
+      assertThat(log.reserve(100)).isEqualTo(OpenSegment.Space.NO_SPACE);
+      assertThat(store.shortage()).contains("no space left");
+
+      io.freeBytes.set(PLENTY);
+      do {
+        log.awaitSpaceNotice();
+      } while (store.shortage() != null);
+      log.append(TestLog.batch(10, 3, 1));
+      log.awaitDurable();
+      assertThat(store.shortage()).isNull();
+    }
+    try (SegmentStore store = open(this::faulty)) {
+      assertThat(store.recovered().getFirst().endOffset()).isEqualTo(103);
+    }
+  }
+
+  @Test
+  void aGroupWaitsIfSomethingElseTakesTheFreedSpace() throws Exception {
+    CopyOnWriteIo io = new CopyOnWriteIo(faulty());
+    io.isFreedSpaceTaken = true;
+    try (SegmentStore store = open(() -> io)) {
+      TestLog log = withOneRecord(store);
+      assertThat(log.reserve(1_000)).isEqualTo(OpenSegment.Space.READY);
+      io.fill();
+      log.segment().append(TestLog.batch(10, 2, 1), 101);
+      io.refused.await();
+      assertThat(log.reported()).isEqualTo(101);
+      io.freeBytes.set(PLENTY);
+      log.awaitDurable();
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aGroupThatWaitsDoesNotKeepTheStoreFromClosing() throws Exception {
+    CopyOnWriteIo io = new CopyOnWriteIo(faulty());
+    io.isFreedSpaceTaken = true;
+    TestLog log;
+    try (SegmentStore store = open(() -> io)) {
+      log = withOneRecord(store);
+      assertThat(log.reserve(1_000)).isEqualTo(OpenSegment.Space.READY);
+      io.fill();
+      log.segment().append(TestLog.batch(10, 2, 1), 101);
+    }
+    assertThat(log.awaitFailure()).hasMessageContaining("ENOSPC");
+    assertThat(log.reported()).isEqualTo(101);
+  }
+
+  @Test
+  @Tag("full")
+  void anIdleStoreFreesTheReserveForTheMetadataLog() throws Exception {
+    CopyOnWriteIo io = new CopyOnWriteIo(faulty());
+    try (SegmentStore store = open(() -> io)) {
+      io.freeBytes.set(0);
+      while (io.freeBytes.get() == 0) {
+        Thread.sleep(20);
+      }
+      assertThat(store.shortage()).isNotNull();
+    }
+  }
+
+  @Test
+  void opensWithoutRoomForTheReserveAndTakesOnlyTheWritesThatFreeSpace() throws Exception {
+    CopyOnWriteIo io = new CopyOnWriteIo(faulty());
+    io.freeBytes.set(SpaceReserve.SIZE_BYTES);
+    try (SegmentStore store = open(() -> io)) {
+      TestLog log = TestLog.open(store, TestLog.spec(1));
+      assertThat(log.reserve(100)).isEqualTo(OpenSegment.Space.NO_SPACE);
+
+      FenceRequest fence = new FenceRequest(log.spec(), 1, TestLog.TABLE);
+      store.fence(List.of(fence)).toCompletableFuture().join();
+      assertThat(log.appendRecovery(1, TestLog.batch(10, 1, 1))).isTrue();
+
+      TestLog catalog = TestLog.open(store, TestLog.spec(2));
+      catalog.segment().allowReserve();
+      assertThat(catalog.reserve(100)).isEqualTo(OpenSegment.Space.READY);
+    }
+  }
+
+  @Test
+  void anOverwriteWithoutSpaceFailsAStoreThatShouldNeedNone() throws Exception {
+    FaultyIo io = faulty();
+    try (SegmentStore store = open(() -> io)) {
+      TestLog log = withOneRecord(store);
+      assertThat(log.reserve(1_000)).isEqualTo(OpenSegment.Space.READY);
+      io.add(Fault.failIf(transfer -> transfer.kind() == Transfer.Kind.WRITE, Errno.ENOSPC));
+      log.segment().append(TestLog.batch(10, 2, 1), 101);
+      assertThat(log.awaitFailure()).hasMessageContaining("ENOSPC");
+    }
+  }
+}
