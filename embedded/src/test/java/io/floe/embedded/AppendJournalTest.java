@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.floe.model.LogSlice;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /// What a crash leaves in the append journal, and what the next opening makes of it.
 final class AppendJournalTest {
@@ -128,7 +132,16 @@ final class AppendJournalTest {
     this.isMapped = isMapped;
     store(2);
     journal(1, 2, 3, 5);
-    assertReplayEndsAt(4);
+    Logger logger = (Logger) LoggerFactory.getLogger(JournalReplay.class);
+    ListAppender<ILoggingEvent> events = new ListAppender<>();
+    events.start();
+    logger.addAppender(events);
+    try {
+      assertReplayEndsAt(4);
+    } finally {
+      logger.detachAppender(events);
+    }
+    assertThat(events.list).anyMatch(event -> event.getMessage().contains("lacks a batch"));
   }
 
   @Test

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safety: [#poll] the thread that opens the store, then the maintenance thread; the rest
 /// any thread. Source: ADR 40.
 public final class SpaceReserve {
-  /// Twice the journal file that a switch overwrites.
+  /// Both files of the tail journal, at their usual size.
   static final long SIZE_BYTES = 32L << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(SpaceReserve.class);
@@ -63,21 +63,25 @@ public final class SpaceReserve {
     if (!isNeeded) {
       return false;
     }
+    long usableBytes;
     try {
-      long usableBytes = io.usableBytes(directory);
-      boolean wasHeld = isHeld();
-      if (usableBytes < (wasHeld ? FULL_BYTES : ROOM_BYTES)) {
-        release(directory + " has no space left beyond a reserve");
-        return false;
-      }
+      usableBytes = io.usableBytes(directory);
+    } catch (IOException e) {
+      // Also for want of a descriptor. A write will report what is wrong with the disk.
+      return false;
+    }
+    boolean wasHeld = isHeld();
+    if (usableBytes < (wasHeld ? FULL_BYTES : ROOM_BYTES)) {
+      release(directory + " has no space left beyond a reserve");
+      return false;
+    }
+    try {
       return !wasHeld && hold(allocate());
     } catch (IOException e) {
       if (!FileNames.isShortage(e)) {
         throw e;
       }
-      if (!isHeld()) {
-        release("cannot reserve space: " + e.getMessage());
-      }
+      release("cannot reserve space: " + e.getMessage());
       return false;
     }
   }
@@ -104,18 +108,13 @@ public final class SpaceReserve {
     StorageFile created = io.open(path, StorageIo.Mode.CREATE, false);
     boolean isAllocated = false;
     try {
-      boolean mayAllocate;
-      try {
-        mayAllocate = io.allocate(created, 0, SIZE_BYTES);
-      } finally {
-        io.delete(path);
-      }
-      isAllocated = mayAllocate;
+      isAllocated = io.allocate(created, 0, SIZE_BYTES);
       return isAllocated ? created : null;
     } finally {
       if (!isAllocated) {
         io.close(created);
       }
+      io.delete(path);
     }
   }
 

@@ -14,6 +14,7 @@ import io.floe.storage.TestLogging;
 import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.StorageFile;
+import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.testsupport.disk.Fault;
 import io.floe.testsupport.disk.FaultyIo;
@@ -208,6 +209,20 @@ class SpaceReserveTest {
       TestLog catalog = TestLog.open(store, TestLog.spec(2));
       catalog.segment().allowReserve();
       assertThat(catalog.reserve(100)).isEqualTo(OpenSegment.Space.READY);
+    }
+  }
+
+  @Test
+  void takesAppendsWhileTheFreeSpaceIsUnknown() throws Exception {
+    StorageIo io =
+        new ForwardingIo(new CopyOnWriteIo(faulty())) {
+          @Override
+          public long usableBytes(Path directory) throws IOException {
+            throw new IOException("Mount point not found");
+          }
+        };
+    try (SegmentStore store = open(() -> io)) {
+      assertThat(withOneRecord(store).reported()).isEqualTo(101);
     }
   }
 

@@ -25,7 +25,7 @@ public final class Fallocate {
     } catch (LinkageError e) {
       return false;
     }
-    if (outcome < 0 && outcome != -Errno.EOPNOTSUPP) {
+    if (outcome < 0 && outcome != -Errno.EOPNOTSUPP && outcome != -Errno.ENOSYS) {
       throw new FileSystemException(file.toString(), null, Errno.describe(outcome));
     }
     return outcome == 0;
