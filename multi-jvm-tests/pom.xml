@@ -28,6 +28,7 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-embedded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-spec</artifactId><scope>test</scope></dependency>
     <!-- The tools run in processes of their own, with this module's class path. ConfigCommand is in the core jar. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><scope>test</scope></dependency>

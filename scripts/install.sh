@@ -103,6 +103,14 @@ ensure_test_tools() {
     install_package libseccomp2 libseccomp || true
 }
 
+# Installs the tools that create XFS and btrfs images, if that is allowed. Without them the tests on
+# those file systems are skipped.
+ensure_mkfs() {
+  local install_command=''
+  command -v mkfs.xfs >/dev/null || install_package xfsprogs xfsprogs || true
+  command -v mkfs.btrfs >/dev/null || install_package btrfs-progs btrfs-progs || true
+}
+
 # Installs helm from conda-forge into target/helm, if micromamba is there and that is allowed.
 # Without helm the tests of the chart are skipped.
 ensure_helm() {

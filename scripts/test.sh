@@ -94,6 +94,7 @@ command_test() {
   lock_build
   ensure_test_tools
   if [[ " $* " == *' -Pfull '* ]]; then
+    ensure_mkfs
     ensure_helm
     ensure_prometheus
     ensure_chromium

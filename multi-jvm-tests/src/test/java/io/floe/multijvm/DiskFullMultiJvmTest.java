@@ -4,30 +4,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.cli.check.Verdict;
 import io.floe.cli.process.NodeProcess;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
 final class DiskFullMultiJvmTest {
   @RegisterExtension final Nodes nodes = new Nodes();
   @TempDir Path temporary;
 
-  @Test
-  void losesNothingOnAFullDiskAndGoesOnWhenSpaceIsBack() throws Throwable {
-    try (LoopMount disk = LoopMount.create(temporary, 256L << 20, nodes, "DiskFullMultiJvmTest")) {
-      NodeProcess node = nodes.start(disk.directory().resolve("data"));
-      Path ballast = disk.directory().resolve("ballast");
+  @ParameterizedTest
+  @ValueSource(strings = {"ext4", "xfs", "btrfs"})
+  void losesNothingOnAFullDiskAndGoesOnWhenSpaceIsBack(String type) throws Throwable {
+    try (LoopMount disk =
+        LoopMount.create(type, temporary, 640L << 20, nodes, "DiskFullMultiJvmTest")) {
+      Path data = disk.directory().resolve("data");
+      assertThat(nodes.start(data).terminate(Nodes.STOP_LIMIT)).isZero();
+      disk.copy(data);
+      NodeProcess node = nodes.start(data);
       try (Load load = Load.start(nodes.bootstrap(), "t", 2, 20_000, 1)) {
         load.awaitAcknowledged(2_000, Duration.ofSeconds(60));
-        fill(ballast);
+        Path ballast = disk.fill();
         awaitStandstill(load);
 
         // Larger than the load's batches: one small record may still fit into what is allocated.
@@ -56,27 +59,14 @@ final class DiskFullMultiJvmTest {
         Verdict verdict = load.history.verdict();
         System.out.printf(
             Locale.ROOT,
-            "RESULT full disk: %,d acknowledged, %s%n",
+            "RESULT full %s: %,d acknowledged, %s%n",
+            type,
             verdict.acknowledged(),
             verdict.summary());
         assertThat(verdict).matches(Verdict::isClean);
         assertThat(node.terminate(Nodes.STOP_LIMIT)).isZero();
       } finally {
         node.close();
-      }
-    }
-  }
-
-  /// Writes until nothing more fits.
-  private static void fill(Path ballast) throws IOException {
-    byte[] block = new byte[64 * 1024];
-    try (OutputStream out = Files.newOutputStream(ballast)) {
-      while (true) {
-        out.write(block);
-      }
-    } catch (IOException e) {
-      if (!String.valueOf(e.getMessage()).contains("No space")) {
-        throw e;
       }
     }
   }

@@ -13,9 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 
-/// An ext4 of its own in an image file, mounted for one test. Its power can be cut. Needs root.
+/// A file system in an image file, mounted for one test. Needs root.
 final class LoopMount implements AutoCloseable {
-  /// `EXT4_IOC_SHUTDOWN`, `_IOR('X', 125, __u32)`, fs/ext4/ext4.h.
+  /// `EXT4_IOC_SHUTDOWN`, `_IOR('X', 125, __u32)`, fs/ext4/ext4.h. XFS has the same number and
+  /// flag.
   private static final int EXT4_IOC_SHUTDOWN = 0x8004587d;
 
   /// `EXT4_GOING_FLAGS_NOLOGFLUSH`: nothing that was not synced reaches the disk, not even the
@@ -37,21 +38,28 @@ final class LoopMount implements AutoCloseable {
   ///
   /// @param users nodes that may have files open on it; they are killed before it is unmounted
   static LoopMount create(Path directory, long bytes, Nodes users, String test) throws Exception {
-    if (Commands.shell("[ $(id -u) = 0 ] && command -v mkfs.ext4 && command -v mount").exitCode()
+    return create("ext4", directory, bytes, users, test);
+  }
+
+  /// As above, with a file system of the given type. XFS needs 300 MiB.
+  static LoopMount create(String type, Path directory, long bytes, Nodes users, String test)
+      throws Exception {
+    String mkfs = "mkfs." + type;
+    if (Commands.shell("[ $(id -u) = 0 ] && command -v " + mkfs + " && command -v mount").exitCode()
         != 0) {
-      skip(test, "mounting a file system needs root and mkfs.ext4");
+      skip(test, "mounting a file system needs root and " + mkfs);
     }
     Path image = directory.resolve("disk.img");
     Path mountPoint = Files.createDirectories(directory.resolve("mnt"));
     try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
       file.setLength(bytes);
     }
-    Commands.run("", List.of("mkfs.ext4", "-q", "-F", image.toString())).ok();
+    Commands.run("", List.of(mkfs, "-q", type.equals("ext4") ? "-F" : "-f", image.toString())).ok();
     LoopMount mount = new LoopMount(image, mountPoint, users);
     try {
       mount.mount();
     } catch (AssertionError e) {
-      skip(test, "no loop device: " + e.getMessage());
+      skip(test, "no loop device, or no " + type + " in the kernel: " + e.getMessage());
     }
     return mount;
   }
@@ -63,6 +71,33 @@ final class LoopMount implements AutoCloseable {
 
   Path directory() {
     return mountPoint;
+  }
+
+  Path image() {
+    return image;
+  }
+
+  /// Takes all free space with one file, and returns that file.
+  Path fill() throws InterruptedException {
+    Path ballast = mountPoint.resolve("ballast");
+    long size = 0;
+    for (long piece = 1L << 28; piece >= 4096; ) {
+      List<String> command =
+          List.of("fallocate", "-o", "" + size, "-l", "" + piece, ballast.toString());
+      if (Commands.run("", command).exitCode() == 0) {
+        size += piece;
+      } else {
+        piece /= 2;
+      }
+    }
+    return ballast;
+  }
+
+  /// Returns a copy of a directory. On XFS and btrfs it shares its blocks with the original.
+  Path copy(Path directory) throws InterruptedException {
+    String copy = mountPoint.resolve("copy").toString();
+    Commands.run("", List.of("cp", "-a", "--reflink=auto", directory.toString(), copy)).ok();
+    return Path.of(copy);
   }
 
   void mount() throws InterruptedException {
@@ -85,7 +120,7 @@ final class LoopMount implements AutoCloseable {
   }
 
   /// From now on every write and sync fails with EIO, and only what was synced is there when it is
-  /// mounted again.
+  /// mounted again. Works on ext4 and XFS.
   ///
   /// @param witness a file that is written the moment before and not synced: its bytes must be gone
   @SuppressWarnings("restricted")
@@ -120,7 +155,7 @@ final class LoopMount implements AutoCloseable {
       int result = (int) ioctl.invokeExact(fd, Integer.toUnsignedLong(EXT4_IOC_SHUTDOWN), flags);
       int ignored = (int) close.invokeExact(fd);
       if (result != 0) {
-        throw new IOException("the shutdown ioctl of ext4 failed");
+        throw new IOException("the shutdown ioctl failed");
       }
     }
   }

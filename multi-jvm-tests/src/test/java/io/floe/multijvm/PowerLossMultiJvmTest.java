@@ -8,11 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node whose ext4 loses its power under load, by the shutdown ioctl, keeps what it acknowledged.
+/// A node whose volume loses its power under load, by the shutdown ioctl, keeps what it
+/// acknowledged.
 ///
 /// What it shows: real processes, a real file system and its recovery. Names, sizes, extents and
 /// everything that went through the page cache are gone unless they were synced, the node ends with
@@ -33,7 +35,18 @@ final class PowerLossMultiJvmTest {
 
   @Test
   void keepsAckedRecordsWhenTheDiskLosesItsPowerUnderLoad() throws Throwable {
-    try (LoopMount disk = LoopMount.create(temporary, 1L << 30, nodes, "PowerLossMultiJvmTest")) {
+    cutPowerUnderLoad("ext4");
+  }
+
+  @Test
+  @Tag("full")
+  void keepsThemOnXfsToo() throws Throwable {
+    cutPowerUnderLoad("xfs");
+  }
+
+  private void cutPowerUnderLoad(String type) throws Throwable {
+    try (LoopMount disk =
+        LoopMount.create(type, temporary, 1L << 30, nodes, "PowerLossMultiJvmTest")) {
       Path dataDir = disk.directory().resolve("data");
       NodeProcess node = nodes.start(dataDir);
       // Its bytes, which no one synced, must be gone, or the power was not cut. Its name may be
