@@ -33,10 +33,16 @@ public final class Authentication {
 
   private final Mode mode;
   private final List<byte[]> keys;
+  private final long keyBytesMax;
 
   private Authentication(Mode mode, List<byte[]> keys) {
+    this(mode, keys, FrameAuthenticator.Gcm.KEY_BYTES_MAX);
+  }
+
+  private Authentication(Mode mode, List<byte[]> keys, long keyBytesMax) {
     this.mode = mode;
     this.keys = keys;
+    this.keyBytesMax = keyBytesMax;
   }
 
   public static Authentication none() {
@@ -67,7 +73,16 @@ public final class Authentication {
     if (mode == Mode.NONE) {
       throw new IllegalArgumentException("the mode NONE has no keys");
     }
-    return new Authentication(mode, List.of(keys.getFirst(), checked(second)));
+    return new Authentication(mode, List.of(keys.getFirst(), checked(second)), keyBytesMax);
+  }
+
+  /// Updates a lane's key after so many encrypted bytes. No test could wait for the real limit.
+  Authentication updatingKeysAfter(long bytes) {
+    return new Authentication(mode, keys, bytes);
+  }
+
+  long keyBytesMax() {
+    return keyBytesMax;
   }
 
   public Mode mode() {

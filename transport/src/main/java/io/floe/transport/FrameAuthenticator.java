@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.function.IntFunction;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
@@ -26,11 +27,17 @@ abstract sealed class FrameAuthenticator {
     return false;
   }
 
-  static FrameAuthenticator of(Authentication.Mode mode, byte[] key) {
+  /// The other end knows key updates. Call it before a second thread uses this object.
+  void enableKeyUpdates() {}
+
+  /// @param keys gives the key of each generation; only AES-GCM goes beyond the first, 0
+  /// @param keyBytesMax what AES-GCM encrypts with one key
+  static FrameAuthenticator of(
+      Authentication.Mode mode, IntFunction<byte[]> keys, long keyBytesMax) {
     return switch (mode) {
       case NONE -> new None();
-      case HMAC_SHA256 -> new Hmac(key);
-      case AES_GCM -> new Gcm(key);
+      case HMAC_SHA256 -> new Hmac(keys.apply(0));
+      case AES_GCM -> new Gcm(keys, keyBytesMax);
     };
   }
 
@@ -94,16 +101,32 @@ abstract sealed class FrameAuthenticator {
 
   /// AES-256-GCM. The nonce counts what was sealed and stands in the header: the sequence would not
   /// do, since a frame that was refused after it was sealed leaves its sequence to the next one.
+  ///
+  /// With key updates, the nonce's upper 24 bits are the generation of the frame's key. The sender
+  /// moves to the next one by itself, so an update needs no message and no pause. Release 0.2.0
+  /// knows only the first key, and counts in all 64 bits.
   static final class Gcm extends FrameAuthenticator {
-    private static final int TAG_BITS = TAG_BYTES * 8;
+    /// RFC 8446, section 5.5, allows one key about 2^38 bytes.
+    static final long KEY_BYTES_MAX = 1L << 36;
 
-    private final SecretKeySpec key;
+    private static final int TAG_BITS = TAG_BYTES * 8;
+    private static final int COUNTER_BITS = 40;
+
+    private final IntFunction<byte[]> keys;
+    private final long keyBytesMax;
     private final Cipher cipher;
     private final byte[] nonce = new byte[12];
+    private final ByteBuffer nonceView = ByteBuffer.wrap(nonce).order(ByteOrder.LITTLE_ENDIAN);
     private long encrypted;
+    private boolean hasKeyUpdates;
+    private int generation;
+    private SecretKeySpec key;
+    private long keyBytes;
 
-    Gcm(byte[] key) {
-      this.key = new SecretKeySpec(key, "AES");
+    private Gcm(IntFunction<byte[]> keys, long keyBytesMax) {
+      this.keys = keys;
+      this.keyBytesMax = keyBytesMax;
+      this.key = new SecretKeySpec(keys.apply(0), "AES");
       try {
         cipher = Cipher.getInstance("AES/GCM/NoPadding");
       } catch (GeneralSecurityException e) {
@@ -121,11 +144,19 @@ abstract sealed class FrameAuthenticator {
       return true;
     }
 
+    @Override
+    void enableKeyUpdates() {
+      hasKeyUpdates = true;
+    }
+
     /// Puts the nonce into the header, and header, sealed payload and tag into the target.
     ///
     /// @param first part of the payload; position and limit stay as they are
     void encrypt(byte[] header, ByteBuffer first, ByteBuffer[] parts, byte[] target) {
       try {
+        if (hasKeyUpdates && keyBytes >= keyBytesMax) {
+          encrypted = (generation + 1L) << COUNTER_BITS;
+        }
         putNonce(header, ++encrypted);
         System.arraycopy(header, 0, target, 0, FrameHeader.BYTES);
         begin(Cipher.ENCRYPT_MODE, header);
@@ -136,6 +167,7 @@ abstract sealed class FrameAuthenticator {
           cipher.update(part.duplicate(), out);
         }
         cipher.doFinal(ByteBuffer.allocate(0), out);
+        keyBytes += out.position();
       } catch (GeneralSecurityException e) {
         throw new IllegalStateException("a frame could not be encrypted", e);
       }
@@ -159,6 +191,12 @@ abstract sealed class FrameAuthenticator {
 
     private void begin(int direction, byte[] header) throws GeneralSecurityException {
       System.arraycopy(header, FrameHeader.NONCE_POSITION, nonce, 4, 8);
+      int named = hasKeyUpdates ? (int) (nonceView.getLong(4) >>> COUNTER_BITS) : 0;
+      if (named != generation) {
+        generation = named;
+        key = new SecretKeySpec(keys.apply(named), "AES");
+        keyBytes = 0;
+      }
       cipher.init(direction, key, new GCMParameterSpec(TAG_BITS, nonce));
       cipher.updateAAD(header, 0, FrameHeader.BYTES);
     }

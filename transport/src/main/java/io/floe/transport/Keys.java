@@ -10,8 +10,8 @@ import javax.crypto.KDF;
 import javax.crypto.spec.HKDFParameterSpec;
 
 /// What is derived from the cluster's key: with HKDF-SHA-256, one key for handshakes and one for
-/// each session, direction and lane. A session's keys hang on random numbers of both ends, so that
-/// frames of another session never fit, whoever sends them again.
+/// each session, direction, lane and key generation. A session's keys hang on random numbers of
+/// both ends, so that frames of another session never fit, whoever sends them again.
 ///
 /// Source: RFC 5869.
 final class Keys {
@@ -20,11 +20,13 @@ final class Keys {
 
   private final Authentication.Mode mode;
   private final byte[] key;
+  private final long keyBytesMax;
   private final byte[] clusterId;
   private final FrameAuthenticator handshake;
 
-  private Keys(Authentication.Mode mode, byte[] key, String clusterId) {
-    this.mode = mode;
+  private Keys(Authentication authentication, byte[] key, String clusterId) {
+    this.mode = authentication.mode();
+    this.keyBytesMax = authentication.keyBytesMax();
     this.key = key;
     this.clusterId = ascii(clusterId);
     // Handshakes are not secret: GCM has no nonce yet that is sure to be new.
@@ -38,7 +40,7 @@ final class Keys {
   /// One for each cluster key, in their order.
   static List<Keys> all(Authentication authentication, String clusterId) {
     return authentication.keys().stream()
-        .map(key -> new Keys(authentication.mode(), key, clusterId))
+        .map(key -> new Keys(authentication, key, clusterId))
         .toList();
   }
 
@@ -96,9 +98,17 @@ final class Keys {
     }
 
     FrameAuthenticator authenticator(int senderNode, int lane) {
-      byte[] info =
-          ByteBuffer.allocate(8).put(ascii("key")).putInt(senderNode).put((byte) lane).array();
-      return FrameAuthenticator.of(mode, derive(transcript, info, FrameAuthenticator.KEY_BYTES));
+      return FrameAuthenticator.of(
+          mode, generation -> laneKey(senderNode, lane, generation), keyBytesMax);
+    }
+
+    private byte[] laneKey(int senderNode, int lane, int generation) {
+      ByteBuffer info = ByteBuffer.allocate(generation == 0 ? 8 : 12);
+      info.put(ascii("key")).putInt(senderNode).put((byte) lane);
+      if (generation != 0) {
+        info.putInt(generation);
+      }
+      return derive(transcript, info.array(), FrameAuthenticator.KEY_BYTES);
     }
   }
 

@@ -6,7 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.SecureRandom;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +60,12 @@ final class Peer {
 
   private static final int ALIVE_BYTES = 32;
 
+  /// A bit in the byte that follows those. Release 0.2.0 neither sends nor reads that byte.
+  private static final int KNOWS_KEY_UPDATES = 1;
+
+  /// Bounds the memory of [#pairedNonces].
+  private static final int PAIRED_NONCES_MAX = 16;
+
   private static final ByteBuffer NO_NONCE = ByteBuffer.allocate(Handshake.NONCE_BYTES);
 
   /// What the peers of one transport share.
@@ -87,6 +95,9 @@ final class Peer {
   private final Publications publications;
   private PeerAddress address;
   private long registeredIncarnation;
+
+  /// The peer's nonces that have formed a session with `ownNonce`.
+  private final Set<ByteBuffer> pairedNonces = new HashSet<>();
 
   private ByteBuffer ownNonce;
   private ByteBuffer peerNonce = NO_NONCE;
@@ -266,10 +277,10 @@ final class Peer {
 
   private boolean sendAlive(long now) {
     // Own time; the peer's latest, and how long ago it came; how long ago anything came.
-    ByteBuffer alive = ByteBuffer.allocate(ALIVE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer alive = ByteBuffer.allocate(ALIVE_BYTES + 1).order(ByteOrder.LITTLE_ENDIAN);
     alive.putLong(now).putLong(peerStampNanos);
     alive.putLong(peerStampNanos == 0 ? 0 : now - peerStampHeardNanos);
-    alive.putLong(Math.max(0, now - heardNanos)).flip();
+    alive.putLong(Math.max(0, now - heardNanos)).put((byte) KNOWS_KEY_UPDATES).flip();
     return send[Lane.CONTROL].control(FrameHeader.ALIVE, alive);
   }
 
@@ -318,7 +329,7 @@ final class Peer {
     current = session;
     address.abandonLookup();
     publications.onSession();
-    ownNonce = newNonce();
+    renewNonce();
     session.becomeUp(shared.numbers().next());
     hasHeard = true;
     heardNanos = now;
@@ -375,7 +386,7 @@ final class Peer {
     forming.becomeOver();
     forming = null;
     // Another attempt is another session: what was sent in this one must not fit it.
-    ownNonce = newNonce();
+    renewNonce();
     mustAnswer = true;
   }
 
@@ -430,6 +441,11 @@ final class Peer {
     if (forming != null && forming.isMadeBy(handshake)) {
       return;
     }
+    if (!pairedNonces.add(handshake.nonce()) || pairedNonces.size() > PAIRED_NONCES_MAX) {
+      // The same two nonces would give the keys of an abandoned session, with its counters reset.
+      giveUpForming("the peer's nonce changed back, or too often");
+      return;
+    }
     if (forming != null) {
       // Of the two nonces only the peer's is new: ours stays, since the peer answers to it.
       forming.becomeOver();
@@ -461,7 +477,7 @@ final class Peer {
     }
     giveUpForming("the keys changed");
     // A nonce is signed with one key only, so that the ends cannot disagree on a session's key.
-    ownNonce = newNonce();
+    renewNonce();
   }
 
   void onOpen(Session session, int lane, Inbound inbound) {
@@ -471,6 +487,11 @@ final class Peer {
 
   void onAlive(Session session, byte[] payload, int length) {
     onHeard();
+    if (!session.isConfirmedByPeer()
+        && length > ALIVE_BYTES
+        && (payload[ALIVE_BYTES] & KNOWS_KEY_UPDATES) != 0) {
+      session.enableKeyUpdates();
+    }
     session.confirmationReceived();
     if (length < ALIVE_BYTES) {
       return;
@@ -575,6 +596,11 @@ final class Peer {
     } catch (RuntimeException e) {
       LOG.atError().addKeyValue("peer", node).setCause(e).log("The listener failed");
     }
+  }
+
+  private void renewNonce() {
+    ownNonce = newNonce();
+    pairedNonces.clear();
   }
 
   private ByteBuffer newNonce() {

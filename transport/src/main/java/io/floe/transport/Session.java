@@ -123,6 +123,14 @@ final class Session {
     return in[lane];
   }
 
+  /// The peer knows key updates. Call it before the session is up, while no other thread sends.
+  void enableKeyUpdates() {
+    for (int lane = 0; lane < Lane.COUNT; lane++) {
+      out[lane].enableKeyUpdates();
+      in[lane].enableKeyUpdates();
+    }
+  }
+
   /// The sequence of the lane's next frame.
   long expected(int lane) {
     return expected[lane];

@@ -97,7 +97,8 @@ class FramesTest {
     byte[] header = header(1).bytes().clone();
     byte[] tag = new byte[FrameAuthenticator.TAG_BYTES];
     FrameAuthenticator.Hmac seal =
-        (FrameAuthenticator.Hmac) FrameAuthenticator.of(Authentication.Mode.HMAC_SHA256, KEY);
+        (FrameAuthenticator.Hmac)
+            FrameAuthenticator.of(Authentication.Mode.HMAC_SHA256, _ -> KEY, 0);
     seal.begin(header);
     seal.add(ByteBuffer.wrap(payload, 0, 30));
     seal.add(ByteBuffer.wrap(payload, 30, 40));
@@ -122,7 +123,7 @@ class FramesTest {
     byte[] header = header(1).bytes().clone();
     byte[] frame = new byte[FrameHeader.BYTES + payload.length + FrameAuthenticator.TAG_BYTES];
     FrameAuthenticator.Gcm seal =
-        (FrameAuthenticator.Gcm) FrameAuthenticator.of(Authentication.Mode.AES_GCM, KEY);
+        (FrameAuthenticator.Gcm) FrameAuthenticator.of(Authentication.Mode.AES_GCM, _ -> KEY, 0);
     ByteBuffer direct = ByteBuffer.allocateDirect(40).put(payload, 30, 40).flip();
     seal.encrypt(header, ByteBuffer.wrap(payload, 0, 30), new ByteBuffer[] {direct}, frame);
     assertThat(direct.remaining()).isEqualTo(40);
@@ -131,7 +132,7 @@ class FramesTest {
     assertThat(Arrays.copyOf(sealed, payload.length)).isNotEqualTo(payload);
     byte[] opened = new byte[payload.length];
     FrameAuthenticator.Gcm other =
-        (FrameAuthenticator.Gcm) FrameAuthenticator.of(Authentication.Mode.AES_GCM, KEY);
+        (FrameAuthenticator.Gcm) FrameAuthenticator.of(Authentication.Mode.AES_GCM, _ -> KEY, 0);
     assertThat(other.decrypt(header, sealed, 0, sealed.length, opened, 0)).isTrue();
     assertThat(opened).isEqualTo(payload);
     for (byte[] part : new byte[][] {header, sealed}) {
@@ -147,7 +148,7 @@ class FramesTest {
   @Test
   void gcmNeverUsesANonceTwice() {
     FrameAuthenticator.Gcm seal =
-        (FrameAuthenticator.Gcm) FrameAuthenticator.of(Authentication.Mode.AES_GCM, KEY);
+        (FrameAuthenticator.Gcm) FrameAuthenticator.of(Authentication.Mode.AES_GCM, _ -> KEY, 0);
     byte[] frame = new byte[FrameHeader.BYTES + FrameAuthenticator.TAG_BYTES];
     Set<String> nonces = new HashSet<>();
     for (int i = 0; i < 1_000; i++) {
