@@ -24,5 +24,7 @@
     <dependency><groupId>io.floe</groupId><artifactId>floe-model</artifactId></dependency>
     <dependency><groupId>com.typesafe</groupId><artifactId>config</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <!-- Only for private keys that are not unencrypted PKCS#8. -->
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><optional>true</optional></dependency>
   </dependencies>
 </project>

@@ -85,15 +85,13 @@ final class NodeEndpoints implements Endpoints {
   @Override
   public ApiResponse readiness() {
     Attached node = attached;
-    List<String> missing = node == null ? List.of(absence) : node.readiness().missing();
+    // Anyone may ask, so a secured node does not describe its cluster.
+    List<String> missing =
+        node == null ? List.of(absence) : node.readiness().missing(settings.isSecured());
     if (missing.isEmpty()) {
       return ApiResponse.ok(Map.of("status", "ready"));
     }
-    // Anyone may ask, and the causes describe the cluster.
-    boolean isHidden = node != null && settings.isSecured();
-    String detail =
-        isHidden ? "the node is catching up with its cluster" : String.join("; ", missing);
-    return new Problem(503, "not-ready", detail).response();
+    return new Problem(503, "not-ready", String.join("; ", missing)).response();
   }
 
   @Override

@@ -57,7 +57,21 @@ final class Readiness implements AutoCloseable {
   }
 
   /// Empty if the node is ready. Does not block.
-  List<String> missing() {
+  ///
+  /// @param hidesCluster whether to leave out what describes the cluster
+  List<String> missing(boolean hidesCluster) {
+    List<String> missing = missingInCluster();
+    if (hidesCluster && !missing.isEmpty()) {
+      missing = new ArrayList<>(List.of("the node is catching up with its cluster"));
+    }
+    // Otherwise a rolling update would go on until every node refuses all tokens.
+    if (node.security().authenticator().awaitsIssuerKeys()) {
+      missing.add("the node has not loaded the keys that sign tokens");
+    }
+    return missing;
+  }
+
+  private List<String> missingInCluster() {
     List<String> missing = new ArrayList<>();
     if (!hasJoined()) {
       missing.add("the other nodes do not count this one as a member yet");
@@ -78,7 +92,7 @@ final class Readiness implements AutoCloseable {
 
   private void awaitReady() {
     int clean = 0;
-    while (!isClosed && !missing().isEmpty()) {
+    while (!isClosed && !missingInCluster().isEmpty()) {
       if (behind != null) {
         String found = check();
         clean = found == null ? clean + 1 : 0;

@@ -82,6 +82,11 @@ public final class SecuredNode implements LogService, AutoCloseable {
         new SecurityHealth(
             settings.expiryWarning(),
             () -> node.metrics().sources(ReloadingTls.class),
+            () ->
+                node.metrics().sources(ReloadingTls.class).stream()
+                    .flatMap(tls -> tls.current().warnings().stream())
+                    .toList(),
+            authenticator::awaitsIssuerKeys,
             InstantSource.system());
     health.serve(node.peers());
     node.metrics().register(audit);

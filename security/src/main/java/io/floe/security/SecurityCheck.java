@@ -16,8 +16,6 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Finds all mistakes in the security of a node, those in its files included. It writes nothing and
@@ -53,24 +51,17 @@ public final class SecurityCheck {
     if (settings.isEnabled()) {
       return warnings;
     }
-    if (settings.tls() != null && !anyListenerSets("tls", "on", "true", "yes")) {
+    if (settings.tls() != null && !ListenerSecurity.anySets(config, "tls", "on", "true", "yes")) {
       warnings.add(
           TLS + " has no effect: set floe.security.enabled, or a listener's security.tls = on");
     }
-    if (settings.oauth() != null && !anyListenerSets("authentication", "credentials", "any")) {
+    if (settings.oauth() != null && !settings.oauth().isUsed()) {
       warnings.add(
           OAUTH
               + " has no effect: set floe.security.enabled, or a listener's"
               + " security.authentication = credentials");
     }
     return warnings;
-  }
-
-  private boolean anyListenerSets(String key, String... values) {
-    return config.getConfig("floe").entrySet().stream()
-        .filter(entry -> entry.getKey().endsWith(".security." + key))
-        .map(entry -> String.valueOf(entry.getValue().unwrapped()).toLowerCase(Locale.ROOT))
-        .anyMatch(List.of(values)::contains);
   }
 
   /// Checks the files of `floe.security`, and that a secured node secures its traffic with others.
@@ -146,8 +137,7 @@ public final class SecurityCheck {
   }
 
   private static boolean isSameKeyPair(TlsFiles one, TlsFiles other) {
-    return Objects.equals(one.certificate(), other.certificate())
-        && Objects.equals(one.key(), other.key());
+    return one.trusting(null).equals(other.trusting(null));
   }
 
   private void trafficBetweenNodes() {
@@ -171,10 +161,14 @@ public final class SecurityCheck {
       return false;
     }
     try {
-      var _ = TlsMaterial.load(new TlsFiles(files.certificate(), key, null));
+      var _ = TlsMaterial.load(files.trusting(null));
       return true;
     } catch (TlsFileException e) {
       boolean isOfKey = e.file().equals(key.toString());
+      if (!isOfKey && e.file().equals(String.valueOf(files.keyPassword()))) {
+        mistakes.add(section + ".key-password-file: " + e.getMessage());
+        return false;
+      }
       mistakes.add(section + (isOfKey ? ".key-file: " : ".certificate-file: ") + e.getMessage());
       if (!isOfKey) {
         file(section + ".key-file", () -> Pem.read(key));

@@ -80,6 +80,11 @@ final class SecurityCheckTest {
           authorization.mode = strict | authorization.mode is "strict", must be one of
           authorization.super-users = [admin] | authorization.super-users has "admin"
           authorization.super-users = ["User:*"] | authorization.super-users has "User:*"
+          authorization.super-users = "User:a;b" | authorization.super-users has "b"
+          authorization.super-users = "User:a,b" | authorization.super-users has "b"
+          tls.key-password-file = "@/absent" | tls.key-password-file:
+          cluster.key-password-file = "@/absent" | cluster.key-password-file:
+          oauth.allow-missing-audience = true | oauth.allow-missing-audience is set, but
           oauth { jwks-url = "https://localhost/k", issuer = i } | oauth.audience is not set
           oauth { jwks-url = "https://localhost/k", audience = a } | oauth.issuer is not set
           oauth { issuer = i, audience = a } | oauth.jwks-url is not set
@@ -141,6 +146,10 @@ final class SecurityCheckTest {
           KAFKA | l.security.tls = off, security.authentication.mechanisms = [PLAIN] | .authentication is cred
           HTTP | l.security.tls = off | .authentication is credentials, but no mechanism
           KAFKA | security.tls { certificate-file = "", key-file = "" } | .tls is on, but
+          KAFKA | l.security.principal = "User:a;User:b" | .principal has "User:a;User:b"
+          KAFKA | l.security.behind-tls-proxy = true | .behind-tls-proxy is set, but only tls = off
+          KAFKA | l.security { tls = off, behind-tls-proxy = true, principal = "User:a" } | .behind-tls-proxy is
+          KAFKA | l.security.key-password-file = p | .key-password-file is set, but key-file is not
           KAFKA | l.security.key-file = k | .certificate-file is not set
           KAFKA | l.security { tls = off, certificate-file = c, key-file = k } | .certificate-file is set
           KAFKA | l.security { certificate-file = "@/node.pem", key-file = "@/listener.key" } | .key-file:
@@ -161,6 +170,7 @@ final class SecurityCheckTest {
           NATIVE | '' | ANY
           WALRUS | '' | CERTIFICATE
           NATIVE | l.security.tls = false | CREDENTIALS
+          HTTP | l.security { tls = off, behind-tls-proxy = true } | CREDENTIALS
           HTTP | security.tls.client-ca-file = "" | CREDENTIALS
           HTTP | security.authentication.mechanisms = [SCRAM-SHA-512] | CERTIFICATE
           HTTP | l.security.principal = "User:legacy" | NONE
@@ -172,6 +182,26 @@ final class SecurityCheckTest {
     assertThat(listener.authentication()).isEqualTo(method);
     assertThat(listener.tls() != null && listener.tls().authorities() != null)
         .isEqualTo(method.takesCertificate());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          "User:a;User:b" | User:a | User:b
+          " User:a ; User:b; " | User:a | User:b
+          "User:a, User:b" | User:a | User:b
+          "User:a User:b" | User:a | User:b
+          ["User:a;User:b"] | User:a | User:b
+          ["User:a;b", "User:c,d"] | User:a;b | User:c,d
+          "User:CN=a b,O=c;User:CN=d,O=e" | User:CN=a b,O=c | User:CN=d,O=e
+          """)
+  void separatesSuperusers(String value, String first, String second) {
+    assertThat(
+            SecuritySettings.of(config("security.authorization.super-users = " + value))
+                .superUsers())
+        .containsExactlyInAnyOrder(first, second);
   }
 
   @Test

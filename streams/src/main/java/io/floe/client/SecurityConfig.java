@@ -21,7 +21,8 @@ final class SecurityConfig {
         new ClientTls.PemFiles(
             path(section, "tls.ca-file"),
             path(section, "tls.certificate-file"),
-            path(section, "tls.key-file"));
+            path(section, "tls.key-file"),
+            path(section, "tls.key-password-file"));
     boolean hasFiles = !files.equals(ClientTls.trustingJdk());
     String enabled = text(section, "tls.enabled");
     if (enabled.isEmpty() || enabled.equals("auto")) {
@@ -71,7 +72,8 @@ final class SecurityConfig {
         : new TlsFiles(
             certificate,
             path(whole, "floe.security.cluster.key-file"),
-            path(whole, "floe.security.cluster.ca-file"));
+            path(whole, "floe.security.cluster.ca-file"),
+            path(whole, "floe.security.cluster.key-password-file"));
   }
 
   private static String firstLine(Path file) {

@@ -25,6 +25,10 @@ public interface Authenticator {
   /// Verifies a JSON Web Token.
   Login token(String token) throws AuthenticationException;
 
+  /// Whether every token is refused, because the node has not loaded its issuer's keys yet. Once
+  /// false, it stays so.
+  boolean awaitsIssuerKeys();
+
   /// Maps a client certificate, which TLS has verified, to its principal.
   Login certificate(X509Certificate certificate) throws AuthenticationException;
 

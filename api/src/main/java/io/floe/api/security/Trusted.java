@@ -31,6 +31,11 @@ enum Trusted implements Authenticator, Access, Audit {
   }
 
   @Override
+  public boolean awaitsIssuerKeys() {
+    return false;
+  }
+
+  @Override
   public Login certificate(X509Certificate certificate) throws AuthenticationException {
     throw new AuthenticationException(NO_LOGINS);
   }

@@ -18,10 +18,12 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Reads PEM files. Text between the blocks is skipped, so one file may hold a key and its chain.
 ///
@@ -31,8 +33,16 @@ public final class Pem {
   private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
   private static final String CERTIFICATE = "CERTIFICATE";
   private static final String KEY = "PRIVATE KEY";
+  private static final List<String> CONVERTED_KEYS =
+      List.of("RSA " + KEY, "EC " + KEY, "ENCRYPTED " + KEY);
 
-  private record Block(String label, String body) {}
+  private record Block(String label, String body) {
+    /// Without indentation, as a key has it that was copied from a YAML file.
+    String text() {
+      return "-----BEGIN %s-----\n%s\n-----END %1$s-----\n"
+          .formatted(label, body.strip().replaceAll("(?m)^[ \t]+", ""));
+    }
+  }
 
   private Pem() {}
 
@@ -52,22 +62,13 @@ public final class Pem {
     return List.copyOf(found);
   }
 
-  /// The private key of a file, which must belong to `certificate`.
-  public static PrivateKey key(Path file, X509Certificate certificate) {
-    List<Block> blocks = blocks(file, KEY);
-    if (blocks.size() > 1) {
-      throw new TlsFileException(file, "has " + blocks.size() + " private keys, but must have one");
-    }
-    Block block = blocks.get(0);
-    if (!block.label().equals(KEY)) {
-      throw new TlsFileException(
-          file,
-          "the key is %s, but must be unencrypted PKCS#8; convert it with: openssl pkcs8 -topk8"
-                  .formatted(format(block))
-              + " -nocrypt -in "
-              + file
-              + " -out NEW-FILE");
-    }
+  /// The private key of a file, which must belong to `certificate`. It is PKCS#8, PKCS#1 or SEC1,
+  /// and may be encrypted. All but unencrypted PKCS#8 need Bouncy Castle on the class path.
+  ///
+  /// @param passwordFile its first line decrypts the key; null if there is none
+  public static PrivateKey key(
+      Path file, @Nullable Path passwordFile, X509Certificate certificate) {
+    byte[] pkcs8 = pkcs8(file, passwordFile);
     PublicKey own = certificate.getPublicKey();
     String signature =
         switch (own.getAlgorithm()) {
@@ -83,7 +84,7 @@ public final class Pem {
     try {
       PrivateKey key =
           KeyFactory.getInstance(own.getAlgorithm())
-              .generatePrivate(new PKCS8EncodedKeySpec(decode(file, block)));
+              .generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
       if (isPair(key, own, signature)) {
         return key;
       }
@@ -98,15 +99,40 @@ public final class Pem {
         file, "the key does not match its certificate " + TlsFailures.name(certificate) + detail);
   }
 
-  private static String format(Block block) {
-    if (block.label().startsWith("ENCRYPTED") || block.body().contains("Proc-Type:")) {
-      return "encrypted";
+  private static byte[] pkcs8(Path file, @Nullable Path passwordFile) {
+    List<Block> blocks = blocks(file, KEY);
+    if (blocks.size() > 1) {
+      throw new TlsFileException(file, "has " + blocks.size() + " private keys, but must have one");
     }
-    return switch (block.label()) {
-      case "RSA " + KEY -> "in PKCS#1 format";
-      case "EC " + KEY -> "in SEC1 format";
-      default -> "in the format " + block.label();
-    };
+    // Also for an unencrypted key, so that a wrong path shows before the key is replaced.
+    byte[] password = passwordFile == null ? null : firstLine(read(passwordFile));
+    Block block = blocks.get(0);
+    if (block.label().equals(KEY)) {
+      return decode(file, block);
+    }
+    if (!CONVERTED_KEYS.contains(block.label())) {
+      throw new TlsFileException(
+          file, "the key is a block " + block.label() + ", but must be PKCS#8, PKCS#1 or SEC1");
+    }
+    try {
+      return KeyConversion.toPkcs8(file, block.text(), password);
+    } catch (NoClassDefFoundError e) {
+      throw new TlsFileException(
+          file,
+          "reading a block %s needs org.bouncycastle:bcpkix-jdk18on on the class path; add it, or"
+                  .formatted(block.label())
+              + " convert the key with: openssl pkcs8 -topk8 -nocrypt -in "
+              + file
+              + " -out NEW-FILE");
+    }
+  }
+
+  private static byte[] firstLine(byte[] bytes) {
+    int end = 0;
+    while (end < bytes.length && bytes[end] != '\n' && bytes[end] != '\r') {
+      end++;
+    }
+    return Arrays.copyOf(bytes, end);
   }
 
   private static boolean isPair(PrivateKey key, PublicKey own, String algorithm)

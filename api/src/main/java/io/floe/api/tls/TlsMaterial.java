@@ -5,6 +5,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -12,18 +14,28 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /// The contents of [TlsFiles] at one moment. Each has its own context, which resumes no session of
 /// another.
 ///
+/// A certificate that had already expired when it was loaded causes a warning. It counts as a first
+/// expiry only if its file has no other, so that it does not hide those that are still in use.
+///
 /// @param chain empty if this end has no certificate
 /// @param authorities empty for the JDK's
 /// @param trust what `context` checks the other end with
+/// @param chainExpiry the first in `chain`; null if that is empty
+/// @param authoritiesExpiry the first in `authorities`; null if that is empty
+/// @param warnings about certificates that are not needed or outside their dates
 public record TlsMaterial(
     SSLContext context,
     List<X509Certificate> chain,
     List<X509Certificate> authorities,
-    X509TrustManager trust) {
+    X509TrustManager trust,
+    @Nullable Instant chainExpiry,
+    @Nullable Instant authoritiesExpiry,
+    List<String> warnings) {
   public static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
   /// A resumed session skips the check of the certificate, which may have expired since.
@@ -33,44 +45,56 @@ public record TlsMaterial(
   public static TlsMaterial load(TlsFiles files) {
     Path certificate = files.certificate();
     Path key = files.key();
-    List<X509Certificate> chain = certificate == null ? List.of() : chain(certificate);
+    List<String> warnings = new ArrayList<>();
+    List<X509Certificate> chain =
+        certificate == null ? List.of() : CertificateChain.read(certificate, warnings::add);
     KeyManager[] keys =
         key == null
             ? new KeyManager[0]
-            : new KeyManager[] {new SingleKeyManager(Pem.key(key, chain.get(0)), chain)};
+            : new KeyManager[] {
+              new SingleKeyManager(Pem.key(key, files.keyPassword(), chain.get(0)), chain)
+            };
     List<X509Certificate> authorities =
-        files.authorities() == null ? List.of() : Pem.certificates(files.authorities());
+        files.authorities() == null ? List.of() : authorities(files.authorities(), warnings);
     try {
       X509TrustManager trust = new ExplainingTrustManager(trustManager(authorities));
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(keys, new TrustManager[] {trust}, null);
       context.getServerSessionContext().setSessionTimeout(RESUMPTION_SECONDS);
       context.getClientSessionContext().setSessionTimeout(RESUMPTION_SECONDS);
-      return new TlsMaterial(context, chain, authorities, trust);
+      return new TlsMaterial(
+          context,
+          chain,
+          authorities,
+          trust,
+          firstExpiry(chain),
+          firstExpiry(authorities),
+          List.copyOf(warnings));
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException("TLS cannot be set up with " + files + ": " + e, e);
     }
   }
 
-  private static List<X509Certificate> chain(Path file) {
-    List<X509Certificate> chain = Pem.certificates(file);
-    for (int i = 0; i < chain.size(); i++) {
-      X509Certificate each = chain.get(i);
-      if (i > 0
-          && !chain.get(i - 1).getIssuerX500Principal().equals(each.getSubjectX500Principal())) {
-        throw new TlsFileException(
-            file,
-            "the chain is in the wrong order: %s did not issue %s before it; put the own certificate"
-                    .formatted(TlsFailures.name(each), TlsFailures.name(chain.get(i - 1)))
-                + " first, and each issuer after what it issued");
-      }
-      String problem = TlsFailures.validityProblem(each);
-      if (problem != null) {
-        throw new TlsFileException(
-            file, "the certificate " + TlsFailures.name(each) + " " + problem);
+  private static List<X509Certificate> authorities(Path file, List<String> warnings) {
+    List<X509Certificate> authorities = Pem.certificates(file);
+    for (X509Certificate each : authorities) {
+      if (isExpired(each)) {
+        warnings.add(
+            "%s: the CA %s %s"
+                .formatted(file, TlsFailures.name(each), TlsFailures.validityProblem(each)));
       }
     }
-    return chain;
+    return authorities;
+  }
+
+  private static @Nullable Instant firstExpiry(List<X509Certificate> certificates) {
+    List<X509Certificate> live = certificates.stream().filter(each -> !isExpired(each)).toList();
+    return (live.isEmpty() ? certificates : live)
+        .stream().map(each -> each.getNotAfter().toInstant()).min(Instant::compareTo).orElse(null);
+  }
+
+  private static boolean isExpired(X509Certificate certificate) {
+    return Instant.now().isAfter(certificate.getNotAfter().toInstant());
   }
 
   private static X509ExtendedTrustManager trustManager(List<X509Certificate> authorities)

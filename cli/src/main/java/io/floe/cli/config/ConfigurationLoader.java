@@ -190,7 +190,7 @@ final class ConfigurationLoader {
     if (byDefault == null) {
       return checkedWithoutDefault(setting);
     }
-    ConfigValue value = ValueTypes.convert(setting.value(), byDefault);
+    ConfigValue value = ValueTypes.convert(key, setting.value(), byDefault);
     StartSettings.check(key, value);
     LogKeys.check(key, value);
     if (key.equals(StartSettings.FOUND)

@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.floe.cli.options.Durations;
+import io.floe.security.settings.PrincipalList;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -31,9 +32,13 @@ final class ValueTypes {
   /// The value as the library reads it: a boolean in lower case, and text with commas as a list.
   ///
   /// @throws IllegalArgumentException if it has another type than the default
-  static ConfigValue convert(ConfigValue value, ConfigValue byDefault) {
+  static ConfigValue convert(String key, ConfigValue value, ConfigValue byDefault) {
     if (value.valueType() == ConfigValueType.NULL) {
       throw new IllegalArgumentException("null is no value; leave the key out for its default");
+    }
+    if (key.equals(PrincipalList.SUPER_USERS) && isScalar(value)) {
+      // A principal can have commas.
+      return ConfigValueFactory.fromIterable(PrincipalList.split(text(value)));
     }
     if (byDefault instanceof ConfigList) {
       return list(value);

@@ -63,6 +63,18 @@ final class ConfigurationSourcesTest {
     assertThat(check.warnings).isEmpty();
   }
 
+  @Test
+  void superusersKeepTheCommasOfTheirSubjects() {
+    String key = "floe.security.authorization.super-users";
+
+    assertThat(
+            check
+                .server("-d", "/d", "--set", key + "=User:CN=a\\, Inc.,O=b\\;c;User:d,User:e")
+                .config()
+                .getStringList(key))
+        .containsExactly("User:CN=a\\, Inc.,O=b\\;c", "User:d", "User:e");
+  }
+
   private static void assertSame(ServerSettings actual, ServerSettings expected) {
     assertThat(actual).usingRecursiveComparison().ignoringFields("config").isEqualTo(expected);
     for (String key :

@@ -210,6 +210,24 @@ final class LoginTest {
   }
 
   @Test
+  void takesPasswordsAndTokensInPlaintextBehindAProxy(@TempDir Path directory) throws Exception {
+    try (RawClient client = node.connect(SASL)) {
+      handshake(client, 1, "PLAIN");
+      node.awaitAudited("set the listener's security.tls or security.behind-tls-proxy");
+    }
+    try (SecuredGateway proxied =
+            new SecuredGateway(
+                directory, "floe.gateway.listeners.sasl.security.behind-tls-proxy = true");
+        RawClient password = proxied.connect(SASL);
+        RawClient token = proxied.connect(SASL)) {
+      assertThat(authenticate(password, "PLAIN", plain(USER, PASSWORD)).errorCode()).isZero();
+      assertServed(password);
+      authenticate(token, "OAUTHBEARER", bearer(proxied.token(USER, "floe", HOUR)));
+      assertServed(token);
+    }
+  }
+
+  @Test
   void refusesSaslWhereTheListenerHasNone() throws Exception {
     try (RawClient client = node.connect(FIXED_TLS)) {
       assertThat(handshake(client, 1, "PLAIN").errorCode())

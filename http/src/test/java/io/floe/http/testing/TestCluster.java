@@ -93,6 +93,13 @@ public final class TestCluster implements AutoCloseable {
     return cluster;
   }
 
+  /// One node, which need not become healthy.
+  public static TestCluster startAlone(String settings) throws IOException {
+    TestCluster cluster = new TestCluster(1, (_, _) -> ConfigFactory.parseString(settings));
+    cluster.start(1);
+    return cluster;
+  }
+
   private void assertFormed(int id, int size) {
     LogService node = node(id);
     assertThat(node.log().metadata().nodes()).hasSize(size);

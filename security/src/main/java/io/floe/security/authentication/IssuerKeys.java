@@ -3,8 +3,10 @@ package io.floe.security.authentication;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import io.floe.api.tls.TlsFailures;
 import io.floe.api.tls.TlsFiles;
 import io.floe.api.tls.TlsMaterial;
@@ -12,8 +14,11 @@ import io.floe.security.settings.SecuritySettings;
 import java.io.IOException;
 import java.text.ParseException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +41,11 @@ public final class IssuerKeys implements AutoCloseable {
 
   /// Between two fetches, so that forged key ids cannot make the node flood the issuer.
   private static final Duration PAUSE = Duration.ofSeconds(5);
+
+  /// What verification needs of a key. The library checks the other members too, and would refuse a
+  /// good key for a malformed certificate beside it.
+  private static final List<String> KEY_MEMBERS =
+      List.of("kty", "kid", "use", "alg", "n", "e", "crv", "x", "y");
 
   private final SecuritySettings.OAuth settings;
   private final Semaphore wanted = new Semaphore(0);
@@ -66,13 +76,17 @@ public final class IssuerKeys implements AutoCloseable {
 
   /// Fetches the keys once. Errors: `IllegalArgumentException` with the cause.
   public static void check(SecuritySettings.OAuth settings) {
-    if (fetch(settings).isEmpty()) {
+    requireKeys(fetch(settings));
+  }
+
+  private static void requireKeys(JWKSet keys) {
+    if (keys.isEmpty()) {
       throw new IllegalArgumentException(
-          "it has no EC key and no RSA key of at least " + RSA_BITS_MIN + " bits");
+          "it has no signing key that is EC, or RSA of at least " + RSA_BITS_MIN + " bits");
     }
   }
 
-  /// Null until a fetch has succeeded.
+  /// Null until a fetch has found a usable key. Empty if the issuer has withdrawn all since.
   @Nullable JWKSet current() {
     return current;
   }
@@ -105,6 +119,9 @@ public final class IssuerKeys implements AutoCloseable {
   private void refresh() {
     try {
       JWKSet fetched = fetch(settings);
+      if (current == null) {
+        requireKeys(fetched);
+      }
       if (lastFailure != null || !fetched.equals(current)) {
         LOG.atInfo()
             .addKeyValue("url", settings.jwks())
@@ -140,10 +157,7 @@ public final class IssuerKeys implements AutoCloseable {
           new DefaultResourceRetriever(TIMEOUT_MILLIS, TIMEOUT_MILLIS, BYTES_MAX, true, sockets)
               .retrieveResource(settings.jwks().toURL())
               .getContent();
-      return new JWKSet(
-          JWKSet.parse(text).toPublicJWKSet().getKeys().stream()
-              .filter(IssuerKeys::isUsable)
-              .toList());
+      return usableKeys(text);
     } catch (SSLException e) {
       throw new IllegalArgumentException(TlsFailures.describe(e), e);
     } catch (IOException e) {
@@ -153,7 +167,32 @@ public final class IssuerKeys implements AutoCloseable {
     }
   }
 
+  /// Skips a key that cannot be parsed, as RFC 7517, section 5, asks. The library would refuse the
+  /// whole set.
+  private static JWKSet usableKeys(String text) throws ParseException {
+    List<Object> entries = JSONObjectUtils.getJSONArray(JSONObjectUtils.parse(text), "keys");
+    if (entries == null) {
+      throw new ParseException("it has no member \"keys\"", 0);
+    }
+    List<JWK> keys = new ArrayList<>();
+    for (Object entry : entries) {
+      if (entry instanceof Map<?, ?> members) {
+        Map<String, Object> needed = new HashMap<>();
+        KEY_MEMBERS.forEach(name -> needed.put(name, members.get(name)));
+        try {
+          keys.add(JWK.parse(needed));
+        } catch (ParseException | RuntimeException e) {
+          LOG.atDebug().addKeyValue("cause", e.getMessage()).log("skipped a key of the issuer");
+        }
+      }
+    }
+    return new JWKSet(keys.stream().filter(IssuerKeys::isUsable).toList());
+  }
+
   private static boolean isUsable(JWK key) {
+    if (key.getKeyUse() != null && !key.getKeyUse().equals(KeyUse.SIGNATURE)) {
+      return false;
+    }
     return key instanceof RSAKey ? key.size() >= RSA_BITS_MIN : key instanceof ECKey;
   }
 

@@ -137,6 +137,11 @@ public final class NodeAuthenticator implements Authenticator, AutoCloseable {
   }
 
   @Override
+  public boolean awaitsIssuerKeys() {
+    return tokens != null && tokens.awaitsKeys();
+  }
+
+  @Override
   public Login certificate(X509Certificate certificate) throws AuthenticationException {
     String name;
     try {

@@ -6,8 +6,8 @@ import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.factories.DefaultJWSVerifierFactory;
 import com.nimbusds.jose.jwk.AsymmetricJWK;
 import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.jwk.JWKMatcher;
 import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.KeyType;
 import com.nimbusds.jwt.JWT;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.JWTParser;
@@ -17,7 +17,11 @@ import io.floe.api.security.AuthenticationException;
 import io.floe.security.settings.SecuritySettings;
 import java.text.ParseException;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Verifies JSON Web Tokens. The keys come only from the configured JWKS, never from a token's
 /// header. A refusal names its cause, and quotes nothing that the issuer did not sign.
@@ -43,10 +47,18 @@ final class Tokens implements AutoCloseable {
   record Verified(String name, long expiresAtMillis) {}
 
   private final SecuritySettings.OAuth settings;
+  private final Set<String> audiences;
   private final IssuerKeys keys;
 
   Tokens(SecuritySettings.OAuth settings) {
     this.settings = settings;
+    // The whole text counts too, because one audience may have a comma.
+    this.audiences =
+        Stream.concat(
+                Stream.of(settings.audience()),
+                Stream.of(settings.audience().split(",", -1)).map(String::strip))
+            .filter(each -> !each.isEmpty())
+            .collect(Collectors.toCollection(HashSet::new));
     this.keys = IssuerKeys.start(settings);
   }
 
@@ -86,19 +98,27 @@ final class Tokens implements AutoCloseable {
     if (known == null) {
       throw refused("cannot be verified, because this node has not got its issuer's keys yet");
     }
-    List<JWK> candidates = known.filter(JWKMatcher.forJWSHeader(header)).getKeys();
+    List<JWK> candidates = known.getKeys().stream().filter(key -> suits(key, header)).toList();
     for (JWK key : candidates) {
       if (isSignedBy(jwt, key)) {
         return;
       }
     }
-    if (candidates.isEmpty() || header.getKeyID() == null) {
-      keys.refreshSoon();
-    }
+    // The issuer may also have replaced a key under the same id.
+    keys.refreshSoon();
     throw refused(
         candidates.isEmpty()
             ? "is signed with a key that this node does not have from the issuer"
             : "has a wrong signature");
+  }
+
+  /// An id and an algorithm count only if both the key and the header have one. Thumbprints are
+  /// optional hints on both sides, and never count: the signature decides.
+  private static boolean suits(JWK key, JWSHeader header) {
+    String id = header.getKeyID();
+    return key.getKeyType().equals(KeyType.forAlgorithm(header.getAlgorithm()))
+        && (id == null || key.getKeyID() == null || id.equals(key.getKeyID()))
+        && (key.getAlgorithm() == null || key.getAlgorithm().equals(header.getAlgorithm()));
   }
 
   private static boolean isSignedBy(SignedJWT jwt, JWK key) {
@@ -116,9 +136,7 @@ final class Tokens implements AutoCloseable {
     if (!settings.issuer().equals(claims.getIssuer())) {
       throw refused("has the wrong issuer: \"iss\" must be " + settings.issuer());
     }
-    if (!claims.getAudience().contains(settings.audience())) {
-      throw refused("has the wrong audience: \"aud\" must include " + settings.audience());
-    }
+    verifyAudience(claims.getAudience());
     if (claims.getExpirationTime() == null) {
       throw refused("has no expiry: \"exp\" is required");
     }
@@ -138,6 +156,25 @@ final class Tokens implements AutoCloseable {
     long skewMillis = settings.clockSkew().toMillis();
     return new Verified(
         name, Math.min(expiry.toEpochMilli(), Long.MAX_VALUE - skewMillis) + skewMillis);
+  }
+
+  private void verifyAudience(List<String> audience) throws AuthenticationException {
+    if (audience.isEmpty()) {
+      if (!settings.allowsMissingAudience()) {
+        throw refused(
+            "has no audience: \"aud\" must include %s, unless".formatted(settings.audience())
+                + " floe.security.oauth.allow-missing-audience is set");
+      }
+    } else if (audiences.isEmpty()) {
+      throw refused("has an audience, but floe.security.oauth.audience names none");
+    } else if (audience.stream().noneMatch(audiences::contains)) {
+      throw refused("has the wrong audience: \"aud\" must include " + settings.audience());
+    }
+  }
+
+  /// Whether a listener takes tokens, but the node has never had a key to verify one.
+  boolean awaitsKeys() {
+    return settings.isUsed() && keys.current() == null;
   }
 
   private static AuthenticationException refused(String problem) {

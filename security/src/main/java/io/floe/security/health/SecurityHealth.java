@@ -25,11 +25,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds the unprotected ports and the expiring certificates of one node.
+/// Finds the unprotected ports, the problems of certificates and the missing token keys of one
+/// node.
 ///
 /// An unprotected port is reported with the severity INFO. Scripts rely on the exit code of `floe
 /// doctor`, and a cluster without security must stay healthy when it is upgraded.
@@ -40,28 +42,43 @@ public final class SecurityHealth {
 
   private final Duration expiryWarning;
   private final Supplier<List<? extends MetricSource>> certificates;
+  private final Supplier<List<String>> fileWarnings;
+  private final BooleanSupplier awaitsIssuerKeys;
   private final InstantSource clock;
   private final List<String> unprotected = new CopyOnWriteArrayList<>();
 
   /// @param certificates report [Metric#CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS]
+  /// @param fileWarnings about certificates in the TLS files that may not be needed
   public SecurityHealth(
       Duration expiryWarning,
       Supplier<List<? extends MetricSource>> certificates,
+      Supplier<List<String>> fileWarnings,
+      BooleanSupplier awaitsIssuerKeys,
       InstantSource clock) {
     this.expiryWarning = expiryWarning;
     this.certificates = certificates;
+    this.fileWarnings = fileWarnings;
+    this.awaitsIssuerKeys = awaitsIssuerKeys;
     this.clock = clock;
   }
 
-  /// Notes a client listener, which logs its own warning. May look up the host.
+  /// Notes a client listener, which logs its own warning if it is exposed. May look up the host.
   ///
   /// @param label as in the metrics
   public void addListener(String label, HostPort bound, ListenerSecurity security) {
     boolean hasTls = security.tls() != null;
     boolean hasLogin = security.authentication() != ListenerSecurity.Method.NONE;
+    if (security.isBehindTlsProxy()) {
+      LOG.atWarn()
+          .addKeyValue("listener", label)
+          .addKeyValue("address", bound)
+          .log(
+              "behind-tls-proxy is set, so this listener takes passwords and tokens in plaintext;"
+                  + " let only the proxy reach it");
+    }
     if (!(hasTls && hasLogin) && !isLoopback(bound)) {
-      unprotected.add(
-          label + (hasTls ? " (no login)" : hasLogin ? " (no TLS)" : " (no TLS, no login)"));
+      String noTls = security.isBehindTlsProxy() ? " (credentials without TLS)" : " (no TLS)";
+      unprotected.add(label + (hasTls ? " (no login)" : hasLogin ? noTls : " (no TLS, no login)"));
     }
   }
 
@@ -123,6 +140,22 @@ public final class SecurityHealth {
                         advice));
               }
             });
+    if (awaitsIssuerKeys.getAsBoolean()) {
+      findings.add(
+          finding(
+              Severity.WARN,
+              "ISSUER_KEYS_MISSING",
+              "tokens are refused, because the keys that sign them are not loaded",
+              "check floe.security.oauth.jwks-url and the node's log; restart no further node"));
+    }
+    for (String warning : new TreeSet<>(fileWarnings.get())) {
+      findings.add(
+          finding(
+              Severity.INFO,
+              "CERTIFICATE_EXTRA",
+              warning,
+              "replace it, or remove it from the file"));
+    }
     if (!unprotected.isEmpty()) {
       findings.add(
           finding(

@@ -22,8 +22,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param tls null for plaintext. Its authorities are set if clients may present certificates
 /// @param principal of every client, if `authentication` is NONE
+/// @param isBehindTlsProxy whether the operator has declared that a proxy encrypts for the listener
 public record ListenerSecurity(
-    @Nullable TlsFiles tls, Method authentication, String principal, SecuritySettings node) {
+    @Nullable TlsFiles tls,
+    Method authentication,
+    String principal,
+    boolean isBehindTlsProxy,
+    SecuritySettings node) {
   private static final String AUTO = "auto";
 
   /// For a named listener, which has no block in `reference.conf`.
@@ -31,7 +36,14 @@ public record ListenerSecurity(
       ConfigFactory.parseString(
           """
           tls = auto, authentication = auto, principal = "", certificate-file = "", key-file = ""
+          key-password-file = "", behind-tls-proxy = false
           """);
+
+  /// Of a listener that is behind no proxy.
+  public ListenerSecurity(
+      @Nullable TlsFiles tls, Method authentication, String principal, SecuritySettings node) {
+    this(tls, authentication, principal, false, node);
+  }
 
   /// How clients prove who they are.
   public enum Method {
@@ -82,7 +94,8 @@ public record ListenerSecurity(
     boolean hasTls = tlsChoice.equals(AUTO) ? node.isEnabled() : tlsChoice.equals("on");
     Path authorities = node.tls() == null ? null : node.tls().authorities();
     String principal = reader.text("principal");
-    boolean hasMechanism = hasMechanism(node, protocol, hasTls);
+    boolean isBehindProxy = reader.flag("behind-tls-proxy");
+    boolean hasMechanism = hasMechanism(node, protocol, hasTls || isBehindProxy);
 
     List<String> choices = new ArrayList<>(List.of(AUTO));
     protocol.methods.forEach(each -> choices.add(each.name().toLowerCase(Locale.ROOT)));
@@ -110,17 +123,30 @@ public record ListenerSecurity(
     if (method.takesCredentials() && !hasMechanism) {
       reader.mistake(is + ", but no mechanism can be used: " + mechanismsNeeded(protocol));
     }
+    if (isBehindProxy && hasTls) {
+      reader.mistake("behind-tls-proxy is set, but only tls = off uses it");
+    } else if (isBehindProxy && !method.takesCredentials()) {
+      reader.mistake("behind-tls-proxy is set, but only authentication = credentials uses it");
+    }
     checkPrincipal(reader, principal, method, node);
     TlsFiles own = keyPair(reader, hasTls, node);
     reader.requireNoMistakes();
     return new ListenerSecurity(
-        own == null
-            ? null
-            : new TlsFiles(
-                own.certificate(), own.key(), method.takesCertificate() ? authorities : null),
+        own == null ? null : own.trusting(method.takesCertificate() ? authorities : null),
         method,
         principal.isEmpty() ? Caller.ANONYMOUS.principal() : principal,
+        isBehindProxy,
         node);
+  }
+
+  /// Whether the block `security` of any listener gives `key` one of `values`.
+  ///
+  /// @param values in lower case
+  public static boolean anySets(Config config, String key, String... values) {
+    return config.getConfig("floe").entrySet().stream()
+        .filter(entry -> entry.getKey().endsWith(".security." + key))
+        .map(entry -> String.valueOf(entry.getValue().unwrapped()).toLowerCase(Locale.ROOT))
+        .anyMatch(List.of(values)::contains);
   }
 
   private static SectionReader reader(Config config, String section) {
@@ -141,17 +167,18 @@ public record ListenerSecurity(
     return reader;
   }
 
-  private static boolean hasMechanism(SecuritySettings node, Protocol protocol, boolean hasTls) {
+  private static boolean hasMechanism(
+      SecuritySettings node, Protocol protocol, boolean isEncrypted) {
     List<String> names = node.authentication().mechanisms();
     boolean hasScram = names.stream().anyMatch(name -> ScramMechanism.named(name) != null);
     return (hasScram && protocol != Protocol.HTTP)
-        || (hasTls && (names.contains(Authenticator.PLAIN) || node.oauth() != null));
+        || (isEncrypted && (names.contains(Authenticator.PLAIN) || node.oauth() != null));
   }
 
   private static String mechanismsNeeded(Protocol protocol) {
     return (protocol == Protocol.HTTP ? "it needs" : "it needs SCRAM, or else")
-        + " tls = on with PLAIN or tokens (floe.security.authentication.mechanisms,"
-        + " floe.security.oauth)";
+        + " PLAIN or tokens (floe.security.authentication.mechanisms, floe.security.oauth) with"
+        + " tls = on or behind-tls-proxy = true";
   }
 
   private static void checkPrincipal(
@@ -185,14 +212,14 @@ public record ListenerSecurity(
     return files;
   }
 
-  /// Those of the node's mechanisms that this listener offers. A password or token never travels in
-  /// plaintext.
+  /// Those of the node's mechanisms that this listener offers. A password or token is taken only
+  /// over TLS, which may be a proxy's.
   public List<String> mechanisms(Authenticator authenticator) {
     return authenticator.mechanisms().stream()
         .filter(
             name ->
                 authentication.takesCredentials()
-                    && (tls != null || ScramMechanism.named(name) != null))
+                    && (tls != null || isBehindTlsProxy || ScramMechanism.named(name) != null))
         .toList();
   }
 }

@@ -2,6 +2,7 @@ package io.floe.security.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigValueType;
 import io.floe.api.Caller;
 import io.floe.model.InvalidSettingsException;
 import io.floe.model.security.Acl;
@@ -61,6 +62,13 @@ final class SectionReader {
 
   List<String> texts(String key) {
     return read(key, config::getStringList, List.of());
+  }
+
+  /// A list, or one text as [PrincipalList] splits it.
+  List<String> principals(String key) {
+    return config.hasPath(key) && config.getValue(key).valueType() == ConfigValueType.STRING
+        ? PrincipalList.split(text(key))
+        : texts(key).stream().flatMap(PrincipalList::splitEntry).toList();
   }
 
   /// One of `choices`, in any case; the first after a mistake.
@@ -138,6 +146,7 @@ final class SectionReader {
     if (!principal.startsWith(Caller.USER_PREFIX)
         || principal.equals(Caller.USER_PREFIX)
         || principal.equals(Acl.ANY_USER)
+        || PrincipalList.splitEntry(principal).count() > 1
         || principal.chars().anyMatch(Character::isISOControl)) {
       mistake(
           "%s has \"%s\", but a principal is User: and one user's name, such as User:alice"

@@ -58,14 +58,20 @@ public record SecuritySettings(
       Duration failureDelay) {}
 
   /// The section `oauth`.
+  ///
+  /// @param audience one, or several with commas between them; may be empty if
+  ///   `allowsMissingAudience`
+  /// @param isUsed whether a listener may take tokens
   public record OAuth(
       URI jwks,
       @Nullable Path authorities,
       String issuer,
       String audience,
+      boolean allowsMissingAudience,
       String principalClaim,
       Duration refreshInterval,
-      Duration clockSkew) {}
+      Duration clockSkew,
+      boolean isUsed) {}
 
   /// The section `first-user`.
   public record FirstUser(String name, Path passwordFile) {}
@@ -75,7 +81,7 @@ public record SecuritySettings(
   /// @param config resolved, with the section `floe`
   public static SecuritySettings of(Config config) {
     SectionReader reader = reader(config);
-    SecuritySettings settings = read(reader);
+    SecuritySettings settings = read(reader, config);
     reader.requireNoMistakes();
     return settings;
   }
@@ -84,7 +90,7 @@ public record SecuritySettings(
   /// anything else if `mistakes` has grown.
   public static SecuritySettings read(Config config, List<String> mistakes) {
     SectionReader reader = reader(config);
-    SecuritySettings settings = read(reader);
+    SecuritySettings settings = read(reader, config);
     mistakes.addAll(InvalidSettingsException.collect(reader::requireNoMistakes));
     return settings;
   }
@@ -93,10 +99,10 @@ public record SecuritySettings(
     return new SectionReader(SECTION, config.getConfig(SECTION));
   }
 
-  private static SecuritySettings read(SectionReader reader) {
+  private static SecuritySettings read(SectionReader reader, Config config) {
     boolean isEnabled = reader.flag("enabled");
     Path password = reader.path("first-user.password-file");
-    List<String> superUsers = reader.texts("authorization.super-users");
+    List<String> superUsers = reader.principals("authorization.super-users");
     superUsers.forEach(each -> reader.checkPrincipal("authorization.super-users", each));
     String named = reader.choice("authorization.mode", List.of("auto", "off", "log", "enforce"));
     Mode mode =
@@ -109,7 +115,9 @@ public record SecuritySettings(
         readCluster(reader),
         reader.duration("reload-interval", INTERVAL_MIN),
         readAuthentication(reader),
-        readOAuth(reader),
+        readOAuth(
+            reader,
+            isEnabled || ListenerSecurity.anySets(config, "authentication", "credentials", "any")),
         password == null ? null : new FirstUser(reader.text("first-user.name"), password),
         mode,
         Set.copyOf(superUsers),
@@ -123,28 +131,31 @@ public record SecuritySettings(
     if (own == null) {
       return authorities == null ? null : new TlsFiles(null, null, authorities);
     }
-    return new TlsFiles(own.certificate(), own.key(), authorities);
+    return own.trusting(authorities);
   }
 
-  /// The keys `certificate-file` and `key-file`; null unless both are set.
+  /// The keys `certificate-file`, `key-file` and `key-password-file`; null unless the first two are
+  /// set.
   static @Nullable TlsFiles keyPair(SectionReader reader, String prefix) {
+    Path password = reader.path(prefix + "key-password-file");
+    if (password != null && reader.text(prefix + "key-file").isEmpty()) {
+      reader.mistake(prefix + "key-password-file is set, but " + prefix + "key-file is not");
+    }
     if (!reader.hasAll(prefix + "certificate-file", prefix + "key-file")) {
       return null;
     }
     Path certificate = reader.path(prefix + "certificate-file");
     Path key = reader.path(prefix + "key-file");
-    return certificate == null || key == null ? null : new TlsFiles(certificate, key, null);
+    return certificate == null || key == null
+        ? null
+        : new TlsFiles(certificate, key, null, password);
   }
 
   private static @Nullable TlsFiles readCluster(SectionReader reader) {
-    if (!reader.hasAll("cluster.certificate-file", "cluster.key-file", "cluster.ca-file")) {
-      return null;
-    }
+    var _ = reader.hasAll("cluster.certificate-file", "cluster.key-file", "cluster.ca-file");
     TlsFiles own = keyPair(reader, "cluster.");
     Path authorities = reader.path("cluster.ca-file");
-    return own == null || authorities == null
-        ? null
-        : new TlsFiles(own.certificate(), own.key(), authorities);
+    return own == null || authorities == null ? null : own.trusting(authorities);
   }
 
   private static Authentication readAuthentication(SectionReader reader) {
@@ -176,7 +187,7 @@ public record SecuritySettings(
         reader.duration("authentication.failure-delay", Duration.ZERO, Duration.ofMinutes(1)));
   }
 
-  private static @Nullable OAuth readOAuth(SectionReader reader) {
+  private static @Nullable OAuth readOAuth(SectionReader reader, boolean isUsed) {
     Path authorities = reader.path("oauth.ca-file");
     String claim = reader.text("oauth.principal-claim");
     if (claim.isEmpty()) {
@@ -184,8 +195,21 @@ public record SecuritySettings(
     }
     Duration refresh = reader.duration("oauth.refresh-interval", INTERVAL_MIN);
     Duration skew = reader.duration("oauth.clock-skew", Duration.ZERO, Duration.ofHours(1));
-    var _ = reader.hasAll("oauth.jwks-url", "oauth.issuer", "oauth.audience");
     String url = reader.text("oauth.jwks-url");
+    String audience = reader.text("oauth.audience");
+    boolean allowsMissingAudience = reader.flag("oauth.allow-missing-audience");
+    if (!audience.isEmpty()) {
+      var _ = reader.hasAll("oauth.jwks-url", "oauth.issuer", "oauth.audience");
+    } else if (allowsMissingAudience) {
+      var _ = reader.hasAll("oauth.jwks-url", "oauth.issuer");
+      if (url.isEmpty()) {
+        reader.mistake("oauth.allow-missing-audience is set, but oauth.jwks-url is not");
+      }
+    } else if (reader.hasAll("oauth.jwks-url", "oauth.issuer")) {
+      reader.mistake(
+          "oauth.audience is not set; if the issuer's tokens have no \"aud\", set"
+              + " oauth.allow-missing-audience instead");
+    }
     URI jwks = url.isEmpty() ? null : jwks(reader, url);
     if (authorities != null && (url.isEmpty() || url.startsWith("file:"))) {
       reader.mistake("oauth.ca-file is set, but oauth.jwks-url is no https: URL");
@@ -196,10 +220,12 @@ public record SecuritySettings(
             jwks,
             authorities,
             reader.text("oauth.issuer"),
-            reader.text("oauth.audience"),
+            audience,
+            allowsMissingAudience,
             claim,
             refresh,
-            skew);
+            skew,
+            isUsed);
   }
 
   /// No message quotes the URL, which may hold a password by mistake.

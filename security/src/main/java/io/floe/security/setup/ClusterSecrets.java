@@ -76,7 +76,7 @@ public record ClusterSecrets(
   private static CertificateAuthority authority(Path directory, String name) {
     X509Certificate certificate = Pem.certificates(directory.resolve(name)).getFirst();
     return new CertificateAuthority(
-        certificate, Pem.key(directory.resolve(key(name)), certificate));
+        certificate, Pem.key(directory.resolve(key(name)), null, certificate));
   }
 
   /// Writes all secrets, with the keys of the authorities.

@@ -6,15 +6,16 @@ import io.floe.api.metrics.MetricSource;
 import io.floe.api.tls.TlsFiles;
 import io.floe.api.tls.TlsMaterial;
 import io.floe.security.settings.ListenerSecurity;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The TLS context of a listener, which follows its files. Open connections keep the context that
 /// they began with, and invalid files leave the last valid ones in use. As a [MetricSource] it
@@ -22,6 +23,8 @@ import javax.net.ssl.SSLEngine;
 ///
 /// Thread-safety: any thread.
 public final class ReloadingTls implements MetricSource, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ReloadingTls.class);
+
   private final String label;
   private final Reloader reloader;
   private final List<Consumer<TlsMaterial>> listeners = new CopyOnWriteArrayList<>();
@@ -43,20 +46,21 @@ public final class ReloadingTls implements MetricSource, AutoCloseable {
   /// As [#start(String, TlsFiles, Duration)], with a loader that may refuse more.
   public static ReloadingTls start(
       String label, TlsFiles files, Duration interval, Function<TlsFiles, TlsMaterial> loader) {
-    Reloader reloader =
-        new Reloader(
-            "the TLS files of " + label,
-            Stream.of(files.certificate(), files.key(), files.authorities())
-                .filter(Objects::nonNull)
-                .toList());
+    Reloader reloader = new Reloader("the TLS files of " + label, files.all());
     ReloadingTls tls = new ReloadingTls(label, reloader, loader.apply(files));
+    tls.logWarnings();
     reloader.start(interval, () -> tls.use(loader.apply(files)));
     return tls;
   }
 
   private void use(TlsMaterial loaded) {
     current = loaded;
+    logWarnings();
     listeners.forEach(listener -> listener.accept(loaded));
+  }
+
+  private void logWarnings() {
+    current.warnings().forEach(each -> LOG.atWarn().addKeyValue("listener", label).log("{}", each));
   }
 
   /// What a new connection must use.
@@ -87,17 +91,15 @@ public final class ReloadingTls implements MetricSource, AutoCloseable {
   @Override
   public void collect(MetricSink sink) {
     TlsMaterial material = current;
-    report(sink, label, material.chain());
-    report(sink, label + "-ca", material.authorities());
+    report(sink, label, material.chainExpiry());
+    report(sink, label + "-ca", material.authoritiesExpiry());
   }
 
-  private static void report(MetricSink sink, String name, List<X509Certificate> certificates) {
-    certificates.stream()
-        .mapToLong(certificate -> certificate.getNotAfter().toInstant().getEpochSecond())
-        .min()
-        .ifPresent(
-            seconds ->
-                sink.value(Metric.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS, (double) seconds, name));
+  private static void report(MetricSink sink, String name, @Nullable Instant expiry) {
+    if (expiry != null) {
+      sink.value(
+          Metric.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS, (double) expiry.getEpochSecond(), name);
+    }
   }
 
   @Override

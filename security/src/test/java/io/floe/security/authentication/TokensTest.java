@@ -15,11 +15,13 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.OctetSequenceKey;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.jwk.gen.OctetSequenceKeyGenerator;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
@@ -63,7 +65,7 @@ final class TokensTest {
   private static SecuritySettings settings(String url, String more) {
     return SecuritySettings.of(
         ConfigFactory.parseString(
-                "floe.security { oauth { jwks-url = \"%s\", issuer = idp, audience = floe }, %s }"
+                "floe.security { enabled = true, oauth { jwks-url = \"%s\", issuer = idp, audience = floe }, %s }"
                     .formatted(url, more))
             .withFallback(ConfigFactory.defaultReference()));
   }
@@ -141,10 +143,81 @@ final class TokensTest {
       refuses(logins, token(claims().issuer("other")), "wrong issuer");
       refuses(logins, token(claims().issuer(null)), "wrong issuer");
       refuses(logins, token(claims().audience("other")), "wrong audience");
-      refuses(logins, token(claims().audience((String) null)), "wrong audience");
+      refuses(logins, token(claims().audience((String) null)), "allow-missing-audience");
       refuses(logins, token(claims().subject(null)), "no text claim \"sub\"");
       refuses(logins, token(claims().subject("*")), "cannot be '*'");
       refuses(logins, token(claims().claim("exp", "never")), "malformed claims");
+    }
+  }
+
+  @Test
+  void aSettingAllowsTokensWithoutAnAudienceButNotWithAnother() throws Exception {
+    String without = token(claims().audience((String) null));
+    try (NodeAuthenticator logins = trusting("oauth.allow-missing-audience = true", key)) {
+      assertThat(logins.token(without).principal()).isEqualTo("User:alice");
+      refuses(logins, token(claims().audience("other")), "wrong audience");
+    }
+    String url = file(directory, new JWKSet(key).toString()).toUri().toString();
+    try (NodeAuthenticator logins =
+        start(settings(url, "oauth { allow-missing-audience = true, audience = \"\" }"))) {
+      awaitAccepted(logins, without);
+      refuses(logins, token(claims().audience("")), "audience names none");
+    }
+  }
+
+  @Test
+  void acceptsAnyOfSeveralAudiences() throws Exception {
+    try (NodeAuthenticator logins = trusting("oauth.audience = \"kafka, floe\"", key)) {
+      assertThat(logins.token(token(claims().audience("kafka"))).principal())
+          .isEqualTo("User:alice");
+      refuses(logins, token(claims().audience("other")), "wrong audience");
+    }
+  }
+
+  @Test
+  void optionalMembersOfHeadersAndKeysDoNotHideTheSigningKey() throws Exception {
+    RSAKey rsa = new RSAKeyGenerator(2048).keyID("rsa").algorithm(JWSAlgorithm.RS256).generate();
+    String withoutId = new ECKey.Builder(key.toPublicJWK()).keyID(null).build().toJSONString();
+    String keys =
+        """
+        {"keys": [7, {"kty": "EC", "crv": "unknown"}, {"kty": "RSA"}, %s, %s]}
+        """
+            .formatted(
+                rsa.toPublicJWK().toJSONString().replace("{", "{\"x5c\":[\"AAAA\"],"), withoutId);
+    SignedJWT jwt =
+        new SignedJWT(
+            new JWSHeader.Builder(JWSAlgorithm.RS256)
+                .keyID("rsa")
+                .x509CertSHA256Thumbprint(Base64URL.encode(new byte[32]))
+                .build(),
+            claims().build());
+    jwt.sign(new RSASSASigner(rsa));
+    try (NodeAuthenticator logins = start(settings(file(directory, keys).toUri().toString(), ""))) {
+      awaitAccepted(logins, jwt.serialize());
+      assertThat(logins.token(token(claims())).principal()).isEqualTo("User:alice");
+      refuses(
+          logins,
+          sign(JWSAlgorithm.PS256, "rsa", new RSASSASigner(rsa), claims()),
+          "does not have");
+    }
+  }
+
+  @Test
+  void awaitsAKeyThatCanSignIfAListenerTakesTokens() throws Exception {
+    try (Issuer issuer = new Issuer()) {
+      issuer.published.set(new ECKey.Builder(key).keyUse(KeyUse.ENCRYPTION).build());
+      try (NodeAuthenticator logins = start(issuer.settings(issuer.ca, "10ms"))) {
+        assertThat(issuer.requests.tryAcquire(2, 60, TimeUnit.SECONDS)).isTrue();
+        assertThat(logins.awaitsIssuerKeys()).isTrue();
+
+        issuer.published.set(key);
+        awaitAccepted(logins, token(claims()));
+        assertThat(logins.awaitsIssuerKeys()).isFalse();
+      }
+    }
+    String absent = directory.resolve("absent").toUri().toString();
+    try (NodeAuthenticator unused = start(settings(absent, "enabled = false"))) {
+      assertThat(unused.awaitsIssuerKeys()).isFalse();
     }
   }
 

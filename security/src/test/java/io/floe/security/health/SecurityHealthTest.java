@@ -23,8 +23,15 @@ class SecurityHealthTest {
   private static final TlsFiles TLS = new TlsFiles(Path.of("c"), Path.of("k"), null);
 
   private final List<MetricSource> certificates = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+  private boolean awaitsKeys;
   private final SecurityHealth health =
-      new SecurityHealth(Duration.ofDays(14), () -> certificates, InstantSource.fixed(NOW));
+      new SecurityHealth(
+          Duration.ofDays(14),
+          () -> certificates,
+          () -> warnings,
+          () -> this.awaitsKeys,
+          InstantSource.fixed(NOW));
 
   private void listen(String label, HostPort address, TlsFiles tls, Method login) {
     health.addListener(label, address, new ListenerSecurity(tls, login, "", null));
@@ -62,6 +69,25 @@ class SecurityHealthTest {
     assertThat(findings())
         .containsExactly(
             "INFO security warning: other machines can reach kafka (no TLS, no login), walrus (no login), native (no TLS), the cluster port (no TLS), the replication port (not encrypted)");
+  }
+
+  @Test
+  void aListenerBehindAProxyIsNamedAsTakingCredentials() {
+    health.addListener(
+        "kafka", ANY, new ListenerSecurity(null, Method.CREDENTIALS, "", true, null));
+
+    assertThat(findings()).singleElement().asString().endsWith("kafka (credentials without TLS)");
+  }
+
+  @Test
+  void missingIssuerKeysAreAWarningAndAnExtraCertificateIsANote() {
+    awaitsKeys = true;
+    warnings.addAll(List.of("of two listeners", "of two listeners"));
+
+    assertThat(findings())
+        .containsExactly(
+            "WARN tokens are refused, because the keys that sign them are not loaded",
+            "INFO of two listeners");
   }
 
   @Test

@@ -66,24 +66,48 @@ final class TlsFilesTest {
         .hasMessageContaining(message);
   }
 
+  private TlsMaterial load(String chain, TestCertificate own) throws Exception {
+    return TlsMaterial.load(
+        new TlsFiles(file(directory, chain), file(directory, own.keyPem()), null));
+  }
+
   @Test
-  void saysHowToConvertOtherKeyFormats() throws Exception {
-    String[][] formats = {
-      {leaf.keyPem().replace("PRIVATE", "RSA PRIVATE"), "PKCS#1"},
-      {leaf.keyPem().replace("PRIVATE", "EC PRIVATE"), "SEC1"},
-      {leaf.keyPem().replace("PRIVATE", "ENCRYPTED PRIVATE"), "is encrypted"},
-      {
-        leaf.keyPem()
-            .replace("PRIVATE", "RSA PRIVATE")
-            .replaceFirst("\n", "\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\n"),
-        "is encrypted"
-      }
-    };
-    for (String[] format : formats) {
-      refuses(leaf.pem(), format[0])
-          .hasMessageContaining(format[1])
-          .hasMessageContaining("openssl pkcs8 -topk8 -nocrypt -in " + directory);
-    }
+  void anExpiredIssuerIsSentWithAWarningAndIsNotTheFirstExpiry() throws Exception {
+    TestCertificate cross =
+        TestCertificate.create(TestCertificate.root("old"), "root", "EC", -9, -1);
+    TlsMaterial material = load(leaf.pem() + cross.pem(), leaf);
+
+    assertThat(material.chain()).containsExactly(leaf.certificate(), cross.certificate());
+    assertThat(material.warnings()).singleElement().asString().contains("\"CN=root\" expired at");
+    assertThat(material.chainExpiry()).isEqualTo(leaf.certificate().getNotAfter().toInstant());
+  }
+
+  @Test
+  void ordersTheIssuersAndLeavesOutWhatTheChainDoesNotNeed() throws Exception {
+    TestCertificate issuer = root.issue("issuer");
+    TestCertificate replaced = TestCertificate.create(root, "issuer", "EC", -9, -1);
+    TestCertificate own = issuer.issue("own");
+    TlsMaterial material =
+        load(own.pem() + own.pem() + root.pem() + replaced.pem() + leaf.pem() + issuer.pem(), own);
+
+    assertThat(material.chain())
+        .containsExactly(own.certificate(), issuer.certificate(), root.certificate());
+    assertThat(material.warnings()).hasSize(2).allMatch(each -> each.contains("is not sent"));
+    assertThat(load(own.pem() + issuer.pem(), own).warnings()).isEmpty();
+  }
+
+  @Test
+  void anExpiredCaIsTheFirstExpiryOnlyIfNoOtherIsLeft() throws Exception {
+    TestCertificate old = TestCertificate.create(null, "old", "EC", -9, -1);
+    TlsMaterial bundle =
+        TlsMaterial.load(new TlsFiles(null, null, file(directory, old.pem() + root.pem())));
+
+    assertThat(bundle.authoritiesExpiry()).isEqualTo(root.certificate().getNotAfter().toInstant());
+    assertThat(bundle.warnings()).singleElement().asString().contains("\"CN=old\" expired at");
+    assertThat(
+            TlsMaterial.load(new TlsFiles(null, null, file(directory, old.pem())))
+                .authoritiesExpiry())
+        .isEqualTo(old.certificate().getNotAfter().toInstant());
   }
 
   @Test

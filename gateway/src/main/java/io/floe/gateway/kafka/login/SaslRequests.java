@@ -115,10 +115,19 @@ final class SaslRequests implements RequestHandler {
     String shown = MECHANISM_NAME.matcher(name).matches() ? name : "(invalid name)";
     if (listener.hasSasl()) {
       data.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code());
+      boolean needsTls =
+          !listener.mechanisms().contains(name)
+              && listener.security().authenticator().mechanisms().contains(name);
       session.fail(
           null,
           Login.NONE,
-          "the SASL mechanism " + shown + " is not offered; use " + String.join(" or ", offered));
+          "the SASL mechanism "
+              + shown
+              + " is not offered; use "
+              + String.join(" or ", offered)
+              + (needsTls
+                  ? ", or set the listener's security.tls or security.behind-tls-proxy"
+                  : ""));
     } else {
       data.setErrorCode(Errors.ILLEGAL_SASL_STATE.code());
       session.fail(

@@ -41,7 +41,9 @@ public final class TlsConnector {
       return new TlsConnector(given::context, false);
     } else if (tls instanceof ClientTls.PemFiles pem) {
       Supplier<SSLContext> contexts =
-          new FileContexts(new TlsFiles(pem.certificateFile(), pem.keyFile(), pem.caFile()));
+          new FileContexts(
+              new TlsFiles(
+                  pem.certificateFile(), pem.keyFile(), pem.caFile(), pem.keyPasswordFile()));
       // Reports invalid files now, rather than at the first connection.
       var unused = contexts.get();
       return new TlsConnector(contexts, false);
