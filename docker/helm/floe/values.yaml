@@ -5,6 +5,10 @@ replicas: 3
 # scale; lower it only for a cluster of fewer nodes.
 seeds: 3
 
+# RollingUpdate restarts the pods one at a time; `helm upgrade` then refuses to start if that would
+# stop a pod while another is down. OnDelete restarts none: a pod changes when you evict or delete it.
+updateStrategy: RollingUpdate
+
 image:
   # Build it with docker/build and push it to a registry that the cluster can reach.
   repository: floe
@@ -51,6 +55,9 @@ security:
   # A Secret made from the output of `floe security init --kubernetes`. It switches on TLS, logins and
   # ACLs on every port, and encrypts the traffic between nodes. Empty: no security.
   secret: ""
+  # With `secret`: a Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. The client
+  # listeners present its certificate instead, and reload it when it is renewed.
+  tlsSecret: ""
 
 # For a cluster without security.secret, which has a key of its own.
 replication:

@@ -10,4 +10,16 @@ fi
 if [[ -n ${EXTERNAL_FIRST_PORT:-} ]]; then
   export FLOE_SET_GATEWAY_LISTENERS_EXTERNAL_ADVERTISED_PORT=$((EXTERNAL_FIRST_PORT + ordinal))
 fi
+if [[ -n ${TLS_DOMAIN:-} ]]; then
+  # The profile of admin is for the certificate that the TLS Secret replaces. This copy has that
+  # Secret's CA, and an address that its certificate covers. A value goes on after a final backslash.
+  profile=$(mktemp /tmp/floe-admin.XXXXXX)
+  {
+    sed -E -e ':join' -e '/\\$/ { N; b join }' \
+      -e '/^(bootstrap\.servers|ssl\.truststore\.[a-z]+) *=/d' /etc/floe-security/admin.properties
+    printf '\n%s' "bootstrap.servers=$POD_NAME.$TLS_DOMAIN:9092" ssl.truststore.type=PEM \
+      ssl.truststore.location=/etc/floe-tls/ca.crt ''
+  } >"$profile"
+  mv "$profile" /tmp/floe-admin.properties
+fi
 exec floe "$@"

@@ -26,6 +26,10 @@ floe.conf: |
   {{- if .Values.security.secret }}
   include required("/etc/floe-security/security.conf")
   {{- end }}
+  {{- if .Values.security.tlsSecret }}
+  floe.security.tls.certificate-file = "/etc/floe-tls/tls.crt"
+  floe.security.tls.key-file = "/etc/floe-tls/tls.key"
+  {{- end }}
   floe.node.data-dir = "/var/lib/floe"
   floe.cluster.listen = "0.0.0.0:25520"
   floe.cluster.advertised-host = ${POD_NAME}".{{ include "floe.domain" . }}"
@@ -62,6 +66,37 @@ values.conf: {{ .Values.config | quote }}
 {{ (.Files.Glob "files/*.sh").AsConfig }}
 {{- end -}}
 
+{{/* `helm upgrade --reuse-values` does not add the defaults of values that an older chart lacked. */}}
+{{- define "floe.updateStrategy" -}}
+{{ .Values.updateStrategy | default "RollingUpdate" }}
+{{- end -}}
+
+{{/*
+Refuses a rolling update that would stop a pod while another is down. Kubernetes replaces pods from
+the highest ordinal down. With the Parallel policy it waits only for those above the next one, and
+ignores the disruption budget. So an update is safe exactly if no ready pod is above one that is down.
+*/}}
+{{- define "floe.checkUpgrade" -}}
+{{- if and .Release.IsUpgrade (eq (include "floe.updateStrategy" .) "RollingUpdate") -}}
+{{- $down := list -}}
+{{- range until (int .Values.replicas) -}}
+  {{- $name := printf "%s-%d" (include "floe.name" $) . -}}
+  {{- $pod := lookup "v1" "Pod" $.Release.Namespace $name -}}
+  {{- $isReady := false -}}
+  {{- range dig "status" "conditions" list $pod -}}
+    {{- if and (eq .type "Ready") (eq .status "True") -}}
+      {{- $isReady = not (dig "metadata" "deletionTimestamp" "" $pod) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- if not $isReady -}}
+    {{- $down = append $down $name -}}
+  {{- else if $down -}}
+    {{- fail (printf "a rolling update would stop %s while %s is not ready. Wait until it is ready. If it needs this change, upgrade with --set updateStrategy=OnDelete (Helm 4: and --server-side=false), and delete that pod" $name (first $down)) -}}
+  {{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* The checks that values.schema.json cannot make. */}}
 {{- define "floe.validate" -}}
 {{- $replicas := int .Values.replicas -}}
@@ -70,6 +105,9 @@ values.conf: {{ .Values.config | quote }}
 {{- end -}}
 {{- if and .Values.security.secret .Values.replication.keySecret -}}
 {{- fail "replication.keySecret cannot be combined with security.secret, which holds the replication key" -}}
+{{- end -}}
+{{- if and .Values.security.tlsSecret (not .Values.security.secret) -}}
+{{- fail "security.tlsSecret needs security.secret, which holds the keys between nodes and the first password" -}}
 {{- end -}}
 {{- if and .Values.podMonitor.enabled (ne (empty .Values.security.secret) (empty .Values.podMonitor.credentialsSecret)) -}}
 {{- fail "podMonitor.credentialsSecret and security.secret need each other: metrics have a login exactly when security is on" -}}

@@ -20,7 +20,11 @@ spec:
       scheme: https
       tlsConfig:
         ca:
+          {{- with .Values.security.tlsSecret }}
+          secret: {name: {{ quote . }}, key: ca.crt}
+          {{- else }}
           secret: {name: {{ quote .Values.security.secret }}, key: ca.pem}
+          {{- end }}
         # Prometheus connects to a pod's IP address, which no certificate has.
         serverName: {{ include "floe.name" . }}.{{ .Release.Namespace }}.svc
       basicAuth:

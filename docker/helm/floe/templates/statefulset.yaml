@@ -1,4 +1,5 @@
 {{- include "floe.validate" . -}}
+{{- include "floe.checkUpgrade" . -}}
 {{- $scheme := ternary "HTTP" "HTTPS" (empty .Values.security.secret) -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -13,6 +14,11 @@ spec:
   # A new cluster waits for all seeds, and a stopped one for a majority. In order, pod 0 would wait
   # for ever.
   podManagementPolicy: Parallel
+  updateStrategy:
+    type: {{ include "floe.updateStrategy" . }}
+    {{- if eq (include "floe.updateStrategy" .) "OnDelete" }}
+    rollingUpdate: null
+    {{- end }}
   selector:
     matchLabels:
       {{- include "floe.selectorLabels" . | nindent 6 }}
@@ -85,7 +91,13 @@ spec:
             {{- if .Values.security.secret }}
             # For `kubectl exec`. Whoever may run it can read the node's keys anyway.
             - name: FLOE_PROFILE
+              {{- if .Values.security.tlsSecret }}
+              value: /tmp/floe-admin.properties
+            - name: TLS_DOMAIN
+              value: {{ include "floe.domain" . | quote }}
+              {{- else }}
               value: /etc/floe-security/admin.properties
+              {{- end }}
             {{- end }}
             {{- with .Values.rackLabel }}
             - name: FLOE_SET_NODE_RACK
@@ -148,6 +160,9 @@ spec:
             {{- if .Values.security.secret }}
             - {name: security, mountPath: /etc/floe-security, readOnly: true}
             {{- end }}
+            {{- if .Values.security.tlsSecret }}
+            - {name: tls, mountPath: /etc/floe-tls, readOnly: true}
+            {{- end }}
       volumes:
         - name: config
           configMap:
@@ -167,6 +182,12 @@ spec:
         {{- end }}
         {{- with .Values.security.secret }}
         - name: security
+          secret:
+            secretName: {{ quote . }}
+            defaultMode: 288 # 0440
+        {{- end }}
+        {{- with .Values.security.tlsSecret }}
+        - name: tls
           secret:
             secretName: {{ quote . }}
             defaultMode: 288 # 0440

@@ -23,7 +23,7 @@ final class HelmChart {
   private static final Path INSTALLED = Launcher.home().resolve("target/helm/bin/helm");
 
   private static final String HELM = Files.isExecutable(INSTALLED) ? INSTALLED.toString() : "helm";
-  private static final Pattern MOUNTED = Pattern.compile("/etc/floe|/var/lib/floe");
+  private static final Pattern MOUNTED = Pattern.compile("/etc/floe|/var/lib/floe|/tmp/floe-admin");
 
   private final List<JsonNode> objects;
 

@@ -14,12 +14,15 @@ import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.net.Network;
 import io.floe.multijvm.net.Networks;
 import io.floe.multijvm.net.RunRegistry;
+import io.floe.security.setup.CertificateAuthority;
+import io.floe.security.setup.ClusterSecrets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -34,6 +37,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The Helm chart: what it renders, and that real nodes accept it and form a cluster from it.
 @Tag("full")
@@ -208,6 +213,8 @@ final class HelmChartMultiJvmTest {
             "podMonitor.credentialsSecret and security.secret need each other",
             "{security: {secret: s}, external: {enabled: true}}",
             "external.host is required",
+            "security: {tlsSecret: t}",
+            "security.tlsSecret needs security.secret",
             "replica: 5",
             "replica",
             "external: {enabled: true, type: LoadBalancer}",
@@ -218,6 +225,94 @@ final class HelmChartMultiJvmTest {
       Commands.Result result = HelmChart.helm(refusal.getKey(), "template", "floe");
       assertThat(result.exitCode()).as(refusal.getKey()).isNotZero();
       assertThat(result.err()).contains(refusal.getValue());
+    }
+  }
+
+  /// `updateStrategy: null` is what `--reuse-values` makes of an older release's values.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ready ready ready | '' | type: RollingUpdate
+          ready ready ready | updateStrategy: null | type: RollingUpdate
+          unready ready ready | '' | would stop floe-1 while floe-0 is not ready
+          unready ready ready | updateStrategy: null | would stop floe-1 while floe-0 is not ready
+          ready pending ready | '' | would stop floe-2 while floe-1 is not ready
+          ready absent ready | '' | would stop floe-2 while floe-1 is not ready
+          ready terminating ready | '' | would stop floe-2 while floe-1 is not ready
+          unready ready ready | updateStrategy: OnDelete | type: OnDelete
+          ready ready unready | '' | type: RollingUpdate
+          unready unready unready | '' | type: RollingUpdate
+          absent absent absent | '' | type: RollingUpdate
+          ready ready ready | replicas: 5 | type: RollingUpdate
+          ready ready ready unready ready | '' | type: RollingUpdate
+          """)
+  void refusesOnlyAnUpgradeThatWouldStopAPodWhileAnotherIsDown(
+      String pods, String values, String expected) throws Exception {
+    try (FakeKubernetesApi api = new FakeKubernetesApi(pods.split(" ", -1))) {
+      Commands.Result result =
+          HelmChart.helm(
+              values,
+              "template",
+              "floe",
+              "--is-upgrade",
+              "--dry-run=server",
+              "--disable-openapi-validation",
+              "--kubeconfig=" + Files.createFile(dir.resolve("kubeconfig")),
+              "--kube-apiserver=" + api.url());
+
+      assertThat(result.exitCode() == 0 ? result.out() : result.err()).contains(expected);
+    }
+  }
+
+  @Test
+  void aPodPresentsTheCertificateOfATlsSecretAndItsCommandsTrustIt() throws Exception {
+    HelmChart chart =
+        HelmChart.render(
+            """
+            replicas: 1
+            seeds: 1
+            security: {secret: floe-security, tlsSecret: floe-tls}
+            podMonitor: {enabled: true, credentialsSecret: scraper}
+            javaOptions: -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
+            """);
+    assertFields(
+        chart.get("PodMonitor/floe").at("/spec/podMetricsEndpoints/0/tlsConfig/ca/secret"),
+        "/name=floe-tls",
+        "/key=ca.crt");
+    Path out = dir.resolve("secrets");
+    String service = "floe.logs.svc.cluster.local";
+    Commands.floe("", "security", "init", "--kubernetes=" + service, "--out=" + out).ok();
+    Path tls = Files.createDirectory(dir.resolve("tls"));
+    CertificateAuthority issuer = ClusterSecrets.create().clusterAuthority();
+    Path pkcs8 = dir.resolve("pkcs8.key");
+    issuer
+        .issue(service, List.of(service, "*" + DOMAIN), false, Instant.now().plusSeconds(86_400))
+        .write(tls.resolve("tls.crt"), pkcs8);
+    Files.writeString(tls.resolve("ca.crt"), issuer.pem());
+    Commands.shell("openssl pkey -traditional -in %s -out %s/tls.key".formatted(pkcs8, tls)).ok();
+    try (Network network = Networks.open()) {
+      assumeTrue(network.canDrop(), network.describe());
+      HelmChart.Pod pod =
+          chart.pod(
+              0,
+              dir.resolve("pod"),
+              Map.of("floe-security", out.resolve("nodes/floe"), "floe-tls", tls));
+      String inside = hostsOption(network, "inside", "floe-%d" + DOMAIN);
+      pod.environment().merge("FLOE_JAVA_OPTS", inside, (a, b) -> a + " " + b);
+      try (NodeProcess node = start(network, 0, pod)) {
+        node.awaitReady(TestCluster.READY_LIMIT);
+
+        SSLSocketFactory trusting =
+            TlsMaterial.load(new TlsFiles(null, null, tls.resolve("ca.crt")))
+                .context()
+                .getSocketFactory();
+        assertThat(getOverTls(trusting, service, network.address(1), "/livez", "")).isEqualTo(200);
+        List<String> exec = new ArrayList<>(network.enter(1));
+        exec.addAll(pod.with("topic", "create", "t"));
+        Commands.run("", exec).ok();
+      }
     }
   }
 
