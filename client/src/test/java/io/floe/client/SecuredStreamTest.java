@@ -18,12 +18,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.floe.api.metrics.Metric;
+import io.floe.api.tls.Pem;
 import io.floe.model.security.QuotaEntity;
 import io.floe.model.security.QuotaKind;
 import io.floe.model.security.Resource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PrivateKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +39,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
+import org.bouncycastle.openssl.jcajce.JceOpenSSLPKCS8EncryptorBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -161,6 +167,42 @@ final class SecuredStreamTest {
       get(write(log, Source.range(written, written + 4_999)));
       written += 5_000;
       assertThat(get(read(log, written))).isEqualTo(numbers(0, written));
+    }
+  }
+
+  @Test
+  void logsInWithAnEncryptedKeyThatIsReadForEachConnection() throws Exception {
+    start("");
+    node.allow("carol", WRITE, ORDERS);
+    ClientTls.PemFiles bob = node.tls("bob");
+    encrypt(bob, bob);
+    ClientSecurity security =
+        ClientSecurity.create(
+            ConfigFactory.parseMap(
+                Map.of(
+                    "tls.ca-file", bob.caFile().toString(),
+                    "tls.certificate-file", bob.certificateFile().toString(),
+                    "tls.key-file", bob.keyFile().toString(),
+                    "tls.key-password-file",
+                        Files.writeString(directory.resolve("key.password"), "kettle")
+                            .toString())));
+    encrypt(node.tls("carol"), bob);
+
+    assertThat(get(write(connect(security), Source.single(0)))).isEqualTo(Done.done());
+  }
+
+  private static void encrypt(ClientTls.PemFiles from, ClientTls.PemFiles to) throws Exception {
+    PrivateKey key =
+        Pem.key(from.keyFile(), null, Pem.certificates(from.certificateFile()).getFirst());
+    Files.writeString(to.certificateFile(), Files.readString(from.certificateFile()));
+    try (JcaPEMWriter out = new JcaPEMWriter(Files.newBufferedWriter(to.keyFile()))) {
+      out.writeObject(
+          new JcaPKCS8Generator(
+              key,
+              new JceOpenSSLPKCS8EncryptorBuilder(JcaPKCS8Generator.AES_256_CBC)
+                  .setProvider(new BouncyCastleProvider())
+                  .setPassword("kettle".toCharArray())
+                  .build()));
     }
   }
 

@@ -1,5 +1,7 @@
 package io.floe.client;
 
+import io.floe.api.tls.TlsFiles;
+import io.floe.client.internal.connection.FileContexts;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -27,27 +29,14 @@ public sealed interface ClientTls {
   ///
   /// @param caFile null for the JDK's CAs
   /// @param certificateFile the client's chain, leaf first; null, like `keyFile`, for none
-  /// @param keyFile PKCS#8, PKCS#1 or SEC1. All but unencrypted PKCS#8 need
-  ///   `org.bouncycastle:bcpkix-jdk18on` on the class path
-  /// @param keyPasswordFile its first line decrypts `keyFile`; null for none
-  record PemFiles(
-      @Nullable Path caFile,
-      @Nullable Path certificateFile,
-      @Nullable Path keyFile,
-      @Nullable Path keyPasswordFile)
+  /// @param keyFile unencrypted PKCS#8, or with `org.bouncycastle:bcpkix-jdk18on` on the class path
+  ///   also PKCS#1 or SEC1
+  record PemFiles(@Nullable Path caFile, @Nullable Path certificateFile, @Nullable Path keyFile)
       implements ClientTls {
     public PemFiles {
       if ((certificateFile == null) != (keyFile == null)) {
         throw new IllegalArgumentException("certificate-file and key-file must be set together");
       }
-      if (keyPasswordFile != null && keyFile == null) {
-        throw new IllegalArgumentException("key-password-file needs key-file");
-      }
-    }
-
-    /// Without a password for the key.
-    public PemFiles(@Nullable Path caFile, @Nullable Path certificateFile, @Nullable Path keyFile) {
-      this(caFile, certificateFile, keyFile, null);
     }
 
     /// The same CAs, with a certificate to log in with.
@@ -55,9 +44,15 @@ public sealed interface ClientTls {
       return new PemFiles(caFile, certificateFile, keyFile);
     }
 
-    /// The same CAs, with a certificate whose key is encrypted.
-    public PemFiles withCertificate(Path certificateFile, Path keyFile, Path keyPasswordFile) {
-      return new PemFiles(caFile, certificateFile, keyFile, keyPasswordFile);
+    /// These files, with an encrypted key. They are read now, and again for each new connection.
+    /// Needs `org.bouncycastle:bcpkix-jdk18on` on the class path.
+    ///
+    /// Errors: `IllegalArgumentException` if there is no key, or a file is invalid.
+    ///
+    /// @param passwordFile its first line is the password
+    public ClientTls withKeyPassword(Path passwordFile) {
+      return new Context(
+          FileContexts.asContext(new TlsFiles(certificateFile, keyFile, caFile, passwordFile)));
     }
   }
 

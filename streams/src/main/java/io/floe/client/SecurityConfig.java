@@ -21,15 +21,16 @@ final class SecurityConfig {
         new ClientTls.PemFiles(
             path(section, "tls.ca-file"),
             path(section, "tls.certificate-file"),
-            path(section, "tls.key-file"),
-            path(section, "tls.key-password-file"));
+            path(section, "tls.key-file"));
+    Path password = path(section, "tls.key-password-file");
+    ClientTls tls = password == null ? files : files.withKeyPassword(password);
     boolean hasFiles = !files.equals(ClientTls.trustingJdk());
     String enabled = text(section, "tls.enabled");
     if (enabled.isEmpty() || enabled.equals("auto")) {
-      return hasFiles ? files : null;
+      return hasFiles ? tls : null;
     }
     if (section.getBoolean("tls.enabled")) {
-      return files;
+      return tls;
     }
     if (hasFiles) {
       throw new IllegalArgumentException("client settings: tls has files, but tls.enabled is off");

@@ -35,6 +35,15 @@ final class SecurityConfigTest {
   }
 
   @Test
+  void aMemberTakesThePasswordFileOfItsNodeKey() {
+    Config config =
+        ConfigFactory.parseString(
+            "floe.security.cluster { certificate-file = a, key-file = b, key-password-file = c }");
+
+    assertThat(SecurityConfig.cluster(config).keyPassword()).isEqualTo(Path.of("c"));
+  }
+
+  @Test
   void readsAPasswordAndNeverShowsIt(@TempDir Path directory) throws Exception {
     Path file = Files.writeString(directory.resolve("password"), "marker \n");
     ClientSecurity settings =
@@ -50,6 +59,7 @@ final class SecurityConfigTest {
             "tls { enabled = off, ca-file = a }", "tls.enabled is off",
             "tls.key-file = a", "must be set together",
             "tls.ca-file = absent.pem", "absent.pem: there is no such file",
+            "tls.key-password-file = a", "needs a key file",
             "credentials.user = a", "credentials needs",
             "credentials.password = marker", "credentials needs",
             "credentials { user = a, token-file = b }", "credentials needs",

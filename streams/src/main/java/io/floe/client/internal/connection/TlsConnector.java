@@ -17,16 +17,11 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Starts TLS on a client's sockets.
 ///
 /// Thread-safety: any thread.
 public final class TlsConnector {
-  private static final Logger LOG = LoggerFactory.getLogger(TlsConnector.class);
-
   private final Supplier<SSLContext> contexts;
   private final boolean isMember;
 
@@ -41,9 +36,7 @@ public final class TlsConnector {
       return new TlsConnector(given::context, false);
     } else if (tls instanceof ClientTls.PemFiles pem) {
       Supplier<SSLContext> contexts =
-          new FileContexts(
-              new TlsFiles(
-                  pem.certificateFile(), pem.keyFile(), pem.caFile(), pem.keyPasswordFile()));
+          new FileContexts(new TlsFiles(pem.certificateFile(), pem.keyFile(), pem.caFile()));
       // Reports invalid files now, rather than at the first connection.
       var unused = contexts.get();
       return new TlsConnector(contexts, false);
@@ -81,33 +74,5 @@ public final class TlsConnector {
     }
     engine.setSSLParameters(parameters);
     return TlsChannel.handshake(socket, engine, new byte[0]);
-  }
-
-  /// Reads the files each time. While they are invalid, as in the middle of a renewal, the last
-  /// valid ones stay in use.
-  private static final class FileContexts implements Supplier<SSLContext> {
-    private final TlsFiles files;
-    private volatile @Nullable SSLContext last;
-
-    FileContexts(TlsFiles files) {
-      this.files = files;
-    }
-
-    @Override
-    public SSLContext get() {
-      SSLContext context = last;
-      try {
-        context = TlsMaterial.load(files).context();
-        last = context;
-      } catch (TlsFileException e) {
-        if (context == null) {
-          throw e;
-        }
-        LOG.atWarn()
-            .addKeyValue("cause", e.getMessage())
-            .log("the TLS files are invalid; the previous ones stay in use");
-      }
-      return context;
-    }
   }
 }
