@@ -190,3 +190,61 @@ ensure_kafka_clients() {
     fi
   fi
 }
+
+# Resolves Flink and Debezium into target/applications, each for a class path of its own, and
+# unpacks PostgreSQL, if that is allowed. Without them their tests are skipped.
+ensure_applications() {
+  [[ ${FLOE_NO_INSTALL:-0} != 1 ]] || return 0
+  local name pom home log=$WORK_DIR/install.log
+  for name in flink debezium; do
+    pom=$CHECKOUT/multi-jvm-tests/src/test/applications/$name/pom.xml
+    home=$WORK_DIR/applications/$name
+    ! cmp -s "$pom" "$home/pom.xml" || continue
+    printf 'floe: resolving %s in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$name" "$home" >&2
+    rm -rf -- "$home"
+    if run_maven -f "$pom" dependency:copy-dependencies -DincludeScope=runtime \
+      "-DoutputDirectory=$home" >"$log" 2>&1 </dev/null 9>&-; then
+      cp -- "$pom" "$home/"
+    else
+      printf 'floe: %s was not resolved; see %s\n' "$name" "$log" >&2
+    fi
+  done
+  ensure_postgresql
+}
+
+# Unpacks the distribution's PostgreSQL server into target/postgresql, if apt is there and the
+# system has none. Installing it would start a system service.
+ensure_postgresql() {
+  local home=$WORK_DIR/postgresql
+  if compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || [[ -d $home ]] ||
+    ! command -v apt-get >/dev/null; then
+    return 0
+  fi
+  printf 'floe: unpacking postgresql in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$home" >&2
+  mkdir -p -- "$home.new"
+  if unpack_postgresql "$home.new" >"$WORK_DIR/install.log" 2>&1 </dev/null 9>&-; then
+    mv -- "$home.new" "$home"
+  else
+    printf 'floe: postgresql was not unpacked; see %s\n' "$WORK_DIR/install.log" >&2
+  fi
+}
+
+unpack_postgresql() (
+  cd -- "$1" || return
+  local package apt=(timeout --foreground 300 apt-get -q -o "Dir::State::Lists=$1/lists"
+    -o "Dir::Cache=$1/cache" -o Debug::NoLocking=1)
+  mkdir -p lists/partial cache/archives/partial libraries
+  "${apt[@]}" update || return
+  # This also fetches the libraries that the system lacks.
+  "${apt[@]}" install --download-only -y --no-install-recommends postgresql || return
+  shopt -s nullglob
+  for package in cache/archives/postgresql-[0-9]*.deb cache/archives/lib*.deb; do
+    # Only the JIT compiler needs these, and they are larger than all the rest.
+    [[ $package == */libllvm* || $package == */libz3* ]] || dpkg-deb --extract "$package" . || return
+  done
+  for package in {.,usr}/lib/*-linux-gnu*/*.so*; do
+    mv -- "$package" libraries/
+  done
+  rm -rf -- lists cache
+  compgen -G 'usr/lib/postgresql/*/bin/initdb'
+)

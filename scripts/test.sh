@@ -99,6 +99,7 @@ command_test() {
     ensure_prometheus
     ensure_chromium
     ensure_kafka_clients
+    ensure_applications
   fi
   rm -rf -- "$WORK_DIR/test-logs"
   touch -- "$WORK_DIR/floe.stamp.new"

@@ -109,6 +109,13 @@ final class KafkaProgram implements AutoCloseable {
         System.getProperty("java.class.path"), directory, name, mainAndArguments);
   }
 
+  /// Starts a class that needs other jars than these tests have.
+  static KafkaProgram onClassPath(
+      String classPath, Path directory, String name, String... mainAndArguments)
+      throws IOException {
+    return new KafkaProgram(classPath, directory, name, mainAndArguments);
+  }
+
   boolean isAlive() {
     return process.isAlive();
   }
