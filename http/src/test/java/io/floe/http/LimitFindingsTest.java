@@ -10,12 +10,21 @@ import io.floe.actors.node.HostPort;
 import io.floe.api.Caller;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.limits.Limit;
+import io.floe.api.wire.FrameWriter;
+import io.floe.api.wire.Request;
+import io.floe.api.wire.RequestCodec;
+import io.floe.api.wire.Wire;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.TestCluster;
+import io.floe.model.PartitionId;
+import io.floe.model.batch.BatchBuilder;
+import io.floe.model.batch.Compression;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +35,7 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -60,9 +70,11 @@ final class LimitFindingsTest {
               other-request-bytes-max = 64KiB
               topic-name-length-max = 30
             }
-            floe.native.connections-max = 2
+            floe.native { connections-max = 2, frame-bytes-max = 2MiB, batch-bytes-max = 32KiB }
             floe.walrus { listen = "127.0.0.1:0", connections-max = 2 }
             floe.http.body-bytes-max = 16KiB
+            # The listeners then reach the node through its guards.
+            floe.security.authorization { mode = enforce, super-users = ["User:ANONYMOUS"] }
             floe.transactions { partitions = 1, max-id-size = 20, max-partitions = 1 }
             floe.groups.partitions = 1
             floe.groups.kafka.group.consumer.max.size = 1
@@ -255,6 +267,40 @@ final class LimitFindingsTest {
     assertThat(awaitFinding(Limit.WALRUS_REQUEST_BYTES)).contains("65536");
     exceedConnections(nativeClients, 2, Limit.NATIVE_CONNECTIONS);
     exceedConnections(walrus, 2, Limit.WALRUS_CONNECTIONS);
+  }
+
+  @Test
+  void namesTheLimitsOfANativeProducer() throws IOException {
+    HostPort address = cluster.server(1).listeners().nativeClients();
+    var partition = new PartitionId(cluster.node(1).log().metadata().topic("wide").id(), 0);
+    ByteBuffer batch =
+        new BatchBuilder(Compression.NONE, 100)
+            .append(0, null, ByteBuffer.allocate(40_000))
+            .build();
+    try (var channel = SocketChannel.open(new InetSocketAddress(address.host(), address.port()))) {
+      FrameWriter out = new FrameWriter(channel);
+      out.put(RequestCodec.encode(1, new Request.Hello(Wire.VERSION_MIN, Wire.VERSION_MAX, "")));
+      out.put(RequestCodec.encode(2, new Request.Produce(partition, batch)));
+      out.flush();
+      channel.write(ByteBuffer.allocate(4).putInt(0, 3 << 20));
+
+      assertThat(awaitFinding(Limit.NATIVE_BATCH_BYTES)).contains("32768 bytes");
+      assertThat(awaitFinding(Limit.NATIVE_FRAME_BYTES)).contains("3145728 bytes");
+    }
+  }
+
+  @Test
+  void namesAQuotaThatRefuses() {
+    String quota = "{\"clientId\": \"eager\", \"limits\": {\"controller_mutation_rate\": 0.001}}";
+    cluster.client(1).send("PATCH", "/v1/quotas", quota).json(200);
+    try (Admin admin = Admin.create(client("client.id", "eager"))) {
+      List<NewTopic> topics =
+          List.of(new NewTopic("one", 1, (short) 1), new NewTopic("two", 1, (short) 1));
+      var once = new CreateTopicsOptions().retryOnQuotaViolation(false);
+      assertThatThrownBy(admin.createTopics(topics, once).all()::get);
+    }
+
+    assertThat(awaitFinding(Limit.PARTITION_MUTATION_RATE)).contains("controller_mutation_rate");
   }
 
   @Test

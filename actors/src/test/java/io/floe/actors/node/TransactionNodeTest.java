@@ -164,6 +164,9 @@ class TransactionNodeTest {
                     .toCompletableFuture()
                     .join())
         .hasMessageContaining("limit of 1 open transactions");
+    assertThat(node.log().log().refusals().findings())
+        .map(finding -> finding.what().split(" ", -1)[2].replace("floe.transactions.", ""))
+        .containsExactly("max-timeout", "max-id-size", "max-open", "max-partitions");
     init(node, "c", 600_000);
     assertRefused(
         () -> transactions().addPartitions(Caller.NODE, "b", b, 0, Set.of(first)),

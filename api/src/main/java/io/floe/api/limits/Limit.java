@@ -72,7 +72,7 @@ public enum Limit {
 
   TRANSACTION_TIMEOUT(
       setting("floe.transactions.max-timeout"), "lower the producer's transaction.timeout.ms"),
-  TRANSACTIONAL_IDS(setting("floe.transactions.max-ids"), "let applications reuse their ids"),
+  TRANSACTIONAL_IDS(setting("floe.transactions.max-ids"), "end transactions sooner"),
   TRANSACTIONAL_ID_BYTES(setting("floe.transactions.max-id-size"), "use a shorter id"),
   OPEN_TRANSACTIONS(setting("floe.transactions.max-open"), "end transactions sooner"),
   TRANSACTION_PARTITIONS(setting("floe.transactions.max-partitions"), "split the transaction"),

@@ -30,6 +30,7 @@ final class NodeAuthenticatorTest {
   private static final String WRONG = "the user name or the password is wrong";
   private static final List<ScramCredential> SECRET = ScramCredentials.all("sécret");
 
+  private final LimitRefusals refusals = new LimitRefusals();
   private SecurityState state = SecurityState.EMPTY;
   private Instant now = Instant.ofEpochSecond(1000);
   private UnaryOperator<String> subjects = UnaryOperator.identity();
@@ -41,7 +42,8 @@ final class NodeAuthenticatorTest {
                 .withFallback(ConfigFactory.defaultReference())),
         () -> state,
         subject -> subjects.apply(subject),
-        () -> now);
+        () -> now,
+        refusals);
   }
 
   private void put(String name, long version, List<ScramCredential> credentials) {
@@ -105,7 +107,7 @@ final class NodeAuthenticatorTest {
 
   @Test
   void limitsWrongPasswordsButNotRememberedOnes() throws Exception {
-    Passwords passwords = new Passwords(() -> now, LimitRefusals.LOG_ONLY);
+    Passwords passwords = new Passwords(() -> now, refusals);
     // Its first credential matches, so only the second is charged for and never computed.
     ScramCredential costly =
         new ScramCredential(
@@ -121,6 +123,7 @@ final class NodeAuthenticatorTest {
     assertThat(passwords.matchesAny(other, "wrong")).as("a success costs nothing").isFalse();
     assertThatThrownBy(() -> passwords.matchesAny(wholeBudget, "wrong"))
         .hasMessageContaining("too many wrong passwords");
+    assertThat(refusals.findings().getFirst().what()).contains("the rate of wrong passwords");
     assertThat(passwords.matchesAny(wholeBudget, "sécret")).isTrue();
 
     List<ScramCredential> fresh = List.of(other.getFirst(), costly);
@@ -201,6 +204,11 @@ final class NodeAuthenticatorTest {
     assertThat(logins.admit(one)).isNull();
     assertThat(logins.admit(two)).isNotNull();
     assertThat(logins.admit(two)).isNull();
+    assertThat(refusals.findings())
+        .satisfiesExactly(
+            all -> assertThat(all.what()).contains(".pending-max refused a request"),
+            address ->
+                assertThat(address.what()).contains(".pending-per-address-max refused a request"));
 
     first.close();
     first.close();
