@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// cluster ID
 /// topic   NAME ID PARTITIONS REPLICATION-FACTOR
-/// config  TOPIC|GROUP NAME KEY=VALUE
+/// config  TOPIC|GROUP|BROKER NAME KEY=VALUE
 /// prefer  TOPIC-PARTITION NODE,NODE,…
 /// start   TOPIC-PARTITION OFFSET
 /// record  TOPIC-PARTITION OFFSET TIMESTAMP KEY VALUE {HEADER VALUE}
@@ -47,6 +47,9 @@ final class ClusterContents {
   static List<String> read(KafkaClients kafka, List<String> groups) throws Exception {
     List<String> lines = new ArrayList<>();
     lines.add(line("cluster", Await.result(kafka.admin().describeCluster().clusterId())));
+    kafka.configs(KafkaClients.CLUSTER).entries().stream()
+        .filter(entry -> !entry.name().equals("floe.draining.nodes"))
+        .forEach(entry -> lines.add(configLine(KafkaClients.CLUSTER, entry.name(), entry.value())));
     List<TopicPartition> partitions = new ArrayList<>();
     for (String name : Await.result(kafka.admin().listTopics().names())) {
       TopicDescription topic = kafka.describe(name);

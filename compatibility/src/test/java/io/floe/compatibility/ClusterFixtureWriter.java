@@ -98,6 +98,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
       useLevelThree(kafka, 1);
       useLevelFour(kafka, "first.ledger");
       useLevelFive(kafka, "first.table");
+      useLevelSix(kafka, "log.roll.ms", "1209600000");
       create(kafka, "orders", 3, Map.of("segment.bytes", "4096", "max.message.bytes", "200000"));
       create(kafka, "trimmed", 2, Map.of("floe.segment.records", "10"));
       create(kafka, "payments", 1, Map.of("floe.segment.records", "3"));
@@ -133,6 +134,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
       useLevelThree(kafka, 2);
       useLevelFour(kafka, "second.ledger");
       useLevelFive(kafka, "second.table");
+      useLevelSix(kafka, "message.max.bytes", "2000000");
       deleteTopic(kafka, "deleted");
       deleteTopic(kafka, "recreated");
       create(kafka, "recreated", 1, Map.of());
@@ -206,6 +208,12 @@ final class ClusterFixtureWriter implements AutoCloseable {
     }
   }
 
+  private void useLevelSix(KafkaClients kafka, String topicDefault, String value) throws Exception {
+    if (level >= 6) {
+      set(kafka, KafkaClients.CLUSTER, topicDefault, value);
+    }
+  }
+
   /// Assigns replicas in each of the three ways that Kafka has.
   private void assignReplicas(KafkaClients kafka, String name) throws Exception {
     Map<String, String> configs = Map.of("retention.ms", "-1");
@@ -268,6 +276,9 @@ final class ClusterFixtureWriter implements AutoCloseable {
     }
     if (FeatureLevels.highest() >= 5) {
       settings.add("floe.compaction.check-interval=200ms");
+    }
+    if (level >= 6) {
+      settings.add("floe.topic-defaults.log.retention.hours=720");
     }
     if (level >= 2) {
       settings.add("floe.gateway.listeners.external.listen-port=0");

@@ -121,6 +121,9 @@ final class KafkaClients implements AutoCloseable {
     return new ConfigResource(ConfigResource.Type.TOPIC, name);
   }
 
+  /// The broker without a name.
+  static final ConfigResource CLUSTER = new ConfigResource(ConfigResource.Type.BROKER, "");
+
   static ConfigResource broker(int node) {
     return new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(node));
   }

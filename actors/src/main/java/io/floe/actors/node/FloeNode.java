@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -218,7 +219,9 @@ public final class FloeNode implements AutoCloseable {
     DataPlaneSettings dataPlane;
     SecuritySettings security;
     ClusterTls tls;
+    SortedMap<String, String> topicDefaults;
     try {
+      topicDefaults = ConfiguredTopicDefaults.read(floe);
       security = SecuritySettings.of(floe.atKey("floe"));
       dataPlane = DataPlaneSettings.of(floe.getConfig("replication"));
       tls = security.cluster() == null ? null : new ClusterTls(security);
@@ -237,6 +240,7 @@ public final class FloeNode implements AutoCloseable {
             namedListeners,
             settings.advertisedData(),
             rack(floe.getString("node.rack")),
+            topicDefaults,
             store,
             (clusterId, process, peers, onFailed) ->
                 DataPlane.start(

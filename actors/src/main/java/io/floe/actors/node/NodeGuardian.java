@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -98,6 +99,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   ///
   /// @param data the advertised address of the data plane; port 0 = the one that it binds
   /// @param rack failure domain of the node, or null
+  /// @param topicDefaults from the node's configuration, by broker names
   /// @param directory of the partitions that it will serve
   /// @param retentionInterval between two looks at what is old enough to go
   /// @param diskStallMax a disk that takes nothing for so long counts as failed
@@ -110,6 +112,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
       List<KafkaEndpoint> namedListeners,
       HostPort data,
       @Nullable String rack,
+      SortedMap<String, String> topicDefaults,
       SegmentStore store,
       PlaneStarter planes,
       Duration goneAfter,
@@ -132,7 +135,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   private final ClusterWatcher cluster;
   private final NodeShutdown shutdown;
   private final ActorRef<MetadataProtocol> metadataLog;
-  private final NodeStartup startup = new NodeStartup(NodeRules.SAFE, new StartupEffects());
+  private final NodeStartup startup;
 
   private @Nullable NodeComponents components;
   private final AtomicReference<@Nullable LivenessView> livenessView = new AtomicReference<>();
@@ -144,6 +147,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     super(context);
     context.setLoggerName(NodeGuardian.class);
     this.parts = parts;
+    this.startup = new NodeStartup(NodeRules.SAFE, parts.topicDefaults(), new StartupEffects());
     this.cluster = new ClusterWatcher(context, parts.identity().nodeId());
     this.metadataLog =
         context.spawn(
@@ -247,6 +251,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
         entry.replyTo().tell(entry.outcome());
       }
     }
+    TopicDefaultsLog.applied(startup.metadata(), entries.getLast().state());
     startup.applied(entries.getLast().state());
   }
 

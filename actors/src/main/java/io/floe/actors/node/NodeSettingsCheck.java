@@ -107,6 +107,7 @@ public final class NodeSettingsCheck {
     number("floe.partition.roll-queue-batches-max", 1);
     bytes("floe.partition.roll-queue-bytes-max", 1, Long.MAX_VALUE);
     duration("floe.partition.transaction-warning", MILLISECOND, AGE_MAX);
+    run(() -> ConfiguredTopicDefaults.read(config.getConfig("floe")));
     duration("floe.retention.check-interval", MILLISECOND, TIMER_MAX);
     duration("floe.compaction.check-interval", MILLISECOND, TIMER_MAX);
     bytes("floe.compaction.rate", 1, Long.MAX_VALUE);

@@ -89,6 +89,7 @@ public final class Doctor {
     }
     doctor.fullDisks();
     doctor.balance();
+    doctor.findings.addAll(TopicDefaultFindings.of(doctor.metadata));
     doctor.groups.forEach(
         (group, partitions) ->
             doctor.findings.add(

@@ -61,6 +61,8 @@ public record Finding(
     LAGGING(Severity.WARN),
     /// All replicas are in one rack although there are several.
     ONE_RACK(Severity.WARN),
+    /// A node's configuration has other topic defaults than those in force.
+    TOPIC_DEFAULTS_DIFFER(Severity.INFO),
     /// An operator accepted a loss, which left a gap in the offsets. Nothing can be done about it
     /// any more, so it is reported without making the cluster unhealthy.
     FORCED_GAP(Severity.INFO),

@@ -2,9 +2,11 @@ package io.floe.consensus.node;
 
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.MetadataCommand.DeclareTopicDefaults;
 import io.floe.consensus.metadata.core.MetadataCommand.RegisterNode;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
 import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.model.ProcessIncarnation;
@@ -17,14 +19,20 @@ import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.WriterId;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Takes a node from its recovered metadata to the point where it serves, and from then on checks
 /// that it is still the registered incarnation.
 ///
 /// ```
-///   RECOVERING ─▶ FOUNDING ─▶ OPENING ─▶ REGISTERING ─▶ SEALING ─▶ SERVING
+///   RECOVERING ─▶ FOUNDING ─▶ OPENING ─▶ REGISTERING ─▶ DECLARING ─▶ SEALING ─▶ SERVING
 ///        └── already founded ───▲
 /// ```
+///
+/// DECLARING states the topic defaults of the node's configuration, so that retention never runs by
+/// an outdated value of its file. It is skipped if that would change nothing.
 ///
 /// Any phase can end in STOPPED. The [StartupRecovery] is planned only after the registration is
 /// applied, because the metadata is then newer than anything the previous incarnation knew. It is
@@ -73,6 +81,8 @@ public final class NodeStartup {
 
   private record Registering(Store store, RegisterNode proposed) implements Phase {}
 
+  private record Declaring(Store store, NodeRecord self) implements Phase {}
+
   /// The plan's seals from index `from` up to `to` were proposed last.
   private record Sealing(Store store, NodeRecord self, StartupRecovery plan, int from, int to)
       implements Phase {}
@@ -82,6 +92,7 @@ public final class NodeStartup {
   private record Stopped() implements Phase {}
 
   private static final FeatureLevel LISTENERS_LEVEL = FeatureLevel.TOPIC_SETTINGS;
+  private static final FeatureLevel DEFAULTS_LEVEL = FeatureLevel.CLUSTER_SETTINGS;
 
   private final NodeRules rules;
   private final Effects effects;
@@ -91,10 +102,24 @@ public final class NodeStartup {
   /// Of this incarnation. They are registered as soon as the feature level allows them.
   private List<KafkaEndpoint> namedListeners = List.of();
 
-  private boolean isRegisteringListeners;
+  private final SortedMap<String, String> topicDefaults;
 
+  /// An incarnation declares once. Otherwise nodes that spell one value differently would never
+  /// stop.
+  private boolean hasDeclared;
+
+  /// What a serving node has proposed and not yet seen answered.
+  private @Nullable MetadataCommand proposedLate;
+
+  /// For a node whose configuration has no topic defaults.
   public NodeStartup(NodeRules rules, Effects effects) {
+    this(rules, new TreeMap<>(), effects);
+  }
+
+  /// @param topicDefaults from the node's configuration, by broker names
+  public NodeStartup(NodeRules rules, SortedMap<String, String> topicDefaults, Effects effects) {
     this.rules = rules;
+    this.topicDefaults = topicDefaults;
     this.effects = effects;
   }
 
@@ -149,29 +174,59 @@ public final class NodeStartup {
         rejoin("another incarnation of this node has registered");
       }
     }
-    registerListeners();
+    followLevel();
   }
 
-  /// Adds the named listeners of a node that registered below their feature level.
-  private void registerListeners() {
-    if (!(phase instanceof Serving(NodeRecord self))
-        || isRegisteringListeners
-        || namedListeners.isEmpty()
-        || !metadata.featureLevel().isAtLeast(LISTENERS_LEVEL)) {
+  /// Proposes what the feature level did not allow when the node registered.
+  private void followLevel() {
+    if (!(phase instanceof Serving(NodeRecord self)) || proposedLate != null) {
       return;
     }
     NodeRecord registered = metadata.node(self.id());
-    if (registered != null && registered.namedListeners().isEmpty()) {
-      isRegisteringListeners = true;
-      effects.propose(registration(self.withNamedListeners(namedListeners)));
+    boolean lacksListeners =
+        registered != null
+            && registered.namedListeners().isEmpty()
+            && !namedListeners.isEmpty()
+            && metadata.featureLevel().isAtLeast(LISTENERS_LEVEL);
+    proposedLate =
+        lacksListeners ? registration(self.withNamedListeners(namedListeners)) : declaration(self);
+    if (proposedLate != null) {
+      effects.propose(proposedLate);
+    }
+  }
+
+  /// The declaration of the topic defaults if it is due, or null.
+  private @Nullable MetadataCommand declaration(NodeRecord self) {
+    if (hasDeclared || !metadata.featureLevel().isAtLeast(DEFAULTS_LEVEL)) {
+      return null;
+    }
+    var declare = new DeclareTopicDefaults(self.writer(), topicDefaults);
+    // It is refused only if this process is no longer the registered one, which ends it anyway.
+    hasDeclared =
+        !(MetadataMachine.decide(metadata, declare) instanceof Decision.Accepted accepted)
+            || accepted.events().isEmpty();
+    return hasDeclared ? null : declare;
+  }
+
+  private void declare(Store store, NodeRecord self) {
+    String problem = metadata.featureLevel().problem(DEFAULTS_LEVEL, "floe.topic-defaults");
+    if (problem != null && !topicDefaults.isEmpty()) {
+      effects.report(problem + "; until then topics keep the built-in defaults");
+    }
+    MetadataCommand declaration = declaration(self);
+    if (declaration == null) {
+      plan(store, self);
+    } else {
+      phase = new Declaring(store, self);
+      effects.propose(declaration);
     }
   }
 
   /// The last proposal got no answer in time.
   public void unanswered(String cause) {
     if (phase instanceof Serving) {
-      isRegisteringListeners = false;
-      registerListeners();
+      proposedLate = null;
+      followLevel();
     } else {
       fail("the metadata log did not answer: " + cause);
     }
@@ -200,11 +255,19 @@ public final class NodeStartup {
       }
       case Registering(Store store, RegisterNode proposed) -> {
         if (refusal == null) {
-          plan(store, proposed.node());
+          declare(store, proposed.node());
         } else if (registration(proposed.node()).equals(proposed)) {
           fail(refusal.message());
         } else {
           register(store, proposed.node()); // A previous store's registration came in between.
+        }
+      }
+      case Declaring(Store store, NodeRecord self) -> {
+        hasDeclared = true;
+        if (refusal == null) {
+          plan(store, self);
+        } else {
+          fail(refusal.message());
         }
       }
       case Sealing sealing -> {
@@ -216,7 +279,13 @@ public final class NodeStartup {
           sealNext(sealing);
         }
       }
-      case Serving _ -> isRegisteringListeners = false; // If refused, the next entry retries.
+      case Serving _ -> {
+        hasDeclared |= proposedLate instanceof DeclareTopicDefaults;
+        proposedLate = null;
+        if (refusal == null) {
+          followLevel(); // Otherwise the next entry retries.
+        }
+      }
       case Recovering _, Opening _, Stopped _ -> {}
     }
   }
@@ -270,7 +339,7 @@ public final class NodeStartup {
     if (from == items.size()) {
       phase = new Serving(sealing.self());
       effects.serve(sealing.self().writer(), sealing.plan());
-      registerListeners();
+      followLevel();
     } else {
       int to = Math.min(items.size(), from + MetadataLimits.SEALS_PER_ENTRY);
       phase = new Sealing(sealing.store(), sealing.self(), sealing.plan(), from, to);

@@ -4,6 +4,7 @@ import static io.floe.consensus.placement.PlacementCluster.node;
 import static io.floe.consensus.placement.PlacementCluster.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.AlterTopicConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
@@ -21,6 +22,8 @@ import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +43,22 @@ class DoctorTest {
 
   private static List<Finding.Kind> kinds(Diagnosis diagnosis) {
     return diagnosis.findings().stream().map(Finding::kind).toList();
+  }
+
+  @Test
+  void namesTheNodesWhoseTopicDefaultsAreNotInForce() {
+    PlacementCluster cluster = PlacementCluster.of(3);
+    cluster.apply(
+        MetadataCommand.RaiseFeatureLevel.supportedByAll(
+            cluster.livenessView().metadata(), FeatureLevel.HIGHEST));
+    cluster.apply(
+        new MetadataCommand.DeclareTopicDefaults(
+            cluster.livenessView().metadata().nodes().iterator().next().writer(),
+            new TreeMap<>(Map.of("log.retention.hours", "1"))));
+    assertThat(examine(cluster).findings())
+        .map(Finding::what)
+        .containsExactly(
+            "node 0 was started with the default retention.ms=3600000, but the cluster keeps 604800000");
   }
 
   @Test

@@ -25,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
 class NodeStartupTest implements NodeStartup.Effects {
   private static final TopicId TOPIC = new TopicId(new UUID(1, 1));
 
-  private final NodeStartup startup = new NodeStartup(NodeRules.SAFE, this);
+  private NodeStartup startup = new NodeStartup(NodeRules.SAFE, this);
   private final Deque<MetadataCommand> proposed = new ArrayDeque<>();
   private final List<String> calls = new ArrayList<>();
   private MetadataState state = MetadataState.EMPTY;
@@ -86,6 +87,39 @@ class NodeStartupTest implements NodeStartup.Effects {
     answerAll();
     assertThat(calls).containsExactly("open 1", "serve");
     assertThat(state.node(new NodeId(1))).isEqualTo(node(2, 1));
+  }
+
+  private void startWithDefaults(FeatureLevel level) {
+    startup =
+        new NodeStartup(NodeRules.SAFE, new TreeMap<>(Map.of("log.retention.hours", "1")), this);
+    commit(new MetadataCommand.FoundCluster("c", level));
+    recover("c");
+    startup.opened(withListener(node(2, 1)));
+  }
+
+  @Test
+  void declaresItsTopicDefaultsBeforeItServes() {
+    startWithDefaults(FeatureLevel.CLUSTER_SETTINGS);
+    startup.answered(commit(proposed.remove()));
+    assertThat(calls).doesNotContain("serve");
+    answerAll();
+    assertThat(calls).containsExactly("open 1", "serve");
+    assertThat(state.topicDefaults()).isEqualTo(Map.of("retention.ms", "3600000"));
+  }
+
+  @Test
+  void reportsTopicDefaultsBelowTheirLevelAndDeclaresThemOnceItIsRaised() {
+    startWithDefaults(FeatureLevel.INITIAL);
+    answerAll();
+    assertThat(calls).anyMatch(call -> call.contains("floe.topic-defaults needs feature level 6"));
+    assertThat(state.topicDefaults()).isEmpty();
+
+    commit(MetadataCommand.RaiseFeatureLevel.supportedByAll(state, FeatureLevel.HIGHEST));
+    startup.answered(commit(proposed.remove()));
+    assertThat(proposed.remove()).isInstanceOf(MetadataCommand.DeclareTopicDefaults.class);
+    startup.unanswered("timeout");
+    answerAll();
+    assertThat(state.topicDefaults()).isEqualTo(Map.of("retention.ms", "3600000"));
   }
 
   private static NodeRecord withListener(NodeRecord node) {

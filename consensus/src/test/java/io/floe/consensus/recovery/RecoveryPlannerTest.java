@@ -252,6 +252,8 @@ class RecoveryPlannerTest {
             state,
             new MetadataCommand.AssignReplicas(TOPIC, new TreeMap<>(Map.of(0, preferred)), null));
     state = after(state, new MetadataCommand.AlterGroupConfigs("billing", retention));
+    var forever = List.of(new MetadataCommand.ConfigChange("log.retention.ms", "-1"));
+    state = after(state, new MetadataCommand.AlterBrokerSettings(null, forever));
     Acl acl = Acl.allow("User:a", AclOperation.READ, Resource.group("billing"));
     state = after(state, new MetadataCommand.CreateAcls(List.of(acl)));
 
@@ -259,6 +261,7 @@ class RecoveryPlannerTest {
 
     MetadataState recovered = plan.metadata().state();
     assertThat(recovered.featureLevel()).isEqualTo(FeatureLevel.HIGHEST);
+    assertThat(recovered.topics()).allMatch(topic -> topic.defaults().containsKey("retention.ms"));
     assertThat(recovered.nodes()).containsExactly(node(1, 2, listeners));
     assertThat(partition(plan).assignment().preferred()).isEqualTo(preferred);
     assertThat(recovered.groupConfigs("billing")).containsEntry("retention.ms", "5000");

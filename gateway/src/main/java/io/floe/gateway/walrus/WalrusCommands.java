@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out commands of clients, whichever node writes the topic.
@@ -135,6 +136,10 @@ final class WalrusCommands {
     configs.put(TopicConfigs.FLOE_WRITER_ROTATION.name(), TopicConfigs.AT_EACH_ROLL);
     // Walrus deletes nothing, and its clients have no word for what is gone unread.
     configs.put(TopicConfigs.RETENTION_MS.name(), "-1");
+    // The cluster's defaults of these two would delete records, or refuse them for lack of a key.
+    Stream.of(TopicConfigs.RETENTION_BYTES, TopicConfigs.CLEANUP_POLICY)
+        .filter(config -> log.metadata().topicDefaults().containsKey(config.name()))
+        .forEach(config -> configs.put(config.name(), config.defaultValue()));
     TopicSpec spec = TopicSpec.of(name, 1, settings.replicationFactor(), configs);
     CompletableFuture<AdminResult> created =
         admin.createTopic(caller, spec, false).toCompletableFuture();

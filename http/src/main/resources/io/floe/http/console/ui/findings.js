@@ -20,6 +20,7 @@ const TITLES = new Map([
   ['LAGGING', 'Lagging replica'],
   ['ONE_RACK', 'All replicas in one rack'],
   ['FACTOR_LOWERED', 'Fewer nodes than the replication factor'],
+  ['TOPIC_DEFAULTS_DIFFER', 'Nodes have different topic defaults'],
   ['UNPROTECTED', 'Ports without security'],
 ]);
 
