@@ -80,6 +80,10 @@ public final class ClusterConnection implements AutoCloseable {
     return new TopicAdmin(admin, segments());
   }
 
+  public TopicDefaultsAdmin topicDefaults() {
+    return new TopicDefaultsAdmin(admin, topics());
+  }
+
   public ClusterAdmin cluster() {
     return new ClusterAdmin(admin, new TunnelClient(admin));
   }

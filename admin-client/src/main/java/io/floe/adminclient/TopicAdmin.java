@@ -6,10 +6,12 @@ import io.floe.api.admin.TopicSegments;
 import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.api.admin.tunnel.NodeOperation;
 import io.floe.api.admin.tunnel.ReportCodec;
+import io.floe.model.metadata.ConfigLayer;
 import io.floe.model.metadata.TopicConfigNotes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -170,7 +172,8 @@ public final class TopicAdmin {
         replicationFactor(configs),
         damagedSegments(configs),
         quorumShortfall(name, configs),
-        whyNotCompacted(action, topic.isInternal(), configs));
+        whyNotCompacted(action, topic.isInternal(), configs),
+        inherited(configs));
   }
 
   private @Nullable String whyNotCompacted(String action, boolean isInternal, Config configs) {
@@ -314,7 +317,7 @@ public final class TopicAdmin {
         admin.describeConfigs(List.of(resource)).values().get(resource));
   }
 
-  private static SortedMap<String, String> configsSet(Config configs) {
+  static SortedMap<String, String> configsSet(Config configs) {
     SortedMap<String, String> set = new TreeMap<>();
     for (ConfigEntry entry : configs.entries()) {
       if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
@@ -329,11 +332,28 @@ public final class TopicAdmin {
     for (String name :
         List.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.RETENTION_BYTES_CONFIG)) {
       ConfigEntry entry = configs.get(name);
-      if (entry != null && entry.isDefault()) {
+      if (entry != null && entry.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
         defaults.put(name, entry.value());
       }
     }
     return defaults;
+  }
+
+  private static List<ConfigLayer> inherited(Config configs) {
+    List<ConfigLayer> layers = new ArrayList<>();
+    for (ConfigEntry entry : configs.entries()) {
+      ConfigLayer.Source source =
+          switch (entry.source()) {
+            case DYNAMIC_DEFAULT_BROKER_CONFIG -> ConfigLayer.Source.CLUSTER;
+            case STATIC_BROKER_CONFIG -> ConfigLayer.Source.FILE;
+            default -> null;
+          };
+      if (source != null) {
+        layers.add(new ConfigLayer(entry.name(), entry.value(), source));
+      }
+    }
+    layers.sort(Comparator.comparing(ConfigLayer::name));
+    return layers;
   }
 
   private static int replicationFactor(Config configs) {

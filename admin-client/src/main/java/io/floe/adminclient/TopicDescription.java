@@ -1,8 +1,10 @@
 package io.floe.adminclient;
 
 import io.floe.api.admin.PreferredReplicas;
+import io.floe.model.metadata.ConfigLayer;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param damagedSegments where acknowledged records cannot be read, in words
 /// @param quorumShortfall null unless the ack quorum of a partition is below `min.insync.replicas`
 /// @param whyNotCompacted null unless `cleanup.policy` has `compact` and that has no effect
+/// @param inherited the settings that have a default of the cluster, not the built-in one, by name
 public record TopicDescription(
     UUID id,
     String name,
@@ -25,10 +28,19 @@ public record TopicDescription(
     int replicationFactor,
     List<String> damagedSegments,
     @Nullable QuorumShortfall quorumShortfall,
-    @Nullable String whyNotCompacted) {
+    @Nullable String whyNotCompacted,
+    List<ConfigLayer> inherited) {
   public TopicDescription {
     partitions = List.copyOf(partitions);
     damagedSegments = List.copyOf(damagedSegments);
+    inherited = List.copyOf(inherited);
+  }
+
+  /// The settings that do not have their built-in default.
+  public SortedMap<String, String> configured() {
+    SortedMap<String, String> all = new TreeMap<>(configs);
+    inherited.forEach(layer -> all.put(layer.name(), layer.value()));
+    return all;
   }
 
   /// Records are acknowledged by fewer replicas than the topic's setting asks for.

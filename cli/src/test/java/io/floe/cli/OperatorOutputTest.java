@@ -115,7 +115,8 @@ final class OperatorOutputTest {
             2,
             List.of(),
             null,
-            null);
+            null,
+            List.of());
     assertThat(written(out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE)))
         .containsPattern("records +preferred\n.* 5 +4,3 \\(reassigning\\)\n.* 5 +auto\n");
     assertThat(written(out -> TopicDescribeCommand.writeJson(out, topic, CompactionReport.NONE)))
@@ -137,7 +138,8 @@ final class OperatorOutputTest {
             1,
             List.of(),
             null,
-            null);
+            null,
+            List.of());
     assertThat(written(out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE)))
         .contains("  retention.ms=604800000 (default)\n")
         .containsPattern("0 +- +- +3,4 +- +- +-\n");
@@ -159,7 +161,8 @@ final class OperatorOutputTest {
             3,
             List.of(),
             new TopicDescription.QuorumShortfall(1, 2),
-            null);
+            null,
+            List.of());
     assertThat(written(out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE)))
         .contains("WARNING the ack quorum is 1, below min.insync.replicas=2");
     assertThat(written(out -> TopicDescribeCommand.writeJson(out, topic, CompactionReport.NONE)))
@@ -179,7 +182,8 @@ final class OperatorOutputTest {
                 factor,
                 List.of(),
                 null,
-                null);
+                null,
+                List.of());
     assertThat(
             written(
                 out ->
@@ -232,7 +236,8 @@ final class OperatorOutputTest {
             wished,
             List.of(),
             null,
-            "too early");
+            "too early",
+            List.of());
     return written(out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE));
   }
 

@@ -148,6 +148,41 @@ final class TypedCommandsTest {
 
   @Test
   @Tag("full")
+  void lowersTheDefaultRetentionOnlyAfterNamingTheTopicsAndAConfirmation() throws Exception {
+    log.topics().create("inheriting", 1, 1, Map.of());
+    log.topics().create("overriding", 1, 1, Map.of("retention.ms", "-1"));
+
+    Result result =
+        shell(
+            """
+            defaults() { floe topic defaults "$@" --bootstrap $NODE; }
+            defaults alter -c retention.ms=6d; echo "unconfirmed $?"
+            defaults alter -c log.retention.ms=6d --dry-run --json
+            defaults alter -c retention.ms=6d --yes
+            defaults list
+            floe topic describe inheriting --bootstrap $NODE
+            defaults alter --delete-config retension.ms; echo "misspelt $?"
+            defaults alter --delete-config retention.ms
+            """);
+
+    String effect = "retention.ms: 604800000 -> 518400000";
+    assertThat(result.err())
+        .containsSubsequence("inheriting  " + effect, "add --yes", "did you mean retention.ms?")
+        .doesNotContain("overriding");
+    assertThat(result.out())
+        .as(result.err())
+        .containsSubsequence(
+            "unconfirmed 1",
+            "{\"topic\":\"inheriting\",\"effects\":[\"" + effect + "\"]}",
+            "the default of retention.ms is now 518400000",
+            "retention.ms=518400000 (cluster default)",
+            "misspelt 2",
+            "the default of retention.ms is now 604800000")
+        .containsPattern("retention.ms +518400000 +cluster");
+  }
+
+  @Test
+  @Tag("full")
   void compactsATopicAndDescribesIt() throws Exception {
     log.topics()
         .create(

@@ -5,15 +5,13 @@ import io.floe.api.admin.UpgradeStatus;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.Confirmation;
 import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import io.floe.cli.output.TextTable;
-import java.io.Console;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -187,7 +185,6 @@ final class UpgradeCommand implements Runnable {
       }
     }
 
-    @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null again without a terminal.
     private void confirm(UpgradeStatus status) {
       if (!status.canFinalize()) {
         throw new CommandFailure(
@@ -204,17 +201,8 @@ final class UpgradeCommand implements Runnable {
           "This cannot be undone. A release without level "
               + status.targetLevel()
               + " will refuse to start in this cluster.");
-      if (isConfirmed) {
-        return;
-      }
-      Console console = System.console();
-      if (console == null || !console.isTerminal()) {
-        throw new CommandFailure(
-            "nothing was changed: there is no terminal to ask on, so add --yes");
-      }
-      String answer = console.readLine("Finalize? [y/N] ");
-      if (answer == null || !Set.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT))) {
-        throw new CommandFailure("nothing was changed");
+      if (!isConfirmed) {
+        Confirmation.ask("Finalize?");
       }
     }
   }

@@ -31,6 +31,7 @@ import picocli.CommandLine.Spec;
       TopicCommand.ListNames.class,
       TopicDescribeCommand.class,
       TopicCommand.Alter.class,
+      TopicDefaultsCommand.class,
       TopicCompactCommand.class,
       TopicCommand.Delete.class,
     },
@@ -45,7 +46,7 @@ public final class TopicCommand implements Runnable {
     if (spec != null) {
       throw new ParameterException(
           spec.commandLine(),
-          "expected a subcommand: create, list, describe, alter, compact or delete");
+          "expected a subcommand: create, list, describe, alter, defaults, compact or delete");
     }
   }
 

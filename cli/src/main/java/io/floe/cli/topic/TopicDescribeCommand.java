@@ -12,6 +12,7 @@ import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.TextTable;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.ConfigLayer;
 import io.floe.model.metadata.TopicConfigNotes;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,20 +73,18 @@ public final class TopicDescribeCommand implements Runnable {
       StandardOutput out, TopicDescription topic, CompactionReport compaction) {
     out.line(topic.name() + "  " + topic.id());
     Map<String, String> notes = configNotes(topic);
-    topic
-        .configs()
-        .forEach(
-            (key, value) ->
-                out.line(
-                    "  "
-                        + key
-                        + "="
-                        + value
-                        + (notes.containsKey(key) ? " (" + notes.get(key) + ")" : "")));
-    if (topic.configs().getOrDefault("cleanup.policy", "delete").contains("delete")) {
-      topic
-          .retentionDefaults()
-          .forEach((key, value) -> out.line("  " + key + "=" + value + " (default)"));
+    topic.configs().forEach((key, value) -> out.line(settingLine(key, value, notes.get(key))));
+    for (ConfigLayer layer : topic.inherited()) {
+      String source = TopicDefaultsCommand.word(layer.source()) + " default";
+      String note = notes.get(layer.name());
+      out.line(
+          settingLine(layer.name(), layer.value(), note == null ? source : source + "; " + note));
+    }
+    Map<String, String> configured = topic.configured();
+    if (configured.getOrDefault("cleanup.policy", "delete").contains("delete")) {
+      topic.retentionDefaults().entrySet().stream()
+          .filter(each -> !configured.containsKey(each.getKey()))
+          .forEach(each -> out.line(settingLine(each.getKey(), each.getValue(), "default")));
     }
     int fewest = topic.partitions().stream().mapToInt(each -> each.isr().size()).min().orElse(0);
     if (topic.replicationFactor() > fewest) {
@@ -137,6 +136,10 @@ public final class TopicDescribeCommand implements Runnable {
     CompactionOutput.lines(compaction.partitions()).forEach(line -> out.line("  " + line));
   }
 
+  private static String settingLine(String name, String value, @Nullable String note) {
+    return "  " + name + "=" + value + (note == null ? "" : " (" + note + ")");
+  }
+
   private static String records(PartitionDescription partition, CompactionReport compaction) {
     long offsets = partition.latest() < 0 ? -1 : partition.latest() - partition.earliest();
     boolean isBound = offsets > 0 && compaction.sparse().contains(partition.index());
@@ -147,7 +150,7 @@ public final class TopicDescribeCommand implements Runnable {
   private static Map<String, String> configNotes(TopicDescription topic) {
     return topic.replicationFactor() < 0
         ? Map.of()
-        : TopicConfigNotes.of(topic.configs(), topic.replicationFactor());
+        : TopicConfigNotes.of(topic.configured(), topic.replicationFactor());
   }
 
   private static String preference(@Nullable PreferredReplicas preferred) {
@@ -186,6 +189,15 @@ public final class TopicDescribeCommand implements Runnable {
           } else {
             json.writeNull();
           }
+          json.writeArrayFieldStart("inheritedConfigs");
+          for (ConfigLayer layer : topic.inherited()) {
+            json.writeStartObject();
+            json.writeStringField("name", layer.name());
+            json.writeStringField("value", layer.value());
+            json.writeStringField("source", TopicDefaultsCommand.word(layer.source()));
+            json.writeEndObject();
+          }
+          json.writeEndArray();
           json.writeArrayFieldStart("partitions");
           for (PartitionDescription partition : topic.partitions()) {
             json.writeStartObject();

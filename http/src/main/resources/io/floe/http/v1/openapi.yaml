@@ -480,6 +480,40 @@ paths:
               schema: {$ref: "#/components/schemas/Change"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/topic-defaults:
+    get:
+      tags: [Topics]
+      operationId: getTopicDefaults
+      summary: List the cluster's defaults of topic settings
+      responses:
+        "200":
+          description: The defaults.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/TopicDefaults"}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      tags: [Topics]
+      operationId: alterTopicDefaults
+      summary: Change defaults of topic settings, all or none
+      description: >-
+        The change also applies to existing topics, and can remove their records. A dry run lists
+        the affected topics. Needs feature level 6.
+      parameters:
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/TopicDefaultsChange"}
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/TopicDefaultsChanged"}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/topics/{topic}/assignment:
     get:
       tags: [Topics]
@@ -2084,12 +2118,16 @@ components:
 
     TopicSetting:
       type: object
-      required: [name, value, defaultValue, set, type, allowed, hasEffect, description, note]
+      required: [name, value, defaultValue, set, source, type, allowed, hasEffect, description, note]
       properties:
         name: {type: string}
         value: {type: string}
-        defaultValue: {type: string}
+        defaultValue: {type: string, description: The value if the topic does not set one.}
         set: {type: boolean, description: False if the default applies.}
+        source:
+          type: string
+          enum: [topic, cluster, file, built_in]
+          description: Where the value comes from. See `TopicDefault`.
         type: {type: string, enum: [boolean, int, long, double, string, list]}
         allowed: {type: array, items: {type: string}, description: Empty for numbers.}
         hasEffect:
@@ -2114,6 +2152,68 @@ components:
           format: int64
           minimum: 0
           description: Refuse with 409 unless the topic has this version.
+
+    TopicDefaults:
+      type: object
+      required: [configs]
+      properties:
+        configs:
+          type: array
+          items: {$ref: "#/components/schemas/TopicDefault"}
+          description: By name.
+
+    TopicDefault:
+      type: object
+      required: [name, brokerName, value, source, hasEffect, description, note]
+      properties:
+        name: {type: string, description: Of the topic setting., example: retention.ms}
+        brokerName: {type: string, description: Kafka's name for the default., example: log.retention.ms}
+        value: {type: string}
+        source:
+          type: string
+          enum: [cluster, file, built_in]
+          description: Set at run time, in the nodes' `floe.topic-defaults`, or nowhere.
+        hasEffect:
+          type: boolean
+          description: False if it is accepted only for the sake of Kafka's tools.
+        description: {type: string}
+        note:
+          type: string
+          nullable: true
+          description: Why the value does not apply as it is written.
+
+    TopicDefaultsChange:
+      type: object
+      required: [configs]
+      properties:
+        configs:
+          type: object
+          additionalProperties: {type: string, nullable: true}
+          description: >-
+            By either name. Null restores the default from the configuration file, or else the
+            built-in one. Other defaults stay.
+
+    TopicDefaultsChanged:
+      type: object
+      required: [dryRun, message, affectedTopics, hiddenTopics]
+      properties:
+        dryRun: {type: boolean}
+        message: {type: string, description: "What was done or would be done, for a person."}
+        affectedTopics:
+          type: array
+          description: >-
+            The topics that can remove or lose records earlier, or whose `cleanup.policy` changes.
+          items:
+            type: object
+            required: [topic, effects]
+            properties:
+              topic: {type: string}
+              effects:
+                type: array
+                items: {type: string, example: "retention.ms: 604800000 -> 86400000"}
+        hiddenTopics:
+          type: integer
+          description: How many more are affected whose settings the caller may not read.
 
     MorePartitions:
       type: object

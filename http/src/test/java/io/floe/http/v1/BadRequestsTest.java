@@ -44,6 +44,7 @@ class BadRequestsTest {
       Map.of(
           "POST /v1/groups/{group}/offsets/reset", "{\"to\": \"earliest\"}",
           "POST /v1/session", "{\"user\": \"u\", \"password\": \"p\"}",
+          "PATCH /v1/topic-defaults", "{\"configs\": {\"preallocate\": null}}",
           "PATCH /v1/quotas", "{\"user\": \"u\", \"limits\": {}}",
           "PATCH /v1/topics/{topic}/config", "{\"replicationFactor\": 3}");
 

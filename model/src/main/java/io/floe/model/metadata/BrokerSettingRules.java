@@ -64,6 +64,17 @@ public final class BrokerSettingRules {
         : "; did you mean " + translated + "?";
   }
 
+  /// Why a broker name is no topic default that can be set at run time, or null. It has a
+  /// suggestion, so it is not for the state machine.
+  public static @Nullable String topicDefaultProblem(String name) {
+    return TopicDefaultNames.named(name) == null
+        ? "topic config "
+            + TopicConfigRules.shortened(name)
+            + " is unknown"
+            + TopicConfigNames.suggestion(name)
+        : nameProblem(name, false);
+  }
+
   /// What is wrong with the value of a setting that has a [#definition], or null.
   public static @Nullable String valueProblem(FeatureLevel level, String name, String value) {
     Synonym synonym = TopicDefaultNames.named(name);

@@ -28,7 +28,8 @@ public final class TopicConfigNotes {
 
   /// The same for a topic of a cluster at this level.
   public static SortedMap<String, String> of(TopicRecord topic, FeatureLevel level) {
-    SortedMap<String, String> notes = of(topic.configs(), topic.replicationFactor());
+    SortedMap<String, String> notes =
+        of(topic.defaults().plusAll(topic.configs()), topic.replicationFactor());
     String policy = topic.config(TopicConfigs.CLEANUP_POLICY);
     String reason = whyNotCompacted(policy, topic.isInternal(), level::number);
     if (reason != null) {

@@ -17,6 +17,7 @@ public final class AdminRoutes {
             NodeRoutes.all(),
             new TopicRoutes(defaultReplicationFactor).all(),
             TopicConfigRoutes.all(),
+            TopicDefaultRoutes.all(),
             PlacementRoutes.all(),
             SegmentRoutes.all(),
             CompactionRoutes.all(),

@@ -11,6 +11,7 @@ import io.floe.http.rest.Json;
 import io.floe.http.rest.JsonBody;
 import io.floe.http.rest.Route;
 import io.floe.http.rest.Rule;
+import io.floe.model.metadata.BrokerSettings;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigNotes;
 import io.floe.model.metadata.TopicConfigRules;
@@ -35,6 +36,7 @@ final class TopicConfigRoutes {
       String value,
       String defaultValue,
       boolean set,
+      String source,
       String type,
       List<String> allowed,
       boolean hasEffect,
@@ -49,21 +51,24 @@ final class TopicConfigRoutes {
 
   private static ApiResponse get(Call call) {
     TopicRecord topic = call.topic();
+    BrokerSettings cluster = call.metadata().brokerSettings();
     Map<String, String> notes = TopicConfigNotes.of(topic, call.metadata().featureLevel());
     List<Setting> settings =
         TopicConfigRules.at(call.metadata().featureLevel()).all().stream()
             .sorted(Comparator.comparing(TopicConfig::name))
-            .map(config -> setting(topic, config, notes.get(config.name())))
+            .map(config -> setting(cluster, topic, config, notes.get(config.name())))
             .toList();
     return ApiResponse.ok(new Settings(topic.version(), topic.replicationFactor(), settings));
   }
 
-  private static Setting setting(TopicRecord topic, TopicConfig config, @Nullable String note) {
+  private static Setting setting(
+      BrokerSettings cluster, TopicRecord topic, TopicConfig config, @Nullable String note) {
     return new Setting(
         config.name(),
         topic.config(config),
-        config.defaultValue(),
+        config.valueIn(topic.defaults()),
         topic.configs().containsKey(config.name()),
+        Json.word(cluster.layers(topic, config).getFirst().source()),
         Json.word(config.type()),
         config.allowed(),
         config.hasEffect(),

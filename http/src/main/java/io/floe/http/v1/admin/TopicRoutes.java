@@ -80,7 +80,7 @@ final class TopicRoutes {
           spec.name(),
           null,
           false,
-          spec.configs().getOrDefault(TopicConfigs.CLEANUP_POLICY.name(), "").contains("compact")
+          spec.preview(state).config(TopicConfigs.CLEANUP_POLICY).contains("compact")
               && state.featureLevel().isAtLeast(FeatureLevel.COMPACTION),
           false,
           spec.partitions(),

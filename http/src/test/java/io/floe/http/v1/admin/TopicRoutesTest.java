@@ -96,6 +96,37 @@ class TopicRoutesTest {
   }
 
   @Test
+  void previewsAndChangesTopicDefaults() {
+    api.send(201, "POST", "/v1/topics", "{'name': 'routes-inherits'}");
+    api.send(
+        201, "POST", "/v1/topics", "{'name': 'routes-own', 'configs': {'retention.ms': '-1'}}");
+    String url = "/v1/topic-defaults";
+    JsonNode affected =
+        api.send(200, "PATCH", url + "?dryRun=true", "{'configs': {'retention.ms': '1000'}}")
+            .get("affectedTopics");
+    assertThat(affected)
+        .contains(
+            json("{'topic': 'routes-inherits', 'effects': ['retention.ms: 604800000 -> 1000']}"));
+    assertThat(affected.findValuesAsText("topic"))
+        .doesNotContain("routes-own", "__consumer_offsets");
+    assertThat(setting(api.get(url), "retention.ms").get("source").asText()).isEqualTo("built_in");
+    assertThat(detail(api.send(400, "PATCH", url, "{'configs': {'segmnt.ms': null}}")))
+        .contains("segment.ms");
+    api.send(400, "PATCH", url, "{'configs': {'retention.ms': '" + "9".repeat(70_000) + "'}}");
+
+    // Other tests share the cluster, and this setting does not disturb them.
+    api.send(200, "PATCH", url, "{'configs': {'compression.gzip.level': '2'}}");
+    JsonNode onAnotherNode = cluster.client(3).get("/v1/topics/routes-own/config").json(200);
+    JsonNode level = setting(onAnotherNode, "compression.gzip.level");
+    assertThat(List.of("value", "defaultValue", "source", "set"))
+        .map(field -> level.get(field).asText())
+        .containsExactly("2", "2", "cluster", "false");
+    api.send(200, "PATCH", url, "{'configs': {'compression.gzip.level': null}}");
+    assertThat(setting(api.get(url), "compression.gzip.level").get("value").asText())
+        .isEqualTo("-1");
+  }
+
+  @Test
   void addsPartitionsAndChangesTheirAssignment() {
     api.send(201, "POST", "/v1/topics", "{'name': 'routes-grow', 'assignment': [[2, 3]]}");
     String url = "/v1/topics/routes-grow";

@@ -41,6 +41,8 @@ final class Rights {
       GET    nodes/{node}/log-levels | DESCRIBE_CONFIGS CLUSTER
       PUT    nodes/{node}/log-levels/{logger} | ALTER_CONFIGS CLUSTER | {'level': 'debug'}
       DELETE nodes/{node}/log-levels/{logger} | ALTER_CONFIGS CLUSTER
+      GET    topic-defaults | DESCRIBE_CONFIGS CLUSTER
+      PATCH  topic-defaults?dryRun | ALTER_CONFIGS CLUSTER | {'configs': {'retention.ms': '-1'}}
       GET    topics | none
       POST   topics?dryRun | CREATE TOPIC | {'name': 'rights'}
       GET    topics/{topic} | DESCRIBE TOPIC

@@ -67,11 +67,12 @@ export function settingsTab(view, topic) {
 }
 
 /** @param {Setting} setting */
-function shownValue({ name, value, set }) {
+function shownValue({ name, value, set, source }) {
   const meaning = readable(name, value);
   return [
     h('span', { class: 'mono' }, value === '' ? muted('empty') : value),
     set && tag('changed'),
+    (source === 'cluster' || source === 'file') && tag(`${source} default`),
     meaning && h('div', { class: 'detail' }, meaning),
   ];
 }
