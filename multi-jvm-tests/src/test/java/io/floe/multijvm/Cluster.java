@@ -43,15 +43,17 @@ final class Cluster implements AutoCloseable {
 
   /// @param more what else a node is started with, by its id
   Cluster(Nodes nodes, Path directory, int seedCount, IntFunction<List<String>> more) {
+    this(nodes, directory, IntStream.rangeClosed(1, seedCount).boxed().toList(), more);
+  }
+
+  Cluster(Nodes nodes, Path directory, List<Integer> seedIds, IntFunction<List<String>> more) {
     this.more = more;
     this.nodes = nodes;
     this.directory = directory;
-    for (int id = 1; id <= seedCount; id++) {
-      clusterPorts.put(id, FreePorts.next());
-    }
+    seedIds.forEach(id -> clusterPorts.put(id, FreePorts.next()));
     seeds =
-        IntStream.rangeClosed(1, seedCount)
-            .mapToObj(id -> "127.0.0.1:" + clusterPorts.get(id))
+        seedIds.stream()
+            .map(id -> "127.0.0.1:" + clusterPorts.get(id))
             .collect(Collectors.joining(","));
   }
 

@@ -109,11 +109,9 @@ final class StartSettings {
     if (text.isEmpty()) {
       return null;
     }
-    if (!text.matches("\\d{1,10}")
-        || Long.parseLong(text) < 1
-        || Long.parseLong(text) > Integer.MAX_VALUE) {
+    if (!text.matches("\\d{1,10}") || Long.parseLong(text) > Integer.MAX_VALUE) {
       throw new IllegalArgumentException(
-          "'" + text + "' is not a whole number from 1 to " + Integer.MAX_VALUE);
+          "'" + text + "' is not a whole number from 0 to " + Integer.MAX_VALUE);
     }
     return Integer.valueOf(text);
   }

@@ -163,7 +163,7 @@ final class ConfigurationSourcesTest {
             "F:4: floe.gateway.connections-max is 0, not from 1 to 1000000",
             "F:5: floe.gateway.batch-bytes-max 67108864 does not fit in a request"
                 + " (request-bytes-max 33554432)",
-            "F:6: floe.node.id: 'one' is not a whole number from 1 to 2147483647",
+            "F:6: floe.node.id: 'one' is not a whole number from 0 to 2147483647",
             "--set floe.store.io: floe.store.io is \"fast\" and must be auto, io_uring or"
                 + " file_channel",
             "FLOE_SET_NATIVE_REQUESTS_MAX: floe.native.requests-max is 0, must be at least 1");

@@ -154,9 +154,9 @@ public record ClusterDirectory(Path root) {
       throw new IllegalArgumentException(root + " was not written by 'floe security init --nodes'");
     }
     List<String> seeds = PrivateFiles.read(seedsFile).lines().toList();
-    if (id <= seeds.size()) {
+    if (id != 0 && id <= seeds.size()) {
       throw new IllegalArgumentException(
-          "the node id is %d, but must be above those of the first nodes, 1 to %d"
+          "the node id is %d, but must be 0 or above those of the first nodes, 1 to %d"
               .formatted(id, seeds.size()));
     }
     PrivateFiles.createDirectory(

@@ -99,6 +99,11 @@ final class SetupDirectoriesTest {
 
     ClusterDirectory cluster = cluster("a");
     assertThatThrownBy(() -> cluster.addNode(1, "b", TERMS)).hasMessageContaining("1 to 1");
+    assertThatThrownBy(() -> cluster.addNode(-1, "b", TERMS)).hasMessageContaining("0 or above");
+    cluster.addNode(0, "zero", TERMS);
+    assertThat(cluster.node("zero").resolve(ClusterDirectory.CONFIG_FILE))
+        .content()
+        .containsPattern("id *= *0\\b");
     assertThatThrownBy(() -> cluster.addClient("../b", TERMS.expiry()))
         .hasMessageContaining("client name");
   }
