@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.api.admin.Admin;
+import io.floe.api.admin.Loggers;
 import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.Metric;
@@ -50,6 +51,7 @@ public final class SecuredNode implements LogService, AutoCloseable {
   private final SecurityHealth health;
   private final Log log;
   private final Admin admin;
+  private volatile @Nullable Loggers loggers;
 
   private SecuredNode(
       LogService node, Config config, Path dataDir, UnaryOperator<String> subjects) {
@@ -116,6 +118,16 @@ public final class SecuredNode implements LogService, AutoCloseable {
   public void addNodePorts(
       HostPort cluster, boolean hasTls, HostPort data, String replicationMode) {
     health.addNodePorts(cluster, hasTls, data, replicationMode);
+  }
+
+  /// Installs what [#loggers] returns.
+  public void provideLoggers(@Nullable Loggers ofProcess) {
+    loggers = ofProcess;
+  }
+
+  @Override
+  public @Nullable Loggers loggers() {
+    return loggers;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeSettings;
 import io.floe.actors.node.NodeSettingsCheck;
 import io.floe.actors.node.NodeStartException;
+import io.floe.api.admin.Loggers;
 import io.floe.api.spi.GatewayProvider;
 import io.floe.api.spi.ListenException;
 import io.floe.model.InvalidSettingsException;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.ServiceLoader;
+import org.jspecify.annotations.Nullable;
 
 /// A node with its listeners, started and stopped in the right order. This is the only place that
 /// assembles one.
@@ -52,6 +54,12 @@ public final class Server implements AutoCloseable {
   /// Errors: `IllegalArgumentException` for invalid settings of a listener, of security or of
   /// memory.
   public static Server start(ServerSettings given) throws NodeStartException, ListenException {
+    return start(given, null);
+  }
+
+  /// As [#start(ServerSettings)], in a process whose log levels the node's clients may change.
+  public static Server start(ServerSettings given, @Nullable Loggers loggers)
+      throws NodeStartException, ListenException {
     ServerSecurity.requireValid(given);
     ServerSettings settings = given.fittedToMemory();
     Listeners listeners = new Listeners(settings);
@@ -62,6 +70,7 @@ public final class Server implements AutoCloseable {
       NodeSettings bound = listeners.bind();
       node = FloeNode.start(bound, listeners.namedKafka());
       api = secure(node, settings);
+      api.provideLoggers(loggers);
       ServerSecurity.reportPorts(api, settings, listeners);
       serve(listeners, api);
       isStarted = true;

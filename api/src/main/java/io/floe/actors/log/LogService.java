@@ -1,6 +1,7 @@
 package io.floe.actors.log;
 
 import io.floe.api.admin.Admin;
+import io.floe.api.admin.Loggers;
 import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.Metrics;
@@ -35,6 +36,11 @@ public interface LogService {
   /// The security services of this handle. The node's own handle is [Security#TRUSTED]; listeners
   /// get one that checks their callers.
   Security security();
+
+  /// The loggers of the node's process. Null if an application embeds the node.
+  default @Nullable Loggers loggers() {
+    return null;
+  }
 
   /// The files with which this process proves to other nodes that it is one. Null if the nodes have
   /// no certificates, and in the handle that listeners get.

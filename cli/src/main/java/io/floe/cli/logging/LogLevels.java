@@ -3,11 +3,15 @@ package io.floe.cli.logging;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import io.floe.api.Caller;
+import io.floe.api.admin.Loggers;
 import io.floe.http.diagnostics.LogLevel;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// requests cannot fill the heap with loggers, which Logback never frees.
 ///
 /// Thread-safety: any thread.
-public final class LogLevels {
+public final class LogLevels implements Loggers {
   /// @param original null if the logger inherited its level
   private record Change(@Nullable Level original, @Nullable Long expiresAt) {}
 
@@ -41,6 +45,26 @@ public final class LogLevels {
         .filter(logger -> logger.getLevel() != null)
         .map(this::describe)
         .toList();
+  }
+
+  @Override
+  public synchronized SortedMap<String, String> levels() {
+    SortedMap<String, String> levels = new TreeMap<>();
+    for (Logger logger : context.getLoggerList()) {
+      String name = logger.getName().equals(Logger.ROOT_LOGGER_NAME) ? ROOT : logger.getName();
+      levels.put(name, describe(logger).level().name());
+    }
+    return levels;
+  }
+
+  @Override
+  public void set(Caller caller, String logger, String level) {
+    set(logger, level, null, "set by " + caller.principal());
+  }
+
+  @Override
+  public void reset(Caller caller, String logger) {
+    reset(logger, "reset by " + caller.principal());
   }
 
   /// Sets a level, and replaces an earlier change.

@@ -5,6 +5,7 @@ import io.floe.actors.node.FloeNode;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeRejoinException;
 import io.floe.actors.node.NodeStartException;
+import io.floe.api.admin.Loggers;
 import io.floe.api.spi.Gateway;
 import io.floe.api.spi.ListenException;
 import io.floe.cli.output.CommandFailure;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,14 +47,19 @@ public final class RunningNode implements AutoCloseable {
     var _ = node.whenFailed().thenRun(ended::countDown);
   }
 
-  /// Starts a server and returns when it accepts clients.
+  /// Starts a server that has no control of the process's logging.
   public static RunningNode start(ServerSettings settings) {
+    return start(settings, null);
+  }
+
+  /// Starts a server and returns when it accepts clients.
+  static RunningNode start(ServerSettings settings, @Nullable Loggers loggers) {
     requireFree(settings.cluster(), settings.data());
     HttpSettings http;
     Server server;
     try {
       http = HttpSettings.of(settings.config());
-      server = Server.start(settings);
+      server = Server.start(settings, loggers);
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage(String.valueOf(e.getMessage()));
     } catch (NodeStartException e) {

@@ -2,6 +2,7 @@ package io.floe.cli.start;
 
 import io.floe.actors.node.NodeRejoinException;
 import io.floe.actors.node.NodeStartException;
+import io.floe.api.admin.Loggers;
 import io.floe.api.spi.ListenException;
 import io.floe.cli.config.NodeConfiguration;
 import io.floe.cli.config.NodeOptions;
@@ -115,7 +116,7 @@ public final class StartCommand implements Callable<Integer> {
     HttpServer http = startHttp(settings, new ProcessDiagnostics(configuration, logging));
     ProcessEnd end = ProcessEnd.install(http, STOP_LIMIT, logging);
     try {
-      RunningNode node = start(settings);
+      RunningNode node = start(settings, logging.levels());
       logging.setNodeId(node.ready().nodeId());
       end.owns(node);
       http.attach(node.api(), node.node()::isMember);
@@ -125,7 +126,7 @@ public final class StartCommand implements Callable<Integer> {
         out.line(
             node.ready().withHttp(Objects.toString(http.address(), null), http.url()).format());
       }
-      int code = awaitEnd(node, http, end);
+      int code = awaitEnd(node, http, end, logging.levels());
       end.expectExit(code != ExitCodes.OK);
       return code;
     } catch (RuntimeException e) {
@@ -156,7 +157,7 @@ public final class StartCommand implements Callable<Integer> {
 
   /// A node that the cluster removed, after a long pause say, comes back in the same process, on
   /// the same ports.
-  private int awaitEnd(RunningNode first, HttpServer http, ProcessEnd end)
+  private int awaitEnd(RunningNode first, HttpServer http, ProcessEnd end, Loggers loggers)
       throws InterruptedException {
     RunningNode node = first;
     while (true) {
@@ -170,7 +171,7 @@ public final class StartCommand implements Callable<Integer> {
         LOG.warn("{}: it starts again", removed.getMessage());
         http.detach();
         node.close();
-        node = start(first.restartSettings());
+        node = start(first.restartSettings(), loggers);
         end.owns(node);
         http.attach(node.api(), node.node()::isMember);
         LOG.info("the node is back");
@@ -180,11 +181,12 @@ public final class StartCommand implements Callable<Integer> {
 
   /// Retries for as long as the cluster cannot be reached or has removed the node: a node with a
   /// wiped disk may wait for an operator, and a first seed for the other seeds.
-  private static RunningNode start(ServerSettings settings) throws InterruptedException {
+  private static RunningNode start(ServerSettings settings, Loggers loggers)
+      throws InterruptedException {
     for (int attempt = 1; ; attempt++) {
       NameLookups.awaitOwnNames(settings);
       try {
-        return RunningNode.start(settings);
+        return RunningNode.start(settings, loggers);
       } catch (CommandFailure failure) {
         if (!(failure.getCause() instanceof NodeStartException cause
             && (cause.isTimeout() || cause.isRemoval()))) {

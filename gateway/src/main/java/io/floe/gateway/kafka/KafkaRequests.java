@@ -1,5 +1,6 @@
 package io.floe.gateway.kafka;
 
+import io.floe.gateway.kafka.admin.LoggerRequests;
 import io.floe.actors.log.LogService;
 import io.floe.api.admin.Admin;
 import io.floe.api.limits.Limit;
@@ -220,7 +221,8 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
             log,
             admin,
             new BrokerConfigs(log, settings, node.transactions().config()),
-            coordinator.configs());
+            coordinator.configs(),
+            new LoggerRequests(node));
     replacedConfigs = new ReplaceConfigsRequests(configs, coordinator.configs());
     acls = new AclRequests(log, admin);
     users = new ScramRequests(log, admin);

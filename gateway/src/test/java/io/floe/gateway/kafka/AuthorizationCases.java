@@ -284,6 +284,7 @@ final class AuthorizationCases {
     describe(ConfigResource.Type.GROUP, "g", need(DESCRIBE_CONFIGS, G));
     describe(ConfigResource.Type.BROKER, "7", need(DESCRIBE_CONFIGS, CLUSTER));
     describe(ConfigResource.Type.BROKER, "", need(DESCRIBE_CONFIGS, CLUSTER));
+    describe(ConfigResource.Type.BROKER_LOGGER, "7", need(DESCRIBE_CONFIGS, CLUSTER));
     describe(
         ConfigResource.Type.BROKER, AdminConfigs.UPGRADE_STATUS_OF + "7", need(DESCRIBE, CLUSTER));
     describe(ConfigResource.Type.TOPIC, AdminConfigs.DOCTOR, need(DESCRIBE, CLUSTER));
@@ -323,6 +324,13 @@ final class AuthorizationCases {
         OpType.SET,
         "log.roll.ms",
         "90000",
+        need(ALTER_CONFIGS, CLUSTER));
+    alter(
+        ConfigResource.Type.BROKER_LOGGER,
+        "7",
+        OpType.SET,
+        "root",
+        "WARN",
         need(ALTER_CONFIGS, CLUSTER));
     alter(ConfigResource.Type.BROKER, "", OpType.SUBTRACT, AdminConfigs.DRAINING_NODES, "7", alter);
     alter(

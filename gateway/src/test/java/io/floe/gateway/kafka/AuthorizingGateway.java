@@ -100,6 +100,7 @@ final class AuthorizingGateway implements AutoCloseable {
                 .node(MemoryLog.NODE)
                 .withNamedListeners(List.of(new KafkaEndpoint("ALICE", "127.0.0.1", alicePort)))));
     secured = SecuredNode.start(log, config, directory, UnaryOperator.identity());
+    secured.provideLoggers(new MemoryLoggers());
     LogService node = faults.decorate(node(checks));
     groups = ConsumerGroups.start(node, GatewayFixture.groupSettings(""));
     gateway = KafkaGateway.start(node, settings, groups, first, second);

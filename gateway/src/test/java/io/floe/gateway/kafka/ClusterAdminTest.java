@@ -145,7 +145,9 @@ final class ClusterAdminTest {
     fixture.log.create("a", 1, Map.of());
     ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "a");
     ConfigResource node = new ConfigResource(ConfigResource.Type.BROKER, "7");
-    assertThat(admin.listConfigResources().all().get()).containsExactlyInAnyOrder(topic, node);
+    ConfigResource loggers = new ConfigResource(ConfigResource.Type.BROKER_LOGGER, "7");
+    assertThat(admin.listConfigResources().all().get())
+        .containsExactlyInAnyOrder(topic, node, loggers);
     assertThat(
             admin
                 .listConfigResources(

@@ -17,6 +17,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.admin.Loggers;
 import io.floe.api.admin.SecurityAdmin.Precondition;
 import io.floe.api.admin.SecurityAdmin.UserChange;
 import io.floe.api.security.Audit;
@@ -202,6 +203,10 @@ final class SecuredGateway implements AutoCloseable {
                     .sorted()
                     .map(name -> new KafkaEndpoint(name, "127.0.0.1", all.get(name)))
                     .toList())));
+  }
+
+  void provideLoggers(@Nullable Loggers loggers) {
+    node.provideLoggers(loggers);
   }
 
   int port(String listener) {

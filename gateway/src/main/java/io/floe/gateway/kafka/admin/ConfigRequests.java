@@ -61,9 +61,15 @@ public final class ConfigRequests {
   private final AdminTunnel tunnel;
   private final BrokerConfigChanges brokers;
   private final GroupConfigRequests groups;
+  private final LoggerRequests loggers;
 
   public ConfigRequests(
-      MetadataView log, Admin admin, BrokerConfigs brokerConfigs, GroupConfigs groups) {
+      MetadataView log,
+      Admin admin,
+      BrokerConfigs brokerConfigs,
+      GroupConfigs groups,
+      LoggerRequests loggers) {
+    this.loggers = loggers;
     this.log = log;
     this.admin = admin;
     this.brokerConfigs = brokerConfigs;
@@ -151,12 +157,13 @@ public final class ConfigRequests {
         switch (type) {
           case TOPIC -> describeTopic(request, resource, result);
           case BROKER -> describeBroker(request, resource, result, "");
+          case BROKER_LOGGER -> loggers.describe(resource, result);
           case GROUP -> result.setConfigs(groups.describe(request, resource));
           default ->
               fail(
                   result,
                   Errors.INVALID_REQUEST,
-                  "only topics, brokers and consumer groups have configs here");
+                  "only topics, brokers, broker loggers and consumer groups have configs here");
         });
   }
 
@@ -292,12 +299,16 @@ public final class ConfigRequests {
     if (type == ConfigResource.Type.BROKER) {
       return brokers.alter(caller, resource, validateOnly);
     }
+    if (type == ConfigResource.Type.BROKER_LOGGER) {
+      return CompletableFuture.completedFuture(loggers.alter(caller, resource, validateOnly));
+    }
     if (type == ConfigResource.Type.GROUP) {
       return groups.alter(caller, resource, validateOnly);
     }
     if (type != ConfigResource.Type.TOPIC) {
       return refused(
-          Errors.INVALID_REQUEST, "only topics, brokers and consumer groups have configs here");
+          Errors.INVALID_REQUEST,
+          "only topics, brokers, broker loggers and consumer groups have configs here");
     }
     if (resource.resourceName().startsWith(AdminConfigs.COMPACTION_OF)) {
       String name = resource.resourceName().substring(AdminConfigs.COMPACTION_OF.length());

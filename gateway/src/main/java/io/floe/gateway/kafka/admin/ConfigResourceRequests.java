@@ -15,8 +15,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListConfigResourcesRequest;
 import org.apache.kafka.common.requests.ListConfigResourcesResponse;
 
-/// ListConfigResources: what has configs. Topics, nodes, and the groups that were given some; there
-/// are no metrics subscriptions.
+/// ListConfigResources: what has configs. Topics, nodes, their loggers, and the groups that were
+/// given some; there are no metrics subscriptions.
 ///
 /// Thread-safety: stateless.
 public final class ConfigResourceRequests {
@@ -63,7 +63,7 @@ public final class ConfigResourceRequests {
     List<ListConfigResourcesResponseData.ConfigResource> resources = new ArrayList<>();
     switch (type) {
       case TOPIC -> state.topics().forEach(topic -> resources.add(resource(type, topic.name())));
-      case BROKER -> {
+      case BROKER, BROKER_LOGGER -> {
         for (NodeRecord node : Topology.brokers(log, state)) {
           resources.add(resource(type, node.id().toString()));
         }

@@ -59,6 +59,11 @@ public final class ReplaceConfigsRequests {
 
   private CompletableFuture<ApiError> replace(
       Call<?> call, AlterConfigsResource resource, boolean validateOnly) {
+    if (resource.resourceType() == ConfigResource.Type.BROKER_LOGGER.id()) {
+      // As in Kafka.
+      return Outcomes.refused(
+          Errors.INVALID_REQUEST, "log levels can be changed only with IncrementalAlterConfigs");
+    }
     var changes =
         new IncrementalAlterConfigsRequestData.AlterConfigsResource()
             .setResourceType(resource.resourceType())
