@@ -189,7 +189,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
 
   private void useLevelThree(KafkaClients kafka, int run) throws Exception {
     if (level >= 3) {
-      contents.addAll(SecurityContents.write(kafka, run));
+      contents.addAll(SecurityContents.write(kafka, run, level));
     }
   }
 

@@ -58,11 +58,16 @@ final class SecurityContents {
   /// the tests' own clients.
   ///
   /// @param number 0 to 65,535; part of every name, so that calls do not affect each other
-  static List<String> write(KafkaClients kafka, int number) throws Exception {
+  /// @param level the cluster's feature level
+  static List<String> write(KafkaClients kafka, int number, int level) throws Exception {
     SecurityContents contents = new SecurityContents(kafka);
     contents.writeUsers("-" + number);
     contents.writeAcls("-" + number);
     contents.writeQuotas("-" + number, "2001:db8:0:0:0:0:0:" + Integer.toHexString(number));
+    if (level >= 6) {
+      contents.setQuota(
+          new HashMap<>(Map.of("user", "timed-" + number)), "request_percentage", 12.5);
+    }
     return contents.lines;
   }
 

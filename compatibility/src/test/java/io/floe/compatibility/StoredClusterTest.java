@@ -140,7 +140,8 @@ final class StoredClusterTest {
       checkReplicas(kafka, brokers.size());
       checkProducerState(kafka);
       finalizeUpgrade(brokers.getFirst());
-      expected.addAll(SecurityContents.write(kafka, expected.size()));
+      expected.addAll(
+          SecurityContents.write(kafka, expected.size(), FeatureLevel.HIGHEST.number()));
       checkPasswords(brokers.getFirst());
       String topic = createTopic(kafka, brokers.size());
       appendToEveryPartition(kafka);

@@ -100,7 +100,9 @@ final class SecuritySetupMultiJvmTest {
         .contains("\"operation\":\"WRITE\"");
     assertFails(
         sh("echo x | floe produce orders --acks 0 --profile alice.properties"), 1, "needs WRITE");
-    sh(ADMIN + "floe quota set --user '*' --produce 1MiB --fetch 2MB").ok();
+    sh(ADMIN + "floe quota set --user '*' --produce 1MiB --fetch 2MB --request-time 250.5").ok();
+    assertThat(sh(ADMIN + "floe quota remove --user '*' --request-time").ok().out())
+        .containsPattern("request_percentage +250.5");
     assertThat(sh(ADMIN + "floe quota remove --user '*' --fetch --json").ok().out())
         .contains("\"user\":\"*\"", "\"perSecond\":2000000}")
         .hasLineCount(1);

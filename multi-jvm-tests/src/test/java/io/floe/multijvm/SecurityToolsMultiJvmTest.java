@@ -45,9 +45,10 @@ final class SecurityToolsMultiJvmTest {
     tool(admin(), CONFIGS, "--alter --user alice --add-config " + credentials).ok();
     tool(admin(), CONFIGS, "--alter --user alice --add-config producer_byte_rate=1048576").ok();
     tool(admin(), CONFIGS, "--alter --ip-defaults --add-config connection_creation_rate=500").ok();
-    Result refused = tool(admin(), CONFIGS, "--alter --client c --add-config request_percentage=5");
-    assertThat(refused.exitCode()).isNotZero();
-    assertThat(refused.err()).contains("request_percentage is not supported");
+    tool(admin(), CONFIGS, "--alter --client c --add-config request_percentage=5").ok();
+    assertThat(tool(admin(), CONFIGS, "--describe --client c").ok().out())
+        .contains("request_percentage=5.0");
+    tool(admin(), CONFIGS, "--alter --client c --delete-config request_percentage").ok();
     tool(
             admin(),
             ACLS,

@@ -15,6 +15,7 @@ import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.metadata.core.SecurityDecision;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.security.Acl;
 import io.floe.model.security.AclFilter;
@@ -27,6 +28,7 @@ import io.floe.model.security.SecurityState;
 import io.floe.model.security.UserRecord;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -133,9 +135,14 @@ final class NodeSecurityAdmin implements SecurityAdmin {
       boolean validateOnly) {
     String ip = entity.ip() == null ? null : IpAddresses.canonical(entity.ip());
     var canonical = new QuotaEntity(entity.user(), entity.clientId(), ip);
+    Set<QuotaKind> stored = new HashSet<>(removed);
+    if (!node.metadata().get().featureLevel().isAtLeast(FeatureLevel.CLUSTER_SETTINGS)) {
+      // It cannot have been set yet, and tools remove every quota that they do not declare.
+      stored.remove(QuotaKind.REQUEST_TIME);
+    }
     return change(
         caller,
-        new MetadataCommand.AlterQuotas(canonical, new TreeMap<>(set), removed),
+        new MetadataCommand.AlterQuotas(canonical, new TreeMap<>(set), stored),
         validateOnly);
   }
 

@@ -72,6 +72,28 @@ class StoredSecurityTest {
     }
   }
 
+  /// Tools remove every quota that they do not declare.
+  @Test
+  void requestTimeCanBeRemovedButNotSetBelowLevelSix() throws Exception {
+    var entity = new QuotaEntity("a", null, null);
+    Set<QuotaKind> time = Set.of(QuotaKind.REQUEST_TIME);
+    try (FloeNode node =
+        FloeNode.start(TestNode.settings(directory, "floe.metadata.initial-feature-level = 5"))) {
+      SecurityAdmin admin = node.log().admin().security();
+      assertThat(
+              get(
+                  admin.alterQuotas(
+                      CALLER, entity, Map.of(QuotaKind.FETCH_BYTES, 5.0), time, false)))
+          .isEqualTo(AdminResult.DONE);
+      assertThat(
+              get(
+                  admin.alterQuotas(
+                      CALLER, entity, Map.of(QuotaKind.REQUEST_TIME, 5.0), Set.of(), false)))
+          .asString()
+          .contains("needs feature level 6");
+    }
+  }
+
   private static void change(SecurityAdmin admin) {
     byte[] key = KEY.getBytes(StandardCharsets.US_ASCII);
     var credential = new ScramCredential(ScramMechanism.SHA_256, 4096, key, key, key);

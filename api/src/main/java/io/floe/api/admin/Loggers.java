@@ -15,7 +15,7 @@ public interface Loggers {
   /// The level in effect for every logger, by name. Loggers are never removed.
   SortedMap<String, String> levels();
 
-  /// @param logger one of [#levels]
+  /// Sets the level of one of the loggers in [#levels].
   void set(Caller caller, String logger, String level);
 
   /// Gives a logger the level that it had at the start.

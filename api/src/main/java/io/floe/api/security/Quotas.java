@@ -15,7 +15,7 @@ public interface Quotas {
   /// An amount of 0 only asks. [QuotaKind#CONNECTIONS] is charged to the caller's host.
   long charge(Caller caller, QuotaKind kind, long amount);
 
-  /// The caller's quota per second; infinite if it has none.
+  /// The caller's quota per second, in the unit of [#charge]; infinite if it has none.
   default double rate(Caller caller, QuotaKind kind) {
     return Double.POSITIVE_INFINITY;
   }

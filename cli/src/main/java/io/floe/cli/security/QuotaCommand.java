@@ -171,6 +171,12 @@ public final class QuotaCommand {
         description = "New connections, for --ip (connection_creation_rate).")
     @Nullable Double connections;
 
+    @Option(
+        names = "--request-time",
+        paramLabel = "PERCENT",
+        description = "Time spent on Kafka requests; 100 is one thread (request_percentage).")
+    @Nullable Double requestTime;
+
     @Override
     public void run() {
       QuotaEntity entity = entity();
@@ -179,9 +185,10 @@ public final class QuotaCommand {
       rates.compute(QuotaKind.FETCH_BYTES, (_, _) -> bytes("--fetch", fetch));
       rates.compute(QuotaKind.PARTITION_MUTATIONS, (_, _) -> mutations);
       rates.compute(QuotaKind.CONNECTIONS, (_, _) -> connections);
+      rates.compute(QuotaKind.REQUEST_TIME, (_, _) -> requestTime);
       if (rates.isEmpty()) {
         throw CommandFailure.usage(
-            "give --produce, --fetch, --partition-mutations or --connections");
+            "give --produce, --fetch, --partition-mutations, --connections or --request-time");
       }
       try (ClusterConnection cluster = node.connect()) {
         cluster.quotas().set(entity, rates);
@@ -227,6 +234,9 @@ public final class QuotaCommand {
     @Option(names = "--connections", description = "The quota on new connections.")
     boolean isConnections;
 
+    @Option(names = "--request-time", description = "The quota on request time.")
+    boolean isRequestTime;
+
     @Override
     public void run() {
       QuotaEntity entity = entity();
@@ -249,6 +259,7 @@ public final class QuotaCommand {
         case FETCH_BYTES -> isFetch;
         case PARTITION_MUTATIONS -> isMutations;
         case CONNECTIONS -> isConnections;
+        case REQUEST_TIME -> isRequestTime;
       };
     }
   }

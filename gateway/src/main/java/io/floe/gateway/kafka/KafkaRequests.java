@@ -1,6 +1,5 @@
 package io.floe.gateway.kafka;
 
-import io.floe.gateway.kafka.admin.LoggerRequests;
 import io.floe.actors.log.LogService;
 import io.floe.api.admin.Admin;
 import io.floe.api.limits.Limit;
@@ -18,6 +17,7 @@ import io.floe.gateway.kafka.admin.ConfigRequests;
 import io.floe.gateway.kafka.admin.ConfigResourceRequests;
 import io.floe.gateway.kafka.admin.DeleteRecordsRequests;
 import io.floe.gateway.kafka.admin.LogDirsRequests;
+import io.floe.gateway.kafka.admin.LoggerRequests;
 import io.floe.gateway.kafka.admin.MetadataRequests;
 import io.floe.gateway.kafka.admin.PartitionAdminRequests;
 import io.floe.gateway.kafka.admin.QuotaRequests;
@@ -36,6 +36,7 @@ import io.floe.gateway.kafka.produce.ProducerIdRequests;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.RequestContexts;
+import io.floe.gateway.kafka.protocol.RequestTime;
 import io.floe.gateway.kafka.transaction.PartitionProducerRequests;
 import io.floe.gateway.kafka.transaction.TransactionAdminRequests;
 import io.floe.gateway.kafka.transaction.TransactionRequests;
@@ -296,7 +297,12 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
       return;
     }
     Call<AbstractRequest> call =
-        new Call<>(exchange, context, request, Rights.of(access, exchange.caller(), request));
+        new Call<>(
+            exchange,
+            context,
+            request,
+            Rights.of(access, exchange.caller(), request),
+            RequestTime.of(exchange));
     if (header.apiKey() != ApiKeys.API_VERSIONS
         && !SupportedApis.isServed(header.apiKey(), header.apiVersion())) {
       // Told in the request's own answer, so that even a client that did not ask which requests

@@ -103,6 +103,11 @@ public final class Exchange {
     connection.runAfter(delayMillis, () -> answer(last));
   }
 
+  /// When the whole request had arrived, by `System.nanoTime`.
+  public long receivedNanos() {
+    return receivedNanos;
+  }
+
   int requestBytes() {
     return requestBytes;
   }

@@ -329,7 +329,10 @@ final class SecurityAdminRequestsTest {
   @Test
   void setsRemovesAndOnlyValidatesQuotas() throws Exception {
     ClientQuotaEntity user = entity("user", "a");
-    setQuotas(user, new Op(PRODUCE, 1024.0), new Op("controller_mutation_rate", 0.5)).get();
+    setQuotas(user, new Op(PRODUCE, 1024.0), new Op("request_percentage", 12.5)).get();
+    assertThat(describe(false).get())
+        .isEqualTo(Map.of(user, Map.of(PRODUCE, 1024.0, "request_percentage", 12.5)));
+    setQuotas(user, new Op("controller_mutation_rate", 0.5)).get();
     setQuotas(user, new Op(PRODUCE, null), new Op(FETCH, 9.0), new Op("request_percentage", null))
         .get();
     admin
@@ -383,8 +386,8 @@ final class SecurityAdminRequestsTest {
     Op valid = new Op(PRODUCE, 1.0);
     Map<String, KafkaFuture<Void>> refused =
         Map.of(
-            "request_percentage is not supported",
-                setQuotas(user, valid, new Op("request_percentage", 5.0)),
+            "request_percentage must be a finite number above 0",
+                setQuotas(user, valid, new Op("request_percentage", -5.0)),
             "unknown quota 'rate'", setQuotas(user, new Op("rate", 5.0)),
             "is changed twice", setQuotas(user, valid, new Op(PRODUCE, null)),
             "above 0, not 0.0", setQuotas(user, valid, new Op(FETCH, 0.0)),

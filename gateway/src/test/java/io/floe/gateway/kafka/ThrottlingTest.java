@@ -4,11 +4,14 @@ import static io.floe.gateway.kafka.SecuredGateway.FIXED;
 import static io.floe.gateway.kafka.SecuredGateway.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.Caller;
+import io.floe.api.security.Quotas;
 import io.floe.model.security.QuotaKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -17,6 +20,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -119,6 +123,72 @@ final class ThrottlingTest {
     assertThat(charged).containsExactly(recordBytes(first));
     assertThat(recordBytes(second)).isZero();
     assertThat(second.errorCounts()).containsOnlyKeys(Errors.NONE);
+  }
+
+  /// Gives every caller a quota on request time, which is exceeded once any has been charged.
+  private void exceedRequestTime() {
+    node.quotas =
+        new Quotas() {
+          @Override
+          public long charge(Caller caller, QuotaKind kind, long amount) {
+            if (kind == QuotaKind.REQUEST_TIME && amount > 0) {
+              charged.add(amount);
+            }
+            return kind == QuotaKind.REQUEST_TIME && !charged.isEmpty() ? PAUSE_MILLIS : 0;
+          }
+
+          @Override
+          public double rate(Caller caller, QuotaKind kind) {
+            return kind == QuotaKind.REQUEST_TIME ? 1 : Double.POSITIVE_INFINITY;
+          }
+        };
+  }
+
+  @Test
+  void requestTimeThrottlesAnyRequestAndPausesItsConnection() throws Exception {
+    exceedRequestTime();
+    try (RawClient client = node.connect(FIXED)) {
+      client.send(ApiKeys.METADATA, 12, Requests.metadata("any"));
+      client.send(ApiKeys.METADATA, 12, Requests.metadata("any"));
+      assertThat(client.receive().throttleTimeMs()).isEqualTo(PAUSE_MILLIS);
+      assertThat(client.hasBytesWithin(50)).isFalse();
+    }
+  }
+
+  @Test
+  void aConsumerOverItsRequestTimeGetsNoRecords() throws Exception {
+    Uuid topic = node.createTopic("timed");
+    exceedRequestTime();
+    call(ApiKeys.PRODUCE, 12, produce("timed", topic, 1));
+    AbstractResponse reply = call(ApiKeys.FETCH, 12, Requests.fetch("timed", topic, 0));
+    assertThat(reply.throttleTimeMs()).isEqualTo(PAUSE_MILLIS);
+    assertThat(recordBytes(reply)).isZero();
+  }
+
+  @Test
+  void requestTimeIncludesTheHandlersTime() throws Exception {
+    Uuid topic = node.createTopic("waited");
+    AtomicLong chargedNanos = new AtomicLong();
+    node.quotas =
+        new Quotas() {
+          @Override
+          public long charge(Caller caller, QuotaKind kind, long amount) {
+            if (kind == QuotaKind.REQUEST_TIME) {
+              chargedNanos.addAndGet(amount);
+            } else if (kind == QuotaKind.PRODUCE_BYTES) {
+              // The handler of a produce request calls this, and so becomes slow.
+              Time.SYSTEM.sleep(100);
+            }
+            return 0;
+          }
+
+          @Override
+          public double rate(Caller caller, QuotaKind kind) {
+            return 1e9;
+          }
+        };
+    call(ApiKeys.PRODUCE, 12, produce("waited", topic, 1));
+    await(() -> chargedNanos.get() >= 100_000_000);
   }
 
   private static long recordBytes(AbstractResponse reply) {

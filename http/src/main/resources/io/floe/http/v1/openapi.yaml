@@ -3140,6 +3140,7 @@ components:
         consumer_byte_rate: {type: number, nullable: true}
         controller_mutation_rate: {type: number, nullable: true, description: Partitions created or deleted.}
         connection_creation_rate: {type: number, nullable: true, description: Only for an IP address.}
+        request_percentage: {type: number, nullable: true, description: "Time spent on Kafka requests, as a percentage of one thread."}
 
     QuotaPage:
       type: object

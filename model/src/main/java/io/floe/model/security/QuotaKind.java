@@ -11,7 +11,10 @@ public enum QuotaKind {
   /// Partitions that are created or deleted.
   PARTITION_MUTATIONS(3, "controller_mutation_rate"),
   /// The only quota of an IP address, and of nothing else.
-  CONNECTIONS(4, "connection_creation_rate");
+  CONNECTIONS(4, "connection_creation_rate"),
+  /// The time that threads spend on Kafka requests, as a percentage of one thread. It is charged in
+  /// nanoseconds, and stored from feature level 6 on.
+  REQUEST_TIME(5, "request_percentage");
 
   private final byte code;
   private final String key;
@@ -42,11 +45,8 @@ public enum QuotaKind {
 
   /// Why a key that [#named] does not know is refused.
   public static String unknownKeyProblem(String key) {
-    String problem =
-        key.equals("request_percentage")
-            ? "request_percentage is not supported: Floe does not measure thread time per client"
-            : "unknown quota " + SecurityRules.quoted(key);
-    return problem
+    return "unknown quota "
+        + SecurityRules.quoted(key)
         + "; the quotas are "
         + Arrays.stream(values()).map(QuotaKind::key).collect(Collectors.joining(", "));
   }

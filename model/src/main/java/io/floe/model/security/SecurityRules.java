@@ -106,7 +106,7 @@ public final class SecurityRules {
     if (!(value > 0) || Double.isInfinite(value)) {
       return kind.key() + " must be a finite number above 0, not " + value;
     }
-    if (kind == QuotaKind.PARTITION_MUTATIONS) {
+    if (kind == QuotaKind.PARTITION_MUTATIONS || kind == QuotaKind.REQUEST_TIME) {
       return null;
     }
     long max = kind == QuotaKind.CONNECTIONS ? Integer.MAX_VALUE : Long.MAX_VALUE;

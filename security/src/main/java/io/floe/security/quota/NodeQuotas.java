@@ -36,8 +36,14 @@ public final class NodeQuotas implements Quotas, MetricSource {
 
   private static final long SWEEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// As Kafka's default window, so that one request can create a topic with many partitions.
-  private static final int MUTATION_BURST_SECONDS = 11;
+  /// Kafka's default window. With such a burst one request can create a topic with many partitions,
+  /// and one slow request does not throttle its client.
+  private static final int WINDOW_SECONDS = 11;
+
+  private static final double NANOS_PER_PERCENT = 1e7;
+
+  /// As in Kafka. Request time includes pauses of the node, which are not the client's fault.
+  private static final long REQUEST_PAUSE_MILLIS_MAX = 1_000;
 
   private final Supplier<? extends Map<QuotaEntity, ? extends Map<QuotaKind, Double>>> quotas;
   private final LongSupplier nanoClock;
@@ -82,7 +88,9 @@ public final class NodeQuotas implements Quotas, MetricSource {
 
   private static double rate(
       Map<QuotaEntity, ? extends Map<QuotaKind, Double>> all, QuotaEntity entity, QuotaKind kind) {
-    return Objects.requireNonNull(Objects.requireNonNull(all.get(entity)).get(kind));
+    double value = Objects.requireNonNull(Objects.requireNonNull(all.get(entity)).get(kind));
+    // No node has that many threads, and a larger value could overflow.
+    return kind == QuotaKind.REQUEST_TIME ? Math.min(value, 1e9) * NANOS_PER_PERCENT : value;
   }
 
   /// The entity whose quota applies to the caller, or null.
@@ -155,8 +163,10 @@ public final class NodeQuotas implements Quotas, MetricSource {
   }
 
   private long charge(Key key, double rate, long amount) {
+    boolean isTime = key.kind() == QuotaKind.REQUEST_TIME;
     double capacity =
-        key.kind() == QuotaKind.PARTITION_MUTATIONS ? rate * MUTATION_BURST_SECONDS : rate;
+        isTime || key.kind() == QuotaKind.PARTITION_MUTATIONS ? rate * WINDOW_SECONDS : rate;
+    long pauseMillisMax = isTime ? REQUEST_PAUSE_MILLIS_MAX : Integer.MAX_VALUE;
     while (true) {
       TokenBucket stored = buckets.get(key);
       if (stored == null && amount == 0) {
@@ -165,9 +175,9 @@ public final class NodeQuotas implements Quotas, MetricSource {
       long now = nanoClock.getAsLong();
       TokenBucket before =
           stored == null ? TokenBucket.full(rate, capacity, now) : stored.at(now, rate, capacity);
-      TokenBucket charged = before.minus(amount);
+      TokenBucket charged = isTime ? before.minus(amount).withBoundedDebt() : before.minus(amount);
       long pauseMillis =
-          (long) Math.min(Integer.MAX_VALUE, Math.ceil(charged.debtSeconds() * 1000));
+          (long) Math.min((double) pauseMillisMax, Math.ceil(charged.debtSeconds() * 1000));
       // Were refused connections charged, a client that retries quickly would never get in.
       boolean isRefused =
           key.kind() == QuotaKind.CONNECTIONS

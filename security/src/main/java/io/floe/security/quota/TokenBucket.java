@@ -20,6 +20,11 @@ record TokenBucket(double rate, double capacity, double tokens, long atNanos) {
     return new TokenBucket(rate, capacity, tokens - (double) amount, atNanos);
   }
 
+  /// The bucket with a debt of at most its capacity.
+  TokenBucket withBoundedDebt() {
+    return new TokenBucket(rate, capacity, Math.max(tokens, -capacity), atNanos);
+  }
+
   /// Whether forgetting the bucket would change nothing.
   boolean isFullAt(long nowNanos) {
     return tokensAt(nowNanos) >= capacity;

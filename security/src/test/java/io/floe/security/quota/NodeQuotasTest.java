@@ -62,6 +62,18 @@ class NodeQuotasTest {
   }
 
   @Test
+  void requestTimeIsAShareOfOneThreadWithABoundedPauseAndDebt() {
+    long milli = 1_000_000;
+    limits.put(OF_ALICE, Map.of(QuotaKind.REQUEST_TIME, 10.0));
+
+    assertThat(quotas.charge(ALICE, QuotaKind.REQUEST_TIME, 1_100 * milli)).isZero();
+    assertThat(quotas.charge(ALICE, QuotaKind.REQUEST_TIME, 50 * milli)).isEqualTo(500);
+    assertThat(quotas.charge(ALICE, QuotaKind.REQUEST_TIME, 60_000 * milli)).isEqualTo(1_000);
+    pass(10_750);
+    assertThat(quotas.charge(ALICE, QuotaKind.REQUEST_TIME, 0)).isEqualTo(250);
+  }
+
+  @Test
   void theMostSpecificEntityWithThisKindApplies() {
     for (int i = ENTITIES.size() - 1; i >= 0; i--) {
       limits.put(ENTITIES.get(i), Map.of(FETCH_BYTES, 1.0));

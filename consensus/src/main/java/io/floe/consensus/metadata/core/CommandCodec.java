@@ -262,6 +262,10 @@ public final class CommandCodec {
           MetadataCodec.VERSION_7;
       case AlterTopicConfigs alter ->
           alter.replicationFactor() == null ? MetadataCodec.VERSION_1 : MetadataCodec.VERSION_6;
+      case MetadataCommand.AlterQuotas alter ->
+          Math.max(
+              SecurityCodec.versionOf(alter.set().keySet()),
+              SecurityCodec.versionOf(alter.removed()));
       case SecurityCommand _ -> MetadataCodec.VERSION_8;
       case CompactionCommand _ -> MetadataCodec.VERSION_9;
       case AlterBrokerSettings _, DeclareTopicDefaults _ -> MetadataCodec.VERSION_10;

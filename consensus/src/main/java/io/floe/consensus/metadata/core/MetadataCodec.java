@@ -252,6 +252,7 @@ public final class MetadataCodec {
       case FeatureLevelRaised _ -> VERSION_7;
       case TopicConfigsAltered altered ->
           altered.replicationFactor() == null ? VERSION_1 : VERSION_6;
+      case MetadataEvent.QuotasSet set -> SecurityCodec.versionOf(set.quotas().keySet());
       case SecurityEvent _ -> VERSION_8;
       case CompactionEvent _ -> VERSION_9;
       case BrokerSettingsChanged _ -> VERSION_10;

@@ -110,6 +110,10 @@ public final class MetadataSnapshot {
 
   /// The lowest version that can say all of a state.
   private static int versionOf(MetadataState state) {
+    if (state.security().quotas().values().stream()
+        .anyMatch(quotas -> quotas.containsKey(QuotaKind.REQUEST_TIME))) {
+      return MetadataCodec.VERSION_10;
+    }
     if (!state.brokerSettings().equals(BrokerSettings.EMPTY)) {
       return MetadataCodec.VERSION_10;
     }

@@ -67,9 +67,17 @@ import org.pcollections.TreePMap;
 ///   quotas      list of {u8 kind, i64 bits of an IEEE 754 double}
 /// ```
 ///
-/// The other codes are those of the enums in `io.floe.model.security`.
+/// The other codes are those of the enums in `io.floe.model.security`. The quota
+/// `request_percentage` needs version 10.
 final class SecurityCodec {
   private SecurityCodec() {}
+
+  /// The format version of a command, event or snapshot that names these kinds of quota.
+  static int versionOf(Collection<QuotaKind> kinds) {
+    return kinds.contains(QuotaKind.REQUEST_TIME)
+        ? MetadataCodec.VERSION_10
+        : MetadataCodec.VERSION_8;
+  }
 
   /// Writes the type and the fields.
   static void writeCommand(ByteWriter out, SecurityCommand command) {

@@ -26,6 +26,7 @@ import io.floe.model.security.QuotaKind;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ScramMechanism;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,10 @@ import java.util.TreeMap;
 
 /// Draws commands that often, but not always, can be applied.
 final class RandomMetadata {
+  /// The kinds that existed when the verdicts of earlier releases were recorded.
+  private static final QuotaKind[] RECORDED_QUOTAS =
+      EnumSet.range(QuotaKind.PRODUCE_BYTES, QuotaKind.CONNECTIONS).toArray(QuotaKind[]::new);
+
   private final Random random;
   private int nextTopic = 1;
 
@@ -136,8 +141,8 @@ final class RandomMetadata {
               random.nextInt(4) == 0
                   ? new QuotaEntity(null, null, QuotaEntity.DEFAULT)
                   : new QuotaEntity(name(), random.nextBoolean() ? null : name(), null),
-              new TreeMap<>(Map.of(any(QuotaKind.values()), (double) random.nextInt(4))),
-              Set.of(any(QuotaKind.values())));
+              new TreeMap<>(Map.of(any(RECORDED_QUOTAS), (double) random.nextInt(4))),
+              Set.of(any(RECORDED_QUOTAS)));
     };
   }
 

@@ -125,6 +125,20 @@ class SecurityCommandsTest {
   }
 
   @Test
+  void requestTimeNeedsFeatureLevel6() {
+    AlterQuotas set = quota(USER, QuotaKind.REQUEST_TIME, 12.5);
+    AlterQuotas removal = new AlterQuotas(USER, new TreeMap<>(), Set.of(QuotaKind.REQUEST_TIME));
+    for (AlterQuotas command : List.of(set, removal)) {
+      assertThat(at(FeatureLevel.COMPACTION).refuse(command).message())
+          .contains("needs feature level 6");
+    }
+    MetadataFixture current = at(FeatureLevel.CLUSTER_SETTINGS);
+    current.accept(set);
+    assertThat(restored(chunks(current.state)).security().quotas())
+        .isEqualTo(Map.of(USER, Map.of(QuotaKind.REQUEST_TIME, 12.5)));
+  }
+
+  @Test
   void addsAFirstUserOnlyOnceEvenAfterItsDeletionAndASnapshot() {
     AlterUser first = set("admin", FIRST_USER, credential(SHA_256, 1));
     cluster.accept(first);

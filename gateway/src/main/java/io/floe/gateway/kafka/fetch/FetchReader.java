@@ -69,7 +69,7 @@ final class FetchReader {
   void start() {
     // As in Kafka, a client over its quota gets no records. Otherwise it could evade the pause by
     // reconnecting.
-    isThrottled = call.charge(QuotaKind.FETCH_BYTES, 0);
+    isThrottled = call.charge(QuotaKind.FETCH_BYTES, 0) || call.time().isExceeded();
     reservedBytes = isThrottled ? 0 : wantedBytes();
     Runnable granted = () -> call.runOn(executor, this::readParts);
     call.exchange().onAbandoned(() -> memory.cancel(granted));
@@ -153,7 +153,7 @@ final class FetchReader {
         read.thenAcceptAsync(
             result -> {
               add(part, log, result);
-              readParts();
+              call.time().measure(this::readParts);
             },
             executor),
         (_, failure) -> {

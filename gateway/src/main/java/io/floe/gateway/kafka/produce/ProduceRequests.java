@@ -142,10 +142,10 @@ public final class ProduceRequests {
       int index = i;
       threads = pending.needsRecompression(i, pending.find(i)) ? compressors : validators;
       // The partition may have another writer by the time the task runs.
-      enqueue(exchange, threads, () -> append(pending, index, pending.find(index)));
+      enqueue(pending.call, threads, () -> append(pending, index, pending.find(index)));
     }
     enqueue(
-        exchange,
+        pending.call,
         threads,
         () -> {
           try {
@@ -157,13 +157,14 @@ public final class ProduceRequests {
   }
 
   /// A failure closes the connection: the outcome is unknown, and the client must not wait for it.
-  private void enqueue(Exchange exchange, Executor threads, Runnable step) {
+  private void enqueue(Call<?> call, Executor threads, Runnable step) {
+    Exchange exchange = call.exchange();
     queues.add(
         exchange.connectionNumber(),
         threads,
         () -> {
           try {
-            step.run();
+            call.time().measure(step);
           } catch (RuntimeException | Error e) {
             exchange.answer(
                 new Answer.Hangup(

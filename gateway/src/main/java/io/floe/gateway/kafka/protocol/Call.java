@@ -34,13 +34,14 @@ import org.slf4j.LoggerFactory;
 /// @param exchange place of the answer on the connection, owner of the request's bytes
 /// @param context version, client and correlation id
 /// @param rights what the caller may do with this request
+/// @param time is charged for every step that runs through this class
 public record Call<R extends AbstractRequest>(
-    Exchange exchange, RequestContext context, R request, Rights rights) {
+    Exchange exchange, RequestContext context, R request, Rights rights, RequestTime time) {
   private static final Logger LOG = LoggerFactory.getLogger(Call.class);
 
   /// This call, for the handler of its request's type.
   public <T extends AbstractRequest> Call<T> as(T typed) {
-    return new Call<>(exchange, context, typed, rights);
+    return new Call<>(exchange, context, typed, rights, time);
   }
 
   /// On whose behalf the request calls the node API.
@@ -75,6 +76,7 @@ public record Call<R extends AbstractRequest>(
   ///
   /// @param release run once when the response was sent or dropped
   public void answer(AbstractResponse response, Runnable release) {
+    time.answering();
     if (exchange.throttleMillis() > 0) {
       response.maybeSetThrottleTimeMs(exchange.throttleMillis());
     }
@@ -135,7 +137,7 @@ public record Call<R extends AbstractRequest>(
   /// Runs one step of the handler on this thread. The request fails if the step throws.
   public void run(Runnable action) {
     try {
-      action.run();
+      time.measure(action);
     } catch (RuntimeException | Error e) {
       // Errors too: a codec that cannot be linked or a failed direct allocation ends no process.
       fail(e);

@@ -82,9 +82,6 @@ final class QuotaRoutes {
     QuotaEntity entity =
         new QuotaEntity(name(body.get("user")), name(body.get("clientId")), name(body.get("ip")));
     JsonBody limits = body.get("limits");
-    if (limits.get("request_percentage").isPresent()) {
-      throw limits.get("request_percentage").invalid("is not supported");
-    }
     limits.object(Arrays.stream(QuotaKind.values()).map(QuotaKind::key).toArray(String[]::new));
     Map<QuotaKind, Double> set = new EnumMap<>(QuotaKind.class);
     Set<QuotaKind> removed = EnumSet.noneOf(QuotaKind.class);

@@ -271,7 +271,11 @@ final class AuthorizationTest {
         .contains(
             "{\"user\":\"q\",\"clientId\":\"\",\"ip\":null,\"limits\":{\"producer_byte_rate\":10000000}}");
     cluster.change(
-        "PATCH", "/v1/quotas", "{'user': 'q', 'limits': {'request_percentage': 5}}", 400);
+        "PATCH", "/v1/quotas", "{'user': 'q', 'limits': {'request_percentage': 0}}", 400);
+    cluster.change(
+        "PATCH", "/v1/quotas", "{'user': 'q', 'limits': {'request_percentage': 2.5}}", 200);
+    assertThat(admin.get("/v1/quotas").text()).contains("{\"request_percentage\":2.5}");
+    cluster.change("DELETE", "/v1/quotas?user=q", "", 200);
     cluster.change("DELETE", "/v1/quotas?user=q&clientId=", "", 200);
     cluster.change("DELETE", "/v1/quotas?user=q&clientId=", "", 404);
 

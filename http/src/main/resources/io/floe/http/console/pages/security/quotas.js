@@ -20,6 +20,7 @@ const LIMITS = [
   { kind: 'producer_byte_rate', label: 'Produce', unit: 'bytes' },
   { kind: 'consumer_byte_rate', label: 'Fetch', unit: 'bytes' },
   { kind: 'controller_mutation_rate', label: 'Partition changes', unit: 'partitions' },
+  { kind: 'request_percentage', label: 'Request time', unit: 'percent' },
   { kind: 'connection_creation_rate', label: 'New connections', unit: 'connections' },
 ];
 
@@ -53,7 +54,12 @@ function entityOf({ user, clientId, ip }) {
  * @param {number} value
  */
 function rateText({ unit }, value) {
-  return unit === 'bytes' ? byteRate(value) : `${value}/s`;
+  return unit === 'bytes' ? byteRate(value) : `${value}${unit === 'percent' ? '%' : '/s'}`;
+}
+
+/** @param {typeof LIMITS[number]} limit */
+function unitText({ unit }) {
+  return unit === 'percent' ? 'Percent of a thread for Kafka requests' : `${capitalize(unit)} per second`;
 }
 
 /**
@@ -78,7 +84,7 @@ function quotaTable(quotas, done) {
       label: limit.label,
       kind: /** @type {const} */ ('number'),
       isOptional: true,
-      help: `${capitalize(limit.unit)} per second on each node`,
+      help: `${unitText(limit)} on each node`,
       cell: (/** @type {Quota} */ { limits }) => {
         const value = limits[limit.kind];
         return value == null ? muted('not set') : rateText(limit, value);
@@ -102,10 +108,10 @@ function quotaTable(quotas, done) {
  */
 function limitFields(isAddress, present) {
   const fields = LIMITS.filter(({ unit }) => (unit === 'connections') === isAddress).map((limit) => {
-    const step = limit.unit === 'partitions' ? 'any' : 1;
+    const step = ['partitions', 'percent'].includes(limit.unit) ? 'any' : 1;
     const control = input(`limits.${limit.kind}`, { type: 'number', min: 0, step, value: present[limit.kind], placeholder: 'Not set' });
     const hint = h('span');
-    const explain = () => patch(hint, limit.unit === 'bytes' && control.value !== '' ? byteRate(Number(control.value)) : `${capitalize(limit.unit)} per second`);
+    const explain = () => patch(hint, limit.unit === 'bytes' && control.value !== '' ? byteRate(Number(control.value)) : unitText(limit));
     control.addEventListener('input', explain);
     explain();
     return { kind: limit.kind, control, element: field(limit.label, control, hint) };
