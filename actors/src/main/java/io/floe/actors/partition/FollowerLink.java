@@ -58,6 +58,10 @@ final class FollowerLink implements FollowerEffects {
 
   private boolean mustReadAgain;
 
+  /// Of the latest leadership check, or 0 once the follower has answered it.
+  private long unansweredNonce;
+
+
   /// @param index of the follower in the segment's replicas
   /// @param mailbox passes a message to [#receive] in the writer's actor; any thread may call it
   /// @param toWriter gives an event to the writer's core, after its present step
@@ -94,18 +98,31 @@ final class FollowerLink implements FollowerEffects {
 
   void receive(SegmentWriterCommand.OfFollower message) {
     switch (message) {
-      case SegmentWriterCommand.Followed followed -> step(followed.event());
+      case SegmentWriterCommand.Followed followed -> followed(followed.event());
       case SegmentWriterCommand.FrameOffered offered -> offered(this::step, offered.outcome());
       case SegmentWriterCommand.FrameUnreadable _ -> notRead();
       case SegmentWriterCommand.LeadershipAnswered answered -> leadershipAnswered(answered.reply());
     }
   }
 
+  private void followed(FollowerEvent event) {
+    // A follower drops a check until it has applied the roll, and then reports its status. Waiting
+    // for the writer to repeat the check could take longer than the segment lasts.
+    if (event instanceof FollowerEvent.StatusTold && unansweredNonce != 0) {
+      checkLeadership(unansweredNonce);
+    }
+    step(event);
+  }
+
   void checkLeadership(long nonce) {
+    unansweredNonce = nonce;
     plane.send(node(), new ReplicationMessage.LeadershipCheck(record.id(), record.epoch(), nonce));
   }
 
   private void leadershipAnswered(ReplicationMessage.LeadershipReply reply) {
+    if (reply.nonce() == unansweredNonce) {
+      unansweredNonce = 0;
+    }
     if (follower.incarnation().equals(reply.store())) {
       toWriter.accept(
           new WriterEvent.LeadershipAnswered(

@@ -197,10 +197,11 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
     isForwarding = true;
     ofTransactions.forEach(started::tell);
     ofTransactions.clear();
-    held.forEach(started::tell);
-    held.clear();
+    // Before the appends, which may fill the segment and so postpone the checks again.
     confirmations.forEach(started::tell);
     confirmations.clear();
+    held.forEach(started::tell);
+    held.clear();
     if (isDraining) {
       drainWriter();
     }

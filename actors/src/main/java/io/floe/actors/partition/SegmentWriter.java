@@ -88,6 +88,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       new Long2ObjectHashMap<>();
 
   private final List<PartitionCommand.Append> forSuccessor = new ArrayList<>();
+  private final List<PartitionCommand.Confirm> checksForSuccessor = new ArrayList<>();
   private long nextToken;
   private boolean isDraining;
   private boolean areFramesDue;
@@ -342,6 +343,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   private Behavior<SegmentWriterCommand> onHandOver() {
     unregister();
     if (core.state() == WriterState.SEALED) {
+      checksForSuccessor.forEach(router::tell);
       router.tell(new PartitionCommand.HandedOver(forSuccessor, core, rolls.wasFilled()));
     }
     return Behaviors.stopped();
@@ -353,6 +355,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     for (PartitionCommand.Append append : forSuccessor) {
       append.onResult().accept(Refusals.of(served.id(), append, AppendRefusal.UNKNOWN_PARTITION));
     }
+    checksForSuccessor.forEach(check -> check.answer().complete(false));
     unregister();
     return Behaviors.stopped();
   }
@@ -584,6 +587,11 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     @Override
     public void leadershipUnknown(long token) {
       answerLeadership(token, false);
+    }
+
+    @Override
+    public void leadershipHandedOver(long token) {
+      checksForSuccessor.add(new PartitionCommand.Confirm(confirmations.remove(token)));
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// Questions whether this writer still is the writer, answered in rounds.
 ///
@@ -118,11 +119,11 @@ final class LeadershipChecks {
     }
   }
 
-  /// The writer ends: nobody knows.
-  void end(WriterEffects effects) {
-    asking.forEach(effects::leadershipUnknown);
+  /// Gives up every unanswered check, because the writer ends.
+  void end(Consumer<Long> onToken) {
+    asking.forEach(onToken);
     asking.clear();
-    waiting.forEach(effects::leadershipUnknown);
+    waiting.forEach(onToken);
     waiting.clear();
   }
 }

@@ -447,7 +447,9 @@ public final class WriterCore {
   }
 
   private void leadershipAsked(long token, WriterEffects effects) {
-    if (state.isFinal()) {
+    if (state == WriterState.SEALED) {
+      effects.leadershipHandedOver(token);
+    } else if (state.isFinal()) {
       effects.leadershipUnknown(token);
     } else {
       leadership.ask(token, highWatermark, mayAnswerLeadership(), effects);
@@ -587,7 +589,7 @@ public final class WriterCore {
       effects.handOver(queue.remove().token());
     }
     queuedBytes = 0;
-    leadership.end(effects);
+    leadership.end(effects::leadershipHandedOver);
   }
 
   private void stepDown(String reason, WriterEffects effects) {
@@ -628,7 +630,7 @@ public final class WriterCore {
       effects.refused(queue.remove().token(), refusal);
     }
     queuedBytes = 0;
-    leadership.end(effects);
+    leadership.end(effects::leadershipUnknown);
     effects.halt(reason);
   }
 

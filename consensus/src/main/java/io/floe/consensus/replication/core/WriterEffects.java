@@ -44,6 +44,12 @@ public interface WriterEffects {
   /// Answer: nobody knows; someone else may write the partition.
   default void leadershipUnknown(long token) {}
 
+  /// The segment was rolled before the check was answered. Ask the successor's writer, if it runs
+  /// in this process.
+  default void leadershipHandedOver(long token) {
+    leadershipUnknown(token);
+  }
+
   /// Nothing was committed for so long although something waits, or a roll does: too few followers
   /// ack. Said with every tick. A shell that finds that others can go on without those who are
   /// [WriterCore#idle] answers with [WriterEvent.Resign].

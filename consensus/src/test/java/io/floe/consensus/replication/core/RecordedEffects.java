@@ -75,6 +75,11 @@ final class RecordedEffects implements WriterEffects {
   }
 
   @Override
+  public void leadershipHandedOver(long token) {
+    lines.add("check " + token + " handed over");
+  }
+
+  @Override
   public void quorumStalled(long sinceNanos) {
     lines.add("stalled");
   }

@@ -223,7 +223,8 @@ class WriterWithFollowersTest {
     step(new RollRequested("move"));
     // Another writer may be open by now, without any fence.
     assertThat(step(new LeadershipAnswered(SEGMENT, 1, 1, 0))).isEmpty();
-    assertThat(step(new NextOpened(new SegmentId(2)))).containsExactly("tenure 7 unknown");
+    assertThat(step(new NextOpened(new SegmentId(2)))).containsExactly("check 7 handed over");
+    assertThat(step(new LeadershipAsked(8))).containsExactly("check 8 handed over");
   }
 
   @Test
