@@ -32,7 +32,7 @@ Decided(records) ==
     records[i] = "aborted" => \E j \in DOMAIN records : j > i /\ records[j] = "marker"
 
 Logs ==
-  CASE Shape = "any3" -> {records \in [1..3 -> Kinds] : Decided(records)}
+  CASE Shape \in {"any3", "quiet"} -> {records \in [1..3 -> Kinds] : Decided(records)}
     [] Shape = "any4" -> {records \in [1..4 -> Kinds] : Decided(records)}
     [] Shape = "deletion" -> {<<"value", "tombstone">>}
     [] Shape = "enclosed" -> {<<"other", "value", "other", "tombstone">>}
@@ -82,8 +82,12 @@ Init ==
 -----------------------------------------------------------------------------
 \* A pass
 
+\* With the other shapes, records follow in an open segment.
+IsLast(o) == Shape = "quiet" /\ o = Len(log)
+
 IsExpired(o) ==
   IF Mutation = "TombstoneAgedByTimestamp" THEN now >= Retention
+  ELSE IF IsLast(o) /\ Mutation # "LastRecordExpires" THEN FALSE
   ELSE o \in DOMAIN cleanAt /\ now >= cleanAt[o] + Retention
 
 Supersedes(o) == o \in Keyed \/ (Mutation = "AbortedSupersedes" /\ log[o] = "aborted")
@@ -265,7 +269,7 @@ ValidOffset ==
 \* I26
 LatestKept ==
   \A o \in LogStart..Len(log) :
-    log[o] = "other" \/ (o = Latest /\ log[o] = "value") => o \in Stored
+    log[o] = "other" \/ (o = Latest /\ (log[o] = "value" \/ IsLast(o))) => o \in Stored
 
 \* I27
 NoResurrection ==

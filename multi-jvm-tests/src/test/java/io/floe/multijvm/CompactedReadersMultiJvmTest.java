@@ -148,7 +148,8 @@ final class CompactedReadersMultiJvmTest {
     assertThat(first.stream().map(RecordBatch::partitionLeaderEpoch).distinct()).hasSize(2);
     assertThat(fetches.get(1)).map(RecordBatch::countOrNull).containsExactly(0);
     assertThat(fetches.get(2)).map(RecordBatch::countOrNull).containsExactly(0);
-    assertThat(fetches.get(3)).map(RecordBatch::countOrNull).containsExactly(2, 0);
+    assertThat(fetches.get(3)).map(RecordBatch::countOrNull).containsExactly(2, 1);
+    assertThat(fetches.get(3).getLast().isControlBatch()).isTrue();
   }
 
   @Test
@@ -457,10 +458,11 @@ final class CompactedReadersMultiJvmTest {
       producer.send(new ProducerRecord<>("small", "a", "new")).get();
       producer.send(new ProducerRecord<>("small", "b", "deleted")).get();
       producer.send(new ProducerRecord<>("small", "b", null)).get();
+      endWithAMarker("small");
       commit("late", "small", 2);
       // The node now remembers the record at that offset.
+      eventually(() -> assertThat(lag().get("lagRecords").asLong()).isEqualTo(4));
       eventually(() -> assertThat(lag().get("lagSeconds").isNumber()).isTrue());
-      assertThat(lag().get("lagRecords").asLong()).isEqualTo(2);
 
       node.compact("small");
       node.compact("small");
@@ -471,6 +473,20 @@ final class CompactedReadersMultiJvmTest {
       assertThat(ask(walrus, "GET small")).isEqualTo("EMPTY");
       producer.send(new ProducerRecord<>("small", "c", "later")).get();
       eventually(() -> assertThat(ask(walrus, "GET small")).isEqualTo("OK later"));
+    }
+  }
+
+  /// Aborts a record, so that a tombstone before it is not the last record and can expire.
+  private static void endWithAMarker(String name) throws Exception {
+    try (var producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", node.kafka(), "transactional.id", name),
+            new StringSerializer(),
+            new StringSerializer())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>(name, "aborted", "aborted")).get();
+      producer.abortTransaction();
     }
   }
 

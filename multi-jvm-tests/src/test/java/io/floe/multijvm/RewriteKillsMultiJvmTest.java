@@ -150,6 +150,7 @@ final class RewriteKillsMultiJvmTest {
       assertThat(stores(cluster, OWNER, secret)).isTrue();
 
       producer.send(partition, "deleted", null).get();
+      producer.send(partition, "last", value()).get();
       assertThat(Convergence.await(cluster, topic)).isEmpty();
       assertThat(stores(cluster, FAST_TARGET, "deleted")).isFalse();
 

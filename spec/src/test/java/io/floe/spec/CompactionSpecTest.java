@@ -39,6 +39,7 @@ class CompactionSpecTest {
   @ParameterizedTest
   @CsvSource({
     "small/EveryLog, 89000",
+    "small/Quiet, 1000",
     "small/Reader, 9000",
     "small/Replicas, 38000",
     "small/TwoOwners, 114000",
@@ -61,6 +62,7 @@ class CompactionSpecTest {
     "GenerationIgnored, TemporalProperty",
     "GroupsOutOfOrder, NoResurrection",
     "AbortedSupersedes, LatestKept",
+    "LastRecordExpires, LatestKept",
     "TombstoneAgedByTimestamp, ReaderSeesDeletion",
     "NewestEpoch, ValidOffset",
     "ProducersReplayed, ProducerStateExact",

@@ -61,7 +61,6 @@ final class FollowerLink implements FollowerEffects {
   /// Of the latest leadership check, or 0 once the follower has answered it.
   private long unansweredNonce;
 
-
   /// @param index of the follower in the segment's replicas
   /// @param mailbox passes a message to [#receive] in the writer's actor; any thread may call it
   /// @param toWriter gives an event to the writer's core, after its present step

@@ -101,7 +101,7 @@ final class RequestsDuringRollsTest {
     for (Future<?> client : clients) {
       client.get();
     }
-    assertThat(node.log().metadata().partition(log.id()).last().baseOffset()).isGreaterThan(15);
+    assertThat(TestNode.topic(node, "t").partition(0).last().baseOffset()).isGreaterThan(15);
   }
 
   private static void repeat(Runnable request, AtomicBoolean isDone) {

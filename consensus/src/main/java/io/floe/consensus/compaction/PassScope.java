@@ -77,7 +77,16 @@ public record PassScope(
         && (sealed == 0
             || (openBase <= state.cleanOffset()
                 && state.firstTombstone()
-                    >= state.tombstonesExpiredBelow(nowMillis, policy.deleteRetentionMillis())));
+                    >= expiredBelow(state, policy, highWatermark, nowMillis)));
+  }
+
+  /// The partition's last record never expires, because readers wait for it to know that they have
+  /// reached the end. Kafka keeps it too, in the active segment.
+  private static long expiredBelow(
+      CompactionState state, CompactionPolicy policy, long highWatermark, long nowMillis) {
+    return Math.min(
+        state.tombstonesExpiredBelow(nowMillis, policy.deleteRetentionMillis()),
+        Math.max(0, highWatermark - 1));
   }
 
   public static PassScope of(
@@ -121,7 +130,7 @@ public record PassScope(
           break;
         }
       }
-      long expiredBelow = state.tombstonesExpiredBelow(nowMillis, policy.deleteRetentionMillis());
+      long expiredBelow = expiredBelow(state, policy, highWatermark, nowMillis);
       boolean hasExpired =
           !inputs.isEmpty()
               && state.firstTombstone() < Math.min(expiredBelow, inputs.getLast().endOffset());

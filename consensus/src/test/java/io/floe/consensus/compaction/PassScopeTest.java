@@ -135,6 +135,22 @@ class PassScopeTest {
 
     assertThat(isIdle(cluster)).isFalse();
     assertThat(cluster.scope().reason()).isEqualTo(PassScope.Reason.EXPIRED_TOMBSTONES);
+    assertThat(cluster.scope().tombstonesExpiredBelow()).isEqualTo(9);
+  }
+
+  @Test
+  void aTombstoneAtTheLastOffsetExpiresOnlyOnceARecordFollows() {
+    PassFixture cluster = new PassFixture("delete.retention.ms=2000");
+    cluster.seal(10);
+    cluster.markClean(9);
+    cluster.advance(60 * SECOND);
+    assertThat(isIdle(cluster)).isTrue();
+    assertThat(cluster.scope().hasWork()).isFalse();
+
+    cluster.openRecords = 1;
+
+    assertThat(isIdle(cluster)).isFalse();
+    assertThat(cluster.scope().reason()).isEqualTo(PassScope.Reason.EXPIRED_TOMBSTONES);
     assertThat(cluster.scope().tombstonesExpiredBelow()).isEqualTo(10);
   }
 

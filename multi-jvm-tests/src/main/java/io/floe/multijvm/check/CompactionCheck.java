@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// | aborted read | a record that was read before its commit was asked for, if it ever was |
 /// | lost | a missing committed record that was neither superseded nor an expired tombstone |
 /// | resurrected | a reader that ends with a value whose tombstone it did not get |
-/// | not compacted | a final read with a superseded record or an expired tombstone |
+/// | not compacted | a final read with a superseded record, or an expired tombstone that is not last |
 /// | diverged | final reads that differ, or a partition without one |
 ///
 /// As in Kafka, a reader that takes longer than `delete.retention.ms` may miss a tombstone. So may
@@ -304,7 +304,8 @@ public final class CompactionCheck {
       Write older = state.put(write.record.key(), write);
       if (older != null) {
         found("not compacted", run.start.key(), reader + " read " + older + " and " + write);
-      } else if (expiryNanos(write) < run.start.invokedNanos()) {
+      } else if (expiryNanos(write) < run.start.invokedNanos()
+          && partition.byOffset.higherKey(write.offset) != null) {
         found("not compacted", run.start.key(), reader + " read the expired tombstone " + write);
       }
     }

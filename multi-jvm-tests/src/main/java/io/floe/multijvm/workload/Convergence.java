@@ -23,7 +23,8 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /// Waits until a compacted topic that nobody writes to has reached its final form: all of it is
-/// clean and fully replicated, its expiring tombstones are gone, and no node has a file too many.
+/// clean and fully replicated, its expiring tombstones are gone unless one is the last record, and
+/// no node has a file too many.
 public final class Convergence {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration PAUSE = Duration.ofMillis(200);
@@ -69,7 +70,7 @@ public final class Convergence {
       CompactionState state = partition.compaction();
       if (state.pending() != null
           || state.cleanOffset() < end
-          || (doTombstonesExpire && state.firstTombstone() != CompactionState.NO_TOMBSTONE)) {
+          || (doTombstonesExpire && state.firstTombstone() < end - 1)) {
         reasons.add(id + " ends at " + end + " and has " + state);
       }
       for (SegmentRecord segment : partition.chain()) {

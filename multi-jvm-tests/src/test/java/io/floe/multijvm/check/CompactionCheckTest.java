@@ -201,9 +201,16 @@ class CompactionCheckTest {
 
   @Test
   void findsAnExpiredTombstoneInTheFinalRead() {
+    write("0a-", "1bx");
+    history.after(100);
+    assertThat(rules("0a-", "1bx")).containsExactly("not compacted");
+  }
+
+  @Test
+  void acceptsAnExpiredTombstoneThatIsTheLastRecord() {
     write("0a-");
     history.after(100);
-    assertThat(rules("0a-")).containsExactly("not compacted");
+    assertThat(rules("0a-")).isEmpty();
   }
 
   @Test

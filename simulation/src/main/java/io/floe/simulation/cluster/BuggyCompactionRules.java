@@ -41,6 +41,12 @@ final class BuggyCompactionRules extends CompactionRules {
 
   @Override
   protected long tombstonesExpiredBelow(PassScope scope) {
+    if (bug == CompactionBug.LAST_RECORD_EXPIRES) {
+      return scope
+          .partition()
+          .compaction()
+          .tombstonesExpiredBelow(cluster.nowMillis(), scope.policy().deleteRetentionMillis());
+    }
     if (bug != CompactionBug.TOMBSTONE_AGED_BY_ITS_TIMESTAMP) {
       return super.tombstonesExpiredBelow(scope);
     }

@@ -13,6 +13,8 @@ public enum CompactionBug {
   GROUPS_OUT_OF_ORDER,
   ABORTED_RECORD_SUPERSEDES,
   TOMBSTONE_AGED_BY_ITS_TIMESTAMP,
+  /// A tombstone expires although it is the partition's last record.
+  LAST_RECORD_EXPIRES,
   /// The metadata gives an output the epoch of its last input.
   NEWEST_EPOCH,
   /// A node rebuilds the producer state from the batches of a rewritten segment.

@@ -80,6 +80,7 @@ final class CompactionConvergence {
         batch.records().stream().filter(each -> each.offset() >= start).forEach(kept::add);
       }
     }
+    kept.removeIf(each -> each.isTombstone() && each.offset() == partition.last().baseOffset() - 1);
     List<KeyedRecord> latest =
         OriginalLog.latestValues(cluster.history.original(id).visible(start, end));
     if (!kept.equals(latest)) {

@@ -47,6 +47,9 @@ final class CompactionHistory {
 
   private final Map<PartitionId, List<StoredBatch>> recovered = new TreeMap<>();
 
+  /// The highest log end at any step. A loss of records can make a removed offset the last one.
+  private final Map<PartitionId, Long> logEnds = new TreeMap<>();
+
   /// @param proposedMillis when it was first proposed, from which its tombstones age
   /// @param isLast whether it finished its pass
   private record Step(long cleanOffset, long proposedMillis, boolean isLast) {}
@@ -153,7 +156,8 @@ final class CompactionHistory {
             .mapToLong(Step::cleanOffset)
             .max()
             .orElse(0);
-    log.checkRemoved(after.last().baseOffset(), expiredBelow);
+    long logEnd = logEnds.merge(id, logEnd(id, after.last()), Math::max);
+    log.checkRemoved(after.last().baseOffset(), Math.min(expiredBelow, logEnd - 1));
     log.checkEpochs(after.chain());
     check(
         generation == before.compaction().generation(),
@@ -177,6 +181,11 @@ final class CompactionHistory {
     }
     boolean isLast = !Objects.equals(before.compaction().lastPass(), after.compaction().lastPass());
     steps(id).put(generation, new Step(cleanOffset, proposedMillis, isLast));
+  }
+
+  private long logEnd(PartitionId id, SegmentRecord last) {
+    var newest = history.assigned(SegmentDescription.of(id, last)).lastEntry();
+    return newest == null ? last.baseOffset() : newest.getValue().endOffset();
   }
 
   private void checkReplicated(PartitionId id, List<SegmentRecord> inputs, SegmentRecord output) {

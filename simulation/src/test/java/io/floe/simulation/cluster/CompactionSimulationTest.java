@@ -134,6 +134,7 @@ final class CompactionSimulationTest {
       case GROUPS_OUT_OF_ORDER, TOMBSTONE_AGED_BY_ITS_TIMESTAMP -> 2;
       case NEWEST_EPOCH -> 3;
       case PENDING_OUTPUT_CLEANED_AS_ORPHAN -> 24;
+      case LAST_RECORD_EXPIRES -> 1;
       case NONE -> throw new IllegalArgumentException("not a bug");
     };
   }
@@ -144,7 +145,7 @@ final class CompactionSimulationTest {
       case COMMIT_BEFORE_SYNC, PENDING_OUTPUT_CLEANED_AS_ORPHAN -> "I28";
       case GENERATION_IGNORED -> "scan is current";
       case GROUPS_OUT_OF_ORDER -> "I27";
-      case ABORTED_RECORD_SUPERSEDES, TOMBSTONE_AGED_BY_ITS_TIMESTAMP -> "I26";
+      case ABORTED_RECORD_SUPERSEDES, TOMBSTONE_AGED_BY_ITS_TIMESTAMP, LAST_RECORD_EXPIRES -> "I26";
       case NEWEST_EPOCH -> "no false truncation";
       case PRODUCER_STATE_REPLAYED_FROM_OUTPUT -> "I18";
     };

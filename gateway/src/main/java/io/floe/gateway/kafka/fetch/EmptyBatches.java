@@ -12,8 +12,8 @@ import java.util.Map;
 /// Keeps one fetch of an old version from returning only the empty batches that compaction leaves.
 ///
 /// After such a response kafka-go, whose reader sends at most version 10, starts again at offset 1.
-/// These fetches therefore continue after the empty batches. At an emptied tail they get nothing
-/// and wait. Newer clients need those batches, so that their position reaches the end offset.
+/// These fetches therefore continue after the empty batches. At an emptied tail, those that get no
+/// [LastOffset] get nothing and wait.
 ///
 /// Thread-safety: that of its [FetchReader].
 final class EmptyBatches {

@@ -166,7 +166,9 @@ final class FetchReader {
 
   /// A read also fails if the right to it was revoked after the lookup.
   private void add(FetchPart part, PartitionLog log, LogRead read) {
-    if (emptyBatches.pass(part, read)) {
+    if (read instanceof LogRead.Batches batches && isAtSealedEnd(log, batches.nextOffset())) {
+      response.add(part, log, read, true);
+    } else if (emptyBatches.pass(part, read)) {
       nextPart--;
     } else if (read instanceof LogRead.AtEnd(long end) && end == emptyBatches.offset(part)) {
       // Not a gap that the response should cover.
@@ -178,6 +180,14 @@ final class FetchReader {
     } else {
       response.add(part, log, read);
     }
+  }
+
+  /// Only a sealed segment can end with an empty batch, so readers that follow a busy partition do
+  /// not have their batches examined.
+  private boolean isAtSealedEnd(PartitionLog log, long offset) {
+    return LastOffset.isSentIn(call.version())
+        && offset >= ReadLimits.end(log, isolation)
+        && offset <= targets.openSegmentBase(log);
   }
 
   private void answer() {

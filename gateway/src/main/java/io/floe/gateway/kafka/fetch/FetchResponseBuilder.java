@@ -105,17 +105,22 @@ final class FetchResponseBuilder implements AutoCloseable {
   }
 
   void add(FetchPart part, PartitionLog log, LogRead read) {
+    add(part, log, read, false);
+  }
+
+  /// @param isAtSealedEnd whether the batches may need a [LastOffset]
+  void add(FetchPart part, PartitionLog log, LogRead read, boolean isAtSealedEnd) {
     PartitionData answer =
         switch (read) {
           case LogRead.Batches(LogSlice slice, var _, List<AbortedTransaction> aborts) -> {
-            BaseRecords records = take(part, log, slice);
+            BaseRecords records = take(part, log, slice, isAtSealedEnd);
             PartitionData batches = success(part, log, records);
             yield aborts.isEmpty() || records.sizeInBytes() == 0
                 ? batches
                 : batches.setAbortedTransactions(aborted(aborts));
           }
           case LogRead.AtEnd(long end) ->
-              success(part, log, emptyBatches(part.offset(), end, log.epoch()));
+              success(part, log, acrossGap(part.offset(), end, log.epoch()));
           case LogRead.OutOfRange _ -> failure(part, Errors.OFFSET_OUT_OF_RANGE);
           case LogRead.Damaged damaged -> {
             LOG.atWarn()
@@ -173,7 +178,8 @@ final class FetchResponseBuilder implements AutoCloseable {
     topic.partitions().add(answer);
   }
 
-  private BaseRecords take(FetchPart part, PartitionLog log, LogSlice slice) {
+  private BaseRecords take(
+      FetchPart part, PartitionLog log, LogSlice slice, boolean isAtSealedEnd) {
     if (slice.sizeBytes() > limitBytes(part) && !isEmpty()) {
       // The slice's first batch does not fit. A later response will start with it.
       slice.close();
@@ -182,6 +188,11 @@ final class FetchResponseBuilder implements AutoCloseable {
     slices.add(slice);
     log.countDelivered(slice.sizeBytes());
     try {
+      BaseRecords completed =
+          isAtSealedEnd ? LastOffset.replacingEmptyTail(call.version(), slice.asBuffer()) : null;
+      if (completed != null) {
+        return completed;
+      }
       if (slice.sizeBytes() <= GATHER_BYTES_MAX) {
         return MemoryRecords.readableRecords(slice.asBuffer());
       }
@@ -194,6 +205,12 @@ final class FetchResponseBuilder implements AutoCloseable {
       LOG.atWarn().addKeyValue("cause", e.getMessage()).log("a read failed");
     }
     return new SliceRecords(slice);
+  }
+
+  private MemoryRecords acrossGap(long offset, long end, int epoch) {
+    return offset < end && LastOffset.isSentIn(call.version())
+        ? MemoryRecords.readableRecords(LastOffset.batch(call.version(), end, epoch))
+        : emptyBatches(offset, end, epoch);
   }
 
   /// Empty batches, like those that compaction leaves, that move a client across the gap of a

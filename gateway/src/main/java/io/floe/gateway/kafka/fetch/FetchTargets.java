@@ -105,6 +105,12 @@ final class FetchTargets {
     };
   }
 
+  /// -1 if the partition was deleted.
+  long openSegmentBase(PartitionLog served) {
+    PartitionRecord partition = log.metadata().partition(served.id());
+    return partition == null ? -1 : partition.last().baseOffset();
+  }
+
   /// A follower has the records of an open transaction too, but must not serve them. It would send
   /// the client back as soon as it seems stuck.
   private static boolean isUnstable(Call<FetchRequest> call, PartitionLog served, FetchPart part) {
