@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Every operation on a partition, from which all listeners make their responses, succeeds while
 /// each append rolls the segment.
+@Tag("full")
 @Timeout(240)
 final class RequestsDuringRollsTest {
   private static final Map<String, String> ROLLING = Map.of("floe.segment.records", "1");
@@ -45,7 +46,6 @@ final class RequestsDuringRollsTest {
   }
 
   @Test
-  @Tag("full")
   void noRequestFailsOnThreeReplicasWithTransactions() throws Exception {
     try (ThreeNodes cluster = ThreeNodes.start(dir, "floe.transactions.partitions = 1")) {
       cluster.awaitFormed();

@@ -462,7 +462,7 @@ class PartitionRouterTest {
 
   /// With a single copy, too: the roll may have given the partition to another node.
   @Test
-  void doesNotVouchForTheEndWhileItsRollIsOut() throws Exception {
+  void confirmsItsLeadershipDuringARollOnceTheOutcomeIsKnown() throws Exception {
     PartitionRig rig = new PartitionRig(kit, 0);
     assertThat(isSure(rig)).as("idle").isTrue();
     assertThat(rig.store.calls()).as("nothing is opened to say so").isEmpty();
@@ -474,8 +474,9 @@ class PartitionRouterTest {
     passTime(PartitionRig.AGE);
     MetadataProtocol.Submit roll = rig.proposal();
     CompletableFuture<Boolean> asked = rig.served.confirmLeadership().toCompletableFuture();
+    assertThat(asked).isNotDone();
     rig.applyAndAnswer(roll);
-    assertThat(asked.get(60, TimeUnit.SECONDS)).isFalse();
+    assertThat(asked.get(60, TimeUnit.SECONDS)).isTrue();
     rig.store.automatic();
     acked(rig.append("second"), 1);
     assertThat(isSure(rig)).as("after the roll").isTrue();

@@ -45,6 +45,7 @@ final class EmptiedTailTest {
     appendRecord();
     append(new BatchBuilder(Compression.NONE, 100).begin(0).buildEmpty(5));
     fixture.log.sealDamaged("t", 0, 6);
+    partition.newEpoch(fixture.log.topic("t").partitions().getFirst().last().epoch());
   }
 
   @AfterEach
