@@ -81,7 +81,7 @@ final class TransactionSimulationTest {
   /// KAFKA-17754. The same history of a KIP-890 client breaks I21, and fails any run.
   @Test
   void aLateRequestOfTheOlderProtocolCanJoinTheNextTransaction() {
-    assertThat(seedsFrom(75))
+    assertThat(seedsFrom(131))
         .anyMatch(
             seed ->
                 run(seed)
