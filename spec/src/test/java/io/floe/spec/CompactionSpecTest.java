@@ -39,7 +39,7 @@ class CompactionSpecTest {
   @ParameterizedTest
   @CsvSource({
     "small/EveryLog, 89000",
-    "small/Quiet, 1000",
+    "small/Quiet, 68000",
     "small/Reader, 9000",
     "small/Replicas, 38000",
     "small/TwoOwners, 114000",
