@@ -14,8 +14,11 @@ import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.TopicRecord;
 import io.floe.model.metadata.WriterId;
+import io.floe.storage.ReplicaStatus;
 import io.floe.storage.SegmentStore;
 import io.floe.transport.DataAddress;
 import io.floe.transport.Received;
@@ -171,6 +174,20 @@ public final class Replication {
         new BulkServer(parts.store(), plane, readable, parts.mayBlock(), this::damageMet);
     plane.owner(new Owner(host, seals, bulk));
     meet(state);
+    reportDamagedReplicas(parts.store(), state);
+  }
+
+  /// Only the store's recovery marks an unsealed replica as damaged, so one pass is enough.
+  private void reportDamagedReplicas(SegmentStore store, MetadataState state) {
+    for (TopicRecord topic : state.topics()) {
+      for (PartitionRecord partition : topic.partitions()) {
+        SegmentId last = partition.last().id();
+        ReplicaStatus status = store.status(last);
+        if (status != null && !status.damaged().isEmpty()) {
+          seals.tell(new SealActor.Event(new SealEvent.ReplicaDamaged(last)));
+        }
+      }
+    }
   }
 
   private record Owner(

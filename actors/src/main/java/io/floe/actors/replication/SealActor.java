@@ -214,6 +214,10 @@ final class SealActor extends AbstractMatchingBehavior<SealActor.Command> implem
               log.atWarn()
                   .setMessage(
                       "records that were in doubt after a crash count as never acknowledged");
+          case BELOW_QUORUM ->
+              log.atWarn()
+                  .setMessage(
+                      "sealing on fewer replicas than the ack quorum; repair replaces the damaged ones");
           case BLOCKED -> log.atWarn().setMessage("the seal is blocked");
           case SEALED -> log.atInfo().setMessage("sealed after a failure");
         };

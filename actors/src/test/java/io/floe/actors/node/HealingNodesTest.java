@@ -13,6 +13,7 @@ import io.floe.api.log.PartitionLog;
 import io.floe.api.metrics.Metric;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.SegmentId;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.SegmentRecord;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What becomes of copies that rot, and what operators may ask: on three nodes in one process.
 @Timeout(300)
@@ -223,6 +226,41 @@ class HealingNodesTest {
     }
     assertThat(TestNode.recordsOf(eventually(() -> cluster.leader(partition)), 0)).hasSize(80);
     eventually(() -> cluster.areEqual(victim, sound, open.id()) ? open : null);
+  }
+
+  /// Only two nodes run, and the follower's replica is damaged.
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  @Tag("full")
+  void damagedOpenReplicaIsReplacedWithoutASpareNode(int replicationFactor) throws Exception {
+    cluster = ThreeNodes.start(dir, QUIET);
+    PartitionId partition = cluster.createReplicated("t", replicationFactor, Map.of());
+    SegmentRecord open = cluster.last(partition);
+    int writer = open.writer().node().value();
+    int follower =
+        open.replicas().stream()
+            .mapToInt(replica -> replica.node().value())
+            .filter(node -> node != writer)
+            .findFirst()
+            .orElseThrow();
+    cluster.stop(6 - writer - follower);
+    for (int i = 0; i < 60; i++) {
+      cluster.append(partition, 7, i, "x".repeat(500) + i);
+    }
+    SegmentId damaged = cluster.last(partition).id();
+
+    cluster.stop(follower);
+    cluster.flip(follower, damaged);
+    cluster.restart(follower, QUIET);
+
+    eventually(() -> cluster.last(partition).id().equals(damaged) ? null : damaged);
+    assertThat(cluster.append(partition, 7, 60, "after the seal")).isEqualTo(60);
+    eventually(() -> cluster.areEqual(follower, writer, damaged) ? damaged : null);
+    assertThat((SegmentState.Sealed) cluster.firstSealed(partition, 2).state())
+        .extracting(SegmentState.Sealed::revision)
+        .as("the repair added the second replica")
+        .isEqualTo(1);
+    assertThat(TestNode.recordsOf(eventually(() -> cluster.leader(partition)), 0)).hasSize(61);
   }
 
   /// A reader meets damage that a verification marked before it is repaired: it gets the records of

@@ -27,6 +27,7 @@ import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Coordinates the seals on failure that this node runs. It tracks liveness, finds the segments
@@ -96,6 +98,7 @@ public final class SealCoordinator {
   private final ArmedSeals armed;
   private final ProposalBatcher batcher;
   private final Map<SegmentId, Seal> seals = new LinkedHashMap<>();
+  private final Set<SegmentId> damagedHere = new TreeSet<>();
   private LivenessView published;
 
   /// Shared by the placements of one tick, so that each sees the load that the others added.
@@ -155,6 +158,10 @@ public final class SealCoordinator {
         if (!seals.containsKey(ended.segment())) {
           begin(ended.partition(), ended.segment(), new SealerEvent.Wanted("its writer stopped"));
         }
+      }
+      case SealEvent.ReplicaDamaged damaged -> {
+        damagedHere.add(damaged.segment());
+        isPlanWanted = true;
       }
       case SealEvent.Tick tick -> onTick(tick);
       case SealEvent.HeardBy heard -> {
@@ -275,7 +282,7 @@ public final class SealCoordinator {
       isPlanWanted = false;
       plannedNanos = nowNanos;
       publish();
-      armed.plan(published, seals::containsKey, nowNanos);
+      armed.plan(published, seals::containsKey, damagedHere, nowNanos);
     }
     beginDue(tick.heardHere());
     if (armed.isWaitingForOthers()) {
@@ -308,7 +315,11 @@ public final class SealCoordinator {
           trigger.segment(),
           switch (trigger.reason()) {
             case SEALER_UNREACHABLE, SEALER_SLOW -> new SealerEvent.TakeOver(reason);
-            case WRITER_UNREACHABLE, WRITER_RESTARTED, QUORUM_UNREACHABLE, SEAL_FORGOTTEN ->
+            case WRITER_UNREACHABLE,
+                WRITER_RESTARTED,
+                QUORUM_UNREACHABLE,
+                REPLICA_DAMAGED,
+                SEAL_FORGOTTEN ->
                 new SealerEvent.Wanted(reason);
           });
     }
@@ -326,6 +337,7 @@ public final class SealCoordinator {
     seals.put(record.id(), seal);
     armed.forget(record.id()); // Otherwise the trigger would replace this seal when it is due.
     // Bypasses Seal.step, which drops a seal that another node runs: this one may take it over.
+    seal.core.step(new SealerEvent.LevelApplied(directory.state().featureLevel()), seal);
     seal.core.step(alive(), seal);
     seal.core.step(lost(seal.segment), seal);
     seal.core.step(stateApplied(record.state()), seal);
@@ -360,9 +372,15 @@ public final class SealCoordinator {
             List.copyOf(seals.keySet()).forEach(this::tellState);
         case MetadataEvent.NodeRegistered registered -> onNodesChanged();
         case MetadataEvent.NodeUnregistered unregistered -> onNodesChanged();
+        case MetadataEvent.FeatureLevelRaised raised -> onLevelRaised(raised.level());
         default -> {}
       }
     }
+  }
+
+  private void onLevelRaised(FeatureLevel level) {
+    isPlanWanted = true;
+    List.copyOf(seals.values()).forEach(seal -> seal.step(new SealerEvent.LevelApplied(level)));
   }
 
   private void onSealBegun(SegmentId segment) {
@@ -372,6 +390,7 @@ public final class SealCoordinator {
 
   private void onSealed(MetadataEvent.SealedAndOpened item) {
     armed.forget(item.segment());
+    damagedHere.remove(item.segment());
     tell(item.segment(), stateApplied(item.sealed()));
   }
 
@@ -565,6 +584,11 @@ public final class SealCoordinator {
     @Override
     public void countedShort(long endOffset, List<ReplicaId> inDoubt) {
       effects.notice(segment, Notice.COUNTED_SHORT, "offset " + endOffset + " on " + inDoubt);
+    }
+
+    @Override
+    public void belowQuorum(List<ReplicaId> complete, List<ReplicaId> damaged) {
+      effects.notice(segment, Notice.BELOW_QUORUM, complete + " complete, " + damaged + " damaged");
     }
 
     @Override

@@ -19,6 +19,8 @@ public interface SealEffects {
     NO_PLACEMENT,
     /// Records that were in doubt after a crash count as never acknowledged.
     COUNTED_SHORT,
+    /// The segment is sealed on fewer replicas than the ack quorum, because others are damaged.
+    BELOW_QUORUM,
     /// The seal cannot proceed for now.
     BLOCKED,
     /// This node's proposal sealed the segment.

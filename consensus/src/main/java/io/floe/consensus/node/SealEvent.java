@@ -41,6 +41,9 @@ public sealed interface SealEvent {
   /// A writer on this node stopped without sealing its segment.
   record WriterEnded(PartitionId partition, SegmentId segment) implements SealEvent {}
 
+  /// This node's replica of an open segment is damaged, and accepts no appends.
+  record ReplicaDamaged(SegmentId segment) implements SealEvent {}
+
   /// Time has passed.
   ///
   /// @param draw a random number

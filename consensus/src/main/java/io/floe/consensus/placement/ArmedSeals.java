@@ -46,9 +46,15 @@ public final class ArmedSeals {
   /// Plans anew. O(partitions).
   ///
   /// @param isSealing segments whose seal this node is working on
-  public void plan(LivenessView livenessView, Predicate<SegmentId> isSealing, long nowNanos) {
+  /// @param damagedHere unsealed segments whose replica on this node is damaged
+  public void plan(
+      LivenessView livenessView,
+      Predicate<SegmentId> isSealing,
+      Set<SegmentId> damagedHere,
+      long nowNanos) {
     Set<SegmentId> wanted = new TreeSet<>();
-    for (SealTrigger trigger : SealTriggers.plan(livenessView, self, settings, isSealing)) {
+    for (SealTrigger trigger :
+        SealTriggers.plan(livenessView, self, settings, isSealing, damagedHere)) {
       if (isSealing.test(trigger.segment())) {
         continue;
       }

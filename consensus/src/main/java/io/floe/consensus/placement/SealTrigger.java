@@ -27,6 +27,8 @@ public record SealTrigger(
     WRITER_RESTARTED,
     /// The writer lives, but too few of its replicas do; enough others are there for a successor.
     QUORUM_UNREACHABLE,
+    /// The writer lives, but this node's replica is damaged and accepts no appends.
+    REPLICA_DAMAGED,
     /// This node began the seal and does not work on it, as after a restart.
     SEAL_FORGOTTEN,
     /// The sealer is not reachable.

@@ -5,6 +5,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.BeginSeals;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -44,10 +45,15 @@ public final class SealTriggers {
 
   private static final int BACKOFF_STALLS_MAX = 4;
 
+  /// A writer that has a quorum without a damaged follower rolls sooner than this, which no client
+  /// notices.
+  private static final int STALLS_UNTIL_DAMAGE_IS_SEALED = 4;
+
   private final LivenessView livenessView;
   private final NodeId self;
   private final Settings settings;
   private final Predicate<SegmentId> isSealing;
+  private final Set<SegmentId> damagedHere;
   private final List<SealTrigger> triggers = new ArrayList<>();
 
   /// How patient to be.
@@ -66,20 +72,30 @@ public final class SealTriggers {
   }
 
   private SealTriggers(
-      LivenessView livenessView, NodeId self, Settings settings, Predicate<SegmentId> isSealing) {
+      LivenessView livenessView,
+      NodeId self,
+      Settings settings,
+      Predicate<SegmentId> isSealing,
+      Set<SegmentId> damagedHere) {
     this.livenessView = livenessView;
     this.self = self;
     this.settings = settings;
     this.isSealing = isSealing;
+    this.damagedHere = damagedHere;
   }
 
   /// Plans. O(partitions).
   ///
   /// @param isSealing segments whose seal this node is working on
+  /// @param damagedHere unsealed segments whose replica on this node is damaged
   /// @return in partition order
   public static List<SealTrigger> plan(
-      LivenessView livenessView, NodeId self, Settings settings, Predicate<SegmentId> isSealing) {
-    SealTriggers planner = new SealTriggers(livenessView, self, settings, isSealing);
+      LivenessView livenessView,
+      NodeId self,
+      Settings settings,
+      Predicate<SegmentId> isSealing,
+      Set<SegmentId> damagedHere) {
+    SealTriggers planner = new SealTriggers(livenessView, self, settings, isSealing, damagedHere);
     MetadataState metadata = livenessView.metadata();
     SuccessorPlanner successors = new SuccessorPlanner(livenessView);
     for (TopicRecord topic : metadata.topics()) {
@@ -155,7 +171,8 @@ public final class SealTriggers {
       case WRITER_UNREACHABLE -> last.writer().node();
       case SEALER_UNREACHABLE ->
           last.state() instanceof SegmentState.Sealing sealing ? sealing.sealer() : null;
-      case WRITER_RESTARTED, QUORUM_UNREACHABLE, SEAL_FORGOTTEN, SEALER_SLOW -> null;
+      case WRITER_RESTARTED, QUORUM_UNREACHABLE, REPLICA_DAMAGED, SEAL_FORGOTTEN, SEALER_SLOW ->
+          null;
     };
   }
 
@@ -199,6 +216,13 @@ public final class SealTriggers {
     } else if (livenessView.goodOf(last.replicas()) < last.ackQuorum() && writer.equals(self)) {
       // Only the writer itself: whoever else sees too few of its replicas may be the one cut off.
       add(id, last, 0, SealTrigger.Reason.QUORUM_UNREACHABLE, settings.stallNanos());
+    } else if (damagedHere.contains(last.id())
+        && livenessView.metadata().featureLevel().isAtLeast(FeatureLevel.CLUSTER_SETTINGS)) {
+      // The writer cannot tell damage from a full disk, so without a spare node it waits for ever.
+      boolean hasQuorumWithout = livenessView.goodOf(last.replicas()) > last.ackQuorum();
+      long delayNanos =
+          hasQuorumWithout ? STALLS_UNTIL_DAMAGE_IS_SEALED * settings.stallNanos() : 0;
+      add(id, last, 0, SealTrigger.Reason.REPLICA_DAMAGED, delayNanos);
     }
   }
 

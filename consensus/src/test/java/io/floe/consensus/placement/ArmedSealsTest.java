@@ -33,7 +33,8 @@ class ArmedSealsTest {
     cluster.stop(writer);
     for (NodeId live : cluster.live) {
       SealTrigger trigger =
-          SealTriggers.plan(cluster.livenessView(), live, SETTINGS, _ -> false).getFirst();
+          SealTriggers.plan(cluster.livenessView(), live, SETTINGS, _ -> false, Set.of())
+              .getFirst();
       if (trigger.delayNanos() == 0) {
         first = live;
       } else {
@@ -45,7 +46,7 @@ class ArmedSealsTest {
   }
 
   private void plan(long nowNanos) {
-    armed.plan(cluster.livenessView(), _ -> false, nowNanos);
+    armed.plan(cluster.livenessView(), _ -> false, Set.of(), nowNanos);
   }
 
   /// Nobody hears the writer.
@@ -82,7 +83,7 @@ class ArmedSealsTest {
   @Test
   void whatIsWantedNoMoreOrWorkedOnHereIsNotBegun() {
     plan(0);
-    armed.plan(cluster.livenessView(), _ -> true, 1);
+    armed.plan(cluster.livenessView(), _ -> true, Set.of(), 1);
     assertThat(armed.isEmpty()).isTrue();
     plan(2);
     armed.forget(cluster.last(P).id());

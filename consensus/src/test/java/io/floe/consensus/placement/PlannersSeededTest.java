@@ -23,6 +23,7 @@ import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -377,7 +378,7 @@ class PlannersSeededTest {
       for (NodeId self : List.copyOf(cluster.live)) {
         List<SealTrigger> due = new ArrayList<>();
         for (SealTrigger trigger :
-            SealTriggers.plan(cluster.livenessView(), self, SETTINGS, _ -> true)) {
+            SealTriggers.plan(cluster.livenessView(), self, SETTINGS, _ -> true, Set.of())) {
           // Who is slow is not modelled: sealers finish in their round.
           boolean isTurn =
               trigger.delayNanos() == 0
@@ -523,7 +524,8 @@ class PlannersSeededTest {
               boolean isTriggered = false;
               for (NodeId self : cluster.live) {
                 isTriggered |=
-                    SealTriggers.plan(cluster.livenessView(), self, SETTINGS, _ -> false).stream()
+                    SealTriggers.plan(cluster.livenessView(), self, SETTINGS, _ -> false, Set.of())
+                        .stream()
                         .anyMatch(trigger -> trigger.partition().equals(id));
               }
               if (stuck.contains(id)) {

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.BeginSeals;
+import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import java.util.ArrayList;
@@ -27,7 +29,7 @@ class SealTriggersTest {
   private static final SealTriggers.Settings SETTINGS = new SealTriggers.Settings(STEP, STALL);
 
   private static List<SealTrigger> plan(PlacementCluster cluster, int self) {
-    return SealTriggers.plan(cluster.livenessView(), node(self), SETTINGS, _ -> false);
+    return SealTriggers.plan(cluster.livenessView(), node(self), SETTINGS, _ -> false, Set.of());
   }
 
   private static SealTrigger only(List<SealTrigger> triggers) {
@@ -46,6 +48,28 @@ class SealTriggersTest {
     assertThat(plan(cluster, cluster.writerOf(P)))
         .as("a follower that is down stops nobody")
         .noneMatch(trigger -> trigger.partition().equals(P));
+  }
+
+  private static List<SealTrigger> planWithDamage(PlacementCluster cluster, int self) {
+    return SealTriggers.plan(
+        cluster.livenessView(), node(self), SETTINGS, _ -> false, Set.of(cluster.last(P).id()));
+  }
+
+  @Test
+  void aDamagedFollowerSealsItsSegmentFromFeatureLevel6() {
+    PlacementCluster cluster = PlacementCluster.of(3);
+    cluster.topic(1, 1, 3);
+    int damaged = cluster.nodesOf(P).get(1);
+    cluster.apply(RaiseFeatureLevel.supportedByAll(cluster.state, FeatureLevel.COMPACTION));
+    assertThat(planWithDamage(cluster, damaged)).isEmpty();
+
+    cluster.apply(RaiseFeatureLevel.supportedByAll(cluster.state, FeatureLevel.CLUSTER_SETTINGS));
+    SealTrigger afterARoll = only(planWithDamage(cluster, damaged));
+    assertThat(afterARoll.reason()).isEqualTo(SealTrigger.Reason.REPLICA_DAMAGED);
+    assertThat(afterARoll.delayNanos()).as("the writer may still roll").isEqualTo(4 * STALL);
+
+    cluster.stop(cluster.nodesOf(P).get(2));
+    assertThat(only(planWithDamage(cluster, damaged)).delayNanos()).isZero();
   }
 
   @Test
@@ -206,7 +230,11 @@ class SealTriggersTest {
     assertThat(forgotten.expectedAttempt()).isEqualTo(1);
     assertThat(
             SealTriggers.plan(
-                cluster.livenessView(), node(1), SETTINGS, id -> id.equals(cluster.last(P).id())))
+                cluster.livenessView(),
+                node(1),
+                SETTINGS,
+                id -> id.equals(cluster.last(P).id()),
+                Set.of()))
         .as("it works on it")
         .isEmpty();
     SealTrigger slow = only(plan(cluster, 2));
@@ -267,7 +295,8 @@ class SealTriggersTest {
           LivenessView livenessView = LivenessView.of(cluster.state, live);
           Map<NodeId, Set<NodeId>> told = new HashMap<>(heard);
           told.keySet().retainAll(live);
-          for (SealTrigger trigger : SealTriggers.plan(livenessView, self, SETTINGS, _ -> false)) {
+          for (SealTrigger trigger :
+              SealTriggers.plan(livenessView, self, SETTINGS, _ -> false, Set.of())) {
             if (SealTriggers.isAgreed(livenessView, self, trigger, told)) {
               begun.add(trigger);
             }

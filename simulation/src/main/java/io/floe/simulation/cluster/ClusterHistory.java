@@ -10,6 +10,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.batch.ChainDigest;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -25,9 +26,11 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
@@ -79,6 +82,9 @@ final class ClusterHistory {
 
     /// Whether a copy was found damaged while it was open.
     private boolean wasDamaged;
+
+    /// Replicas with damage that only a repair after the seal can remove.
+    private final Set<ReplicaId> unwritable = new HashSet<>();
 
     private long ackedEnd;
     private long exposedEnd;
@@ -284,6 +290,10 @@ final class ClusterHistory {
   /// A copy was recovered with damage in it.
   void foundDamaged(SegmentDescription segment) {
     of(segment).wasDamaged = true;
+  }
+
+  void foundUnwritable(SegmentDescription segment, ReplicaId replica) {
+    of(segment).unwritable.add(replica);
   }
 
   void deleted(int node, StoreIncarnation store, SegmentId id) {
@@ -778,14 +788,24 @@ final class ClusterHistory {
     for (ReplicaId replica : sealed.replicas()) {
       holders += holds(replica, last, of, end, nodes) ? 1 : 0;
     }
+    boolean mayOmitDamaged =
+        last.state() instanceof SegmentState.Sealing
+            && before.featureLevel().isAtLeast(FeatureLevel.CLUSTER_SETTINGS);
+    long omitted =
+        mayOmitDamaged
+            ? of.unwritable.stream().filter(each -> !sealed.replicas().contains(each)).count()
+            : 0;
     check(
-        holders >= last.ackQuorum(),
+        holders >= Math.max(1, last.ackQuorum() - omitted),
         "I7 SealedReplicated",
         "segment %s sealed at %s is held by %s of %s",
         last.id(),
         end,
         holders,
         sealed.replicas());
+    if (holders < last.ackQuorum()) {
+      outcome(ClusterOutcome.SEALED_BELOW_THE_ACK_QUORUM);
+    }
   }
 
   private void tellOutcomes(

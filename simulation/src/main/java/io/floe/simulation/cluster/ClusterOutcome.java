@@ -18,6 +18,8 @@ public enum ClusterOutcome {
   DAMAGED_COPY_MADE_ANEW,
   /// An open copy was found damaged, and its segment sealed at or past all that was acknowledged.
   SEALED_IN_SPITE_OF_DAMAGE,
+  /// A segment was sealed on fewer replicas than its ack quorum, because others were damaged.
+  SEALED_BELOW_THE_ACK_QUORUM,
   /// A second or later attempt sealed, and it was the highest one.
   SEALED_BY_THE_HIGHEST_ATTEMPT,
   /// A writer that did not hear of its roll found in the metadata that it was committed.

@@ -368,6 +368,12 @@ final class SimulatedHost implements ClusterStore.Listener {
     process = self.incarnation().value();
     world.tell(() -> this + ": process " + process + " serves");
     seals = new SealShell(this);
+    recovered.forEach(
+        (segment, start) -> {
+          if (!start.isWritable()) {
+            seals().step(new SealEvent.ReplicaDamaged(segment));
+          }
+        });
     plan.toFinish().forEach(finish -> finish(finish.segment(), finish.endOffset()));
     router = new RouterShell(this, replicas, recovered);
     compactor = compaction == null ? null : new CompactorShell(compaction, this, router.core);

@@ -56,6 +56,9 @@ final class StartupShell implements NodeStartup.Effects {
         if (!start.damaged().isEmpty()) {
           node.history.foundDamaged(segment);
         }
+        if (!start.isWritable()) {
+          node.history.foundUnwritable(segment, node.replica());
+        }
         node.history.trace.recovered(id, file, start);
         recovered.put(segment.id(), start);
       }

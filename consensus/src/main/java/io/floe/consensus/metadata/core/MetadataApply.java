@@ -274,7 +274,8 @@ final class MetadataApply {
     SegmentRecord last = lastUnsealed(draft, item.partition(), item.segment(), item);
     check(item.next().baseOffset() == sealed.endOffset(), CHAIN, item);
     check(
-        sealed.endOffset() == last.baseOffset() || sealed.replicas().size() >= last.ackQuorum(),
+        sealed.endOffset() == last.baseOffset()
+            || sealed.replicas().size() >= SealDecision.finalReplicasMin(draft.featureLevel, last),
         SEALED_REPLICATED,
         item);
     succeed(draft, item, null);

@@ -248,7 +248,8 @@ public final class MetadataInvariants {
             !isOneEvent
                 || same.isSealed()
                 || !(segment.state() instanceof SegmentState.Sealed sealed)
-                || sealed.replicas().size() >= segment.ackQuorum()
+                || sealed.replicas().size()
+                    >= SealDecision.finalReplicasMin(before.featureLevel(), same)
                 || later.gaps().stream().anyMatch(gap -> gap.segment().equals(segment.id())),
             SEALED_REPLICATED,
             segment);

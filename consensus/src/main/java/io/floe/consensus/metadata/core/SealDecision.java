@@ -10,6 +10,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.ForceSeal;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
@@ -166,8 +167,18 @@ final class SealDecision {
     if (precondition != null) {
       return precondition;
     }
-    Refusal problem = finalReplicasProblem(item, last, isForced ? 1 : last.ackQuorum());
+    int required = isForced ? 1 : finalReplicasMin(state.featureLevel(), last);
+    Refusal problem = finalReplicasProblem(item, last, required);
     return problem != null ? problem : successorProblem(item, topic, last);
+  }
+
+  /// The fewest final replicas with which an unsealed segment may be sealed (I7). From feature
+  /// level 6 a sealer counts damaged replicas towards the ack quorum, and does not list them.
+  static int finalReplicasMin(FeatureLevel level, SegmentRecord segment) {
+    boolean mayOmitDamaged =
+        segment.state() instanceof SegmentState.Sealing
+            && level.isAtLeast(FeatureLevel.CLUSTER_SETTINGS);
+    return mayOmitDamaged ? 1 : segment.ackQuorum();
   }
 
   private static @Nullable Refusal preconditionProblem(SealAndOpenItem item, SegmentRecord last) {

@@ -9,6 +9,7 @@ import io.floe.consensus.replication.message.ReplicationMessage.Recovered;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentState;
 import java.util.ArrayList;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// - L and D stay for the whole attempt, whatever comes later.
 /// - The commit names at least Qa copies that hold [B, L), synced, and fails unless the segment is
 ///   still at this attempt. Of an unknown outcome the metadata is read.
+/// - From feature level 6, if no other store can be completed, the commit names one replica fewer
+///   for each damaged one, but at least one. Repair restores the others after the seal.
 /// - Another node's attempt is replaced only when that node is gone or shows no progress, after a
 ///   random delay that grows with the attempts.
 ///
@@ -59,6 +62,7 @@ public final class SealerCore {
 
   private List<ReplicaId> alive = List.of();
   private List<ReplicaId> lost = List.of();
+  private FeatureLevel featureLevel = FeatureLevel.INITIAL;
 
   // Of the attempt.
   private long attempt;
@@ -67,8 +71,8 @@ public final class SealerCore {
   private final List<ReplicaId> complete = new ArrayList<>();
   private final List<Recovery> recoveries = new ArrayList<>();
 
-  /// Copies that cannot be completed before the segment is sealed.
-  private final List<ReplicaId> hopeless = new ArrayList<>();
+  /// Damaged replicas. Only a repair after the seal can replace them.
+  private final List<ReplicaId> damaged = new ArrayList<>();
 
   /// Since when enough copies are complete; -1 while they are not.
   private long enoughNanos = -1;
@@ -164,6 +168,10 @@ public final class SealerCore {
       }
       case SealerEvent.Lost e -> {
         lost = e.stores();
+        goOn(effects);
+      }
+      case SealerEvent.LevelApplied e -> {
+        featureLevel = e.level();
         goOn(effects);
       }
       case SealerEvent.Placed e -> placed(e.next(), effects);
@@ -281,7 +289,7 @@ public final class SealerCore {
     end = null;
     complete.clear();
     recoveries.clear();
-    hopeless.clear();
+    damaged.clear();
     enoughNanos = -1;
     proposal = null;
     blockedFor = "";
@@ -391,7 +399,7 @@ public final class SealerCore {
     if (report.endOffset() >= end().endOffset()) {
       checkDigest(store, report.endOffset(), report.digest());
       complete.add(store);
-    } else if (recovery(store) == null && !hopeless.contains(store)) {
+    } else if (recovery(store) == null && !damaged.contains(store)) {
       recoveries.add(new Recovery(store));
     }
   }
@@ -426,25 +434,48 @@ public final class SealerCore {
       }
     }
     if (complete.size() < segment.ackQuorum()) {
-      enoughNanos = -1;
-      if (recoveries.isEmpty()) {
-        blocked("only " + complete + " can hold all of it; no other store is alive", effects);
-      }
-      return;
-    }
-    if (enoughNanos < 0) {
-      enoughNanos = nowNanos;
-    }
-    boolean isPatient = nowNanos - enoughNanos < settings.graceNanos();
-    if (!isPatient || (recoveries.isEmpty() && !isAnswerExpected())) {
+      sealBelowQuorum(effects);
+    } else if (hasWaited(settings.graceNanos()) || (recoveries.isEmpty() && !isAnswerExpected())) {
       place(effects);
     }
   }
 
+  /// Seals on fewer than Qa replicas if only damage stands in the way. A damaged replica cannot be
+  /// repaired before the seal, so waiting would add no redundancy. See ADR 0042.
+  private void sealBelowQuorum(SealerEffects effects) {
+    boolean isOnlyDamageLeft =
+        expectedRecoveries() == 0
+            && complete.stream().anyMatch(alive::contains)
+            && rules.isQuorumWithDamaged(complete.size(), damaged.size(), segment.ackQuorum());
+    String levelProblem =
+        featureLevel.problem(FeatureLevel.CLUSTER_SETTINGS, "a seal without the damaged replicas");
+    if (!isOnlyDamageLeft || levelProblem != null) {
+      enoughNanos = -1;
+      if (recoveries.isEmpty()) {
+        String why = "only " + complete + " can hold all of it; no other store is alive";
+        blocked(isOnlyDamageLeft ? why + "; " + levelProblem : why, effects);
+      }
+    } else if (hasWaited(settings.idleNanos()) || !isAnswerExpected()) {
+      effects.belowQuorum(List.copyOf(complete), List.copyOf(damaged));
+      place(effects);
+    }
+  }
+
+  /// Whether enough replicas have been complete for this long. The first call starts the wait.
+  private boolean hasWaited(long nanos) {
+    if (enoughNanos < 0) {
+      enoughNanos = nowNanos;
+    }
+    return nowNanos - enoughNanos >= nanos;
+  }
+
+  private long expectedRecoveries() {
+    return recoveries.stream().filter(each -> !each.isFull && alive.contains(each.target)).count();
+  }
+
   /// Stores that are none of R complete a quorum that R cannot.
   private void addNewCopies() {
-    long expected =
-        recoveries.stream().filter(each -> !each.isFull && alive.contains(each.target)).count();
+    long expected = expectedRecoveries();
     for (ReplicaId store : alive) {
       if (complete.size() + expected >= segment.ackQuorum()) {
         return;
@@ -452,7 +483,7 @@ public final class SealerCore {
       boolean isOfSegment = segment.replicas().stream().anyMatch(replica -> replica.equals(store));
       if (!isOfSegment
           && !complete.contains(store)
-          && !hopeless.contains(store)
+          && !damaged.contains(store)
           && recovery(store) == null) {
         recoveries.add(new Recovery(store));
         expected++;
@@ -498,7 +529,7 @@ public final class SealerCore {
     }
     if (failure.reason() == RecoverFailed.Reason.NEEDS_COPY) {
       recoveries.remove(failed);
-      hopeless.add(failed.target);
+      damaged.add(failed.target);
     } else {
       failed.source++; // Sent again, from there, after a while.
       failed.isFull = failure.reason() == RecoverFailed.Reason.NO_ROOM;

@@ -33,6 +33,9 @@ public interface SealerEffects {
   /// there. They count as short.
   void countedShort(long endOffset, List<ReplicaId> inDoubt);
 
+  /// For a human: the seal goes ahead with fewer complete replicas than the ack quorum.
+  void belowQuorum(List<ReplicaId> complete, List<ReplicaId> damaged);
+
   /// For a human: the seal cannot go on, and why. Once for each reason.
   void blocked(String why);
 

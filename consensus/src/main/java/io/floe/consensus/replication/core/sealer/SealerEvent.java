@@ -5,6 +5,7 @@ import io.floe.consensus.replication.message.ReplicationMessage.FenceReport;
 import io.floe.consensus.replication.message.ReplicationMessage.RecoverFailed;
 import io.floe.consensus.replication.message.ReplicationMessage.Recovered;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentState;
 import java.util.List;
@@ -59,6 +60,9 @@ public sealed interface SealerEvent {
       stores = List.copyOf(stores);
     }
   }
+
+  /// The cluster's feature level: once at the start, and when it rises.
+  record LevelApplied(FeatureLevel level) implements SealerEvent {}
 
   /// Answer to [SealerEffects#askPlacement].
   record Placed(NextSegment next) implements SealerEvent {}

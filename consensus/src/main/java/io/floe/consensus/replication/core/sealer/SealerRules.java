@@ -45,6 +45,12 @@ public class SealerRules {
     return holders >= ackQuorum;
   }
 
+  /// Whether only damage keeps the complete replicas below the ack quorum. Each damaged replica is
+  /// one lost store already, so losing the segment still takes Qa lost stores (I7, I14).
+  protected boolean isQuorumWithDamaged(int complete, int damaged, int ackQuorum) {
+    return complete + damaged >= ackQuorum;
+  }
+
   /// Sealers that always replace each other never end. See [SealerSettings].
   ///
   /// @return how long to wait without a sign of progress

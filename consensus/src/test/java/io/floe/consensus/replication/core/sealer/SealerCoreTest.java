@@ -26,12 +26,14 @@ import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.WriterId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SealerCoreTest {
@@ -181,6 +183,11 @@ class SealerCoreTest {
         @Override
         public void countedShort(long endOffset, List<ReplicaId> inDoubt) {
           lines.add("short at " + endOffset + ": " + nodes(inDoubt));
+        }
+
+        @Override
+        public void belowQuorum(List<ReplicaId> complete, List<ReplicaId> damaged) {
+          lines.add("below quorum, damaged " + nodes(damaged));
         }
 
         @Override
@@ -446,6 +453,73 @@ class SealerCoreTest {
     step(sealer, recovered(3, 2, 20));
     step(sealer, recovered(3, 1, 19));
     assertThat(sealer.state()).isEqualTo(SealerState.REPAIRING);
+  }
+
+  // ---- damaged replicas without a spare node
+
+  /// Store 2 is complete, and damaged store 3 has been asked to recover.
+  private SealerCore recoveringADamagedReplica(FeatureLevel level, int... alive) {
+    SealerCore sealer = fencing();
+    step(sealer, at(1));
+    step(sealer, new SealerEvent.LevelApplied(level));
+    step(sealer, new Alive(IntStream.of(alive).mapToObj(SealerCoreTest::store).toList()));
+    step(sealer, report(2, 1, 20));
+    step(sealer, report(3, 1, 10, 20, List.of(new OffsetRange(10, 20)), List.of(), 10));
+    return sealer;
+  }
+
+  @Test
+  void sealsOnTheIntactReplicaWhenTheOnlyOtherStoreIsDamaged() {
+    SealerCore sealer = recoveringADamagedReplica(FeatureLevel.CLUSTER_SETTINGS, 2, 3);
+    assertThat(step(sealer, failed(3, RecoverFailed.Reason.NEEDS_COPY)))
+        .containsExactly("below quorum, damaged [3]", "place, complete [2]");
+    assertThat(step(sealer, new Placed(NEXT)))
+        .containsExactly("seal attempt 1 at 20 digest 1020 on [2] next at 20");
+  }
+
+  @Test
+  void sealsBelowTheAckQuorumOnlyFromFeatureLevel6() {
+    SealerCore sealer = recoveringADamagedReplica(FeatureLevel.COMPACTION, 2, 3);
+    assertThat(step(sealer, failed(3, RecoverFailed.Reason.NEEDS_COPY))).containsExactly("blocked");
+    assertThat(sealer.toString()).contains("needs feature level 6");
+    assertThat(step(sealer, new SealerEvent.LevelApplied(FeatureLevel.CLUSTER_SETTINGS)))
+        .contains("place, complete [2]");
+  }
+
+  @Test
+  void prefersASpareStoreToASealBelowTheAckQuorum() {
+    SealerCore sealer = recoveringADamagedReplica(FeatureLevel.CLUSTER_SETTINGS, 2, 3, 8);
+    assertThat(step(sealer, failed(3, RecoverFailed.Reason.NEEDS_COPY)))
+        .containsExactly("recover 8 to 20 from 2");
+    assertThat(step(sealer, failed(8, RecoverFailed.Reason.NO_ROOM)))
+        .containsExactly("below quorum, damaged [3]", "place, complete [2]");
+  }
+
+  @Test
+  void waitsALimitedTimeForALiveReplicaBeforeItSealsBelowTheAckQuorum() {
+    SealerCore sealer = recoveringADamagedReplica(FeatureLevel.CLUSTER_SETTINGS, 1, 2, 3);
+    assertThat(step(sealer, failed(3, RecoverFailed.Reason.NEEDS_COPY))).isEmpty();
+    assertThat(step(sealer, at(900))).containsExactly("fence 1 with 1");
+    assertThat(step(sealer, at(1_001))).contains("place, complete [2]");
+  }
+
+  @Test
+  void aFullOrUnreachableReplicaDoesNotCountAsDamaged() {
+    SealerCore sealer = fencing();
+    step(sealer, new SealerEvent.LevelApplied(FeatureLevel.CLUSTER_SETTINGS));
+    step(sealer, new Alive(List.of(store(2), store(3))));
+    step(sealer, report(2, 1, 20));
+    step(sealer, report(3, 1, 15));
+    step(sealer, failed(3, RecoverFailed.Reason.NO_ROOM));
+    step(sealer, new Alive(List.of(store(2))));
+    step(sealer, at(10_000));
+    assertThat(sealer.state()).isEqualTo(SealerState.REPAIRING);
+  }
+
+  @Test
+  void doesNotSealOnAnIntactReplicaThatIsDown() {
+    SealerCore sealer = recoveringADamagedReplica(FeatureLevel.CLUSTER_SETTINGS, 3);
+    assertThat(step(sealer, failed(3, RecoverFailed.Reason.NEEDS_COPY))).containsExactly("blocked");
   }
 
   // ---- commit
