@@ -42,7 +42,7 @@ CONSTANTS
   Torn,         \* TRUE: a crash can leave a torn tail
   MaxLosses,    \* stores wiped or damaged, of Losers
   Losers,
-  Losses,       \* which: a subset of {"wipe", "doubt", "damaged"}
+  Losses,       \* which: a subset of {"wipe", "doubt", "damaged", "unwritable"}
   Rolls,        \* TRUE: planned rolls
   Retries,      \* TRUE: producers send again what was acked, or lies in a sealed segment
   Tenure,       \* TRUE: one client asks a writer for the end of the partition
@@ -225,6 +225,9 @@ Resume(g) ==
 \* A mark goes when its range is rewritten and synced.
 MarkAfter(c, end) == IF c.mark # NoMark /\ c.mark.to <= end THEN NoMark ELSE c.mark
 
+\* Damage that no write removes. Only a whole copy does, after the seal.
+IsUnwritable(c) == c.mark # NoMark /\ c.mark.kind = "unwritable"
+
 Acknowledge(n, g, end) ==
   /\ acked' = [acked EXCEPT ![g][n] = Greater(@, end)]
   /\ view' = [view EXCEPT ![g][n] = Greater(@, end)]
@@ -235,6 +238,7 @@ Accept(n, g, k) ==
   IN /\ IsMember(n, g)
      /\ applied[n] = g
      /\ c.fence = 0
+     /\ ~IsUnwritable(c)
      /\ Len(c.log) < k
      /\ k <= Len(wr[g].log)
      /\ IsPrefix(c.log, wr[g].log)    \* the chain digest
@@ -305,9 +309,10 @@ Cleanup(n, g) ==
   /\ UNCHANGED <<metaVars, proc, inc, wr, sentVars, historyVars>>
 
 \* A replica that applies SEALED is fenced by it and cuts to [B, L); without a place in the final set it
-\* drops its copy.
+\* drops its copy, unless the seal has omitted damaged replicas and so is short of copies.
 AfterSeal(n, g, c, seal) ==
-  IF <<n, inc[n]>> \notin seal.final THEN [NoCopy EXCEPT !.fence = Closed]
+  IF <<n, inc[n]>> \notin seal.final /\ (Cardinality(seal.final) >= Qa \/ seal.data = << >>)
+  THEN [NoCopy EXCEPT !.fence = Closed]
   ELSE IF Len(c.log) >= Len(seal.data)
        THEN [c EXCEPT !.log = Prefix(@, Len(seal.data)), !.dur = Len(seal.data), !.fence = Closed,
                       !.mark = NoMark]
@@ -443,8 +448,8 @@ DecideBy(g, a, S) ==
   LET silent == Cardinality(segs[g].reps) - Cardinality(S) - Missing
       gone == Cardinality({r \in LostForGood(g) : \A m \in S : <<m.node, m.inc>> # r})
       end == Max({Len(m.log) : m \in S})
-      unclean == {m \in S : Unclean(m, end, {"doubt", "damaged"})}
-      damaged == {m \in S : Unclean(m, end, {"damaged"})}
+      unclean == {m \in S : Unclean(m, end, {"doubt", "damaged", "unwritable"})}
+      damaged == {m \in S : Unclean(m, end, {"damaged", "unwritable"})}
       best == CHOOSE m \in S : Len(m.log) = end
   IN /\ Cardinality(S) >= Qr(g)
      /\ \A x, y \in S : x.node = y.node => x = y
@@ -462,6 +467,7 @@ RecoverTo(n, g, a, data) ==
   LET c == st[n][g]
   IN /\ a >= (IF applied[n] > g THEN Closed ELSE c.fence) \/ Mutation = "OldRecoverAccepted"
      /\ c.fence < a \/ Len(c.log) < Len(data)
+     /\ ~IsUnwritable(c) \/ Len(c.log) >= Len(data)
      /\ st' = [st EXCEPT ![n][g] =
                  [log |-> IF Len(c.log) < Len(data) THEN data ELSE c.log,
                   dur |-> Greater(Len(c.log), Len(data)),
@@ -471,12 +477,19 @@ RecoverTo(n, g, a, data) ==
 
 Recover(n, g, a) == decided[g][a] # << >> /\ RecoverTo(n, g, a, decided[g][a].data)
 
+\* Replicas that count towards the ack quorum of a seal without being listed. The code also waits until no
+\* other store can be completed, which only removes behaviors.
+Omitted(g) ==
+  CASE Mutation = "DamagedAwaited" -> {}
+    [] Mutation = "AbsentIsDamaged" -> segs[g].reps
+    [] OTHER -> {<<n, inc[n]>> : n \in {m \in Nodes : IsUnwritable(st[m][g])}}
+
 CommitSeal(g, a, next) ==
   LET data == decided[g][a].data
   IN /\ decided[g][a] # << >>
      /\ (IsSealing(g) /\ segs[g].attempt = a) \/ Mutation = "NoAttemptCheck"
      /\ \E final \in FinalSets(Complete(g, a)), reps \in NextReps :
-          /\ IsEnough(final, data)
+          /\ IsEnough(final, data) \/ (final # {} /\ IsEnough(final \cup Omitted(g), data))
           /\ SealAndOpen(g, data, final, next, reps, segs[g].epoch + 1)
 
 \* The next segment is opened by the commit that seals, not before.

@@ -37,12 +37,14 @@ NoAckPastSeal ==
 SealOnce == \A x, y \in seals : x[1] = y[1] => x = y
 
 \* I7, and ever after. A copy that is closed is exactly the segment. What has no record needs no copy.
+\* A seal may omit unwritable replicas, each of which is a loss.
 SealedReplicated ==
   \A g \in 1..Latest :
     IsSealed(g) =>
       LET seal == segs[g].seal
           good == {r \in seal.final : r \in lost[g] \/ Holds(r[1], g, seal.data)}
-      IN /\ Cardinality(good) >= Qa \/ seal.data = << >>
+          omitted == IF "unwritable" \in Losses THEN lost[g] ELSE {}
+      IN /\ (good # {} /\ Cardinality(good \cup omitted) >= Qa) \/ seal.data = << >>
          /\ \A r \in seal.final \ lost[g] :
               st[r[1]][g].fence = Closed => st[r[1]][g].log = seal.data
 
@@ -100,7 +102,7 @@ NoForgottenAck ==
     m.mark = NoMark /\ <<m.node, m.inc>> \in segs[m.seg].reps => acked[m.seg][m.node] <= Len(m.log)
 -----------------------------------------------------------------------------
 \* Liveness. Faults and new attempts are bounded, so they stop; whatever can help then happens. A writer that
-\* is gone is noticed.
+\* is gone is noticed, and so is an unwritable replica.
 
 WriterGone(g) == wr[g].phase = "dead" \/ proc[segs[g].writer[1]] # segs[g].writer[2]
 
@@ -109,7 +111,7 @@ Progress ==
        \/ StartWriter(g)
        \/ \E p \in Producers : AppendRecord(g, p)
        \/ \E h \in 1..MaxLen[g] : AdvanceHw(g, h)
-       \/ IsOpen(g) /\ WriterGone(g) /\ BeginSeal(g)
+       \/ IsOpen(g) /\ (WriterGone(g) \/ \E n \in Nodes : IsUnwritable(st[n][g])) /\ BeginSeal(g)
        \/ \E n \in NextWriters : CommitRoll(g, n)
        \/ \E n \in Nodes, k \in 1..MaxLen[g] : Accept(n, g, k) \/ Sync(n, g, k)
        \/ \E n \in Nodes : CopySealed(n, g) \/ ReplaceReplica(n, g)

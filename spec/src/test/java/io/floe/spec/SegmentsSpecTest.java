@@ -58,6 +58,8 @@ class SegmentsSpecTest {
     "LiveSeal, 2000",
     "LiveRepair, 200",
     "WipedAndInDoubt, 1000",
+    "Unwritable, 5000",
+    "NoSpare, 1000",
   })
   @Tag("full")
   void holdsInEverySmallConfiguration(String configuration, long statesAtLeast) {
@@ -95,6 +97,8 @@ class SegmentsSpecTest {
     "AskedWhileProposed, ValidOffset",
     "AlwaysPreempted, TemporalProperty",
     "LostStoreAwaited, TemporalProperty",
+    "DamagedAwaited, TemporalProperty",
+    "AbsentIsDamaged, SealedReplicated",
   })
   @Tag("full")
   void rejectsEachPlantedBug(String mutation, String invariant) {

@@ -41,7 +41,8 @@ public enum FeatureLevel {
       6,
       "The metadata log and its snapshots use format version 10.",
       "The cluster stores broker settings and topic defaults. The floe.topic-defaults of the nodes'"
-          + " configuration take effect, also on existing topics.");
+          + " configuration take effect, also on existing topics.",
+      "A damaged replica no longer blocks a partition that has no spare node.");
 
   /// The highest level that this release supports.
   public static final FeatureLevel HIGHEST = CLUSTER_SETTINGS;
